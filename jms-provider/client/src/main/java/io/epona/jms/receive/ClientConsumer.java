@@ -311,9 +311,13 @@ public final class ClientConsumer {
         mayCloseEarly = isAllowed;
     }
 
-    /** Whether it has no credit, prefetched message or group that its close would hand over to other consumers. */
+    /**
+     * Whether its close hands nothing over: no credit, prefetched message or group, and no acknowledgement. Until that arrives, a browser
+     * would show the message, and the loss of the client would redeliver it. Neither can happen on a temporary queue.
+     */
     boolean mayCloseEarly() {
-        return mayCloseEarly && prefetch.hasTakenSingle() && !prefetch.hasGroups();
+        boolean isAcknowledging = deliveries.unconfirmedCount() > 0 && spec.survivesRestart();
+        return mayCloseEarly && prefetch.hasTakenSingle() && !prefetch.hasGroups() && !isAcknowledging;
     }
 
     /** The request that closes it; null before the close. */

@@ -129,7 +129,7 @@ public final class ConsumerLifecycle {
         lock.lock();
         try {
             if (!consumer.isClosing() && !link.hasFailed() && !requests.isSealed()) {
-                if (consumer.mayCloseEarly()) {
+                if (consumer.prefetch().hasTakenSingle()) {
                     // A confirmation would cost each short-lived consumer an fsync.
                     acknowledgements.write();
                 } else {

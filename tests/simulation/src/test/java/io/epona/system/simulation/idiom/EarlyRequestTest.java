@@ -5,6 +5,7 @@ import static io.epona.system.simulation.DeliveryFixture.drain;
 import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -74,9 +75,19 @@ class EarlyRequestTest {
         world.run(() -> {
             Queue queue = world.queue("q", 5);
             world.admin().setQueueProperties("q", true, Map.of("exclusive", Boolean.toString(isExclusive)));
-            afterShortLivedConsumers(queue, Session.AUTO_ACKNOWLEDGE);
+            afterShortLivedConsumers(queue, Session.CLIENT_ACKNOWLEDGE);
 
             assertEquals("3#1", nextForNeighbour(queue));
+        });
+    }
+
+    @Test
+    void shouldHaveRemovedAnAcknowledgedMessageOnceItsConsumerHasClosed() {
+        world.run(() -> {
+            Queue queue = world.queue("q", 3);
+            afterShortLivedConsumers(queue, Session.AUTO_ACKNOWLEDGE);
+
+            assertFalse(world.neighbour().createBrowser(queue).getEnumeration().hasMoreElements());
         });
     }
 

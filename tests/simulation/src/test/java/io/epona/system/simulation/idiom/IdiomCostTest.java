@@ -43,7 +43,7 @@ class IdiomCostTest {
                 costs("the same with a login", 5 + 1, 1, users, Idioms::connectionPerSend),
                 costs("consumer per message", 2, 1, users, Idioms::consumerPerMessage),
                 costs("reply to a temporary queue", 3, 1, users, Idioms::replyToTemporaryQueue),
-                costs("reply by correlation id", 2, 2, users, Idioms::replyByCorrelationId),
+                costs("reply by correlation id", 3, 2, users, Idioms::replyByCorrelationId),
                 costs("forward with XA", 2, 2, users, Idioms::forwardWithXa),
                 costs("consumer per XA branch", 3, 2, users, Idioms::consumerPerBranch));
     }
