@@ -60,19 +60,37 @@ class ConsumerPollTest {
         return Collections.frequency(templates, DeliveryDecoder.TEMPLATE_ID);
     }
 
-    @Test
-    void shouldAnswerAConsumerWithoutCreditWhileAnotherDrainsABacklog() throws Exception {
-        wire.openQueueConsumer(1, 2, "orders");
+    private void sendBacklog() throws IOException {
         for (int sequence = 1; sequence <= BACKLOG; sequence++) {
             wire.send(1, sequence, false, "orders", "x");
             exchangeAndSync();
         }
+    }
 
-        wire.credit(1, 10).credit(2, BACKLOG).look(100, 1, true);
+    private void assertResponseLongBeforeTheBacklogEnds() throws IOException {
         List<Integer> templates = exchangeAndSync();
-
         int deliveredBefore = deliveries(templates.subList(0, templates.indexOf(ResponseDecoder.TEMPLATE_ID)));
         assertTrue(deliveredBefore >= 10 && deliveredBefore < BACKLOG / 2, "deliveredBefore=" + deliveredBefore);
+    }
+
+    @Test
+    void shouldAnswerAConsumerWithoutCreditWhileAnotherDrainsABacklog() throws Exception {
+        wire.openQueueConsumer(1, 2, "orders");
+        sendBacklog();
+
+        wire.credit(1, 10).credit(2, BACKLOG).look(100, 1, true);
+
+        assertResponseLongBeforeTheBacklogEnds();
+    }
+
+    @Test
+    void shouldAnswerAConsumerThatHasUsedItsRationWhileAnotherDrainsABacklog() throws Exception {
+        wire.recallable().openQueueConsumer(1, 2, "orders");
+        sendBacklog();
+
+        wire.startFetch(2, 1).credit(2, 10).credit(1, BACKLOG).look(100, 2);
+
+        assertResponseLongBeforeTheBacklogEnds();
     }
 
     @Test

@@ -25,6 +25,7 @@ import io.epona.protocol.wire.ProofEncoder;
 import io.epona.protocol.wire.RecoverEncoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.SendEncoder;
+import io.epona.protocol.wire.StartFetchEncoder;
 import io.epona.protocol.wire.ValueKind;
 import io.epona.protocol.wire.ValuesEncoder;
 import java.io.Closeable;
@@ -48,6 +49,7 @@ public final class WireClient implements AutoCloseable {
     private final Closeable connection;
     private final OutputStream out;
     private final DataInputStream in;
+    private boolean isRecallable;
 
     public WireClient(int port) throws IOException {
         Socket socket = new Socket("127.0.0.1", port);
@@ -187,7 +189,7 @@ public final class WireClient implements AutoCloseable {
                 .destinationKind(source.kind())
                 .nextDeliveryId(nextDeliveryId)
                 .shortLived((short) 0)
-                .recallable((short) 0)
+                .recallable((short) (isRecallable ? 1 : 0))
                 .settledTo(0)
                 .heldMore(heldMore)
                 .unconfirmed((short) (nextDeliveryId > 1 ? 0 : 1))
@@ -276,6 +278,18 @@ public final class WireClient implements AutoCloseable {
                 .messages(messages)
                 .bytes(1 << 20)
                 .overdraft(0);
+        return write(frame.encodedLength());
+    }
+
+    /** Makes the consumers that are opened from now on recallable. */
+    WireClient recallable() {
+        isRecallable = true;
+        return this;
+    }
+
+    WireClient startFetch(int consumer, int firstRation) throws IOException {
+        StartFetchEncoder frame = new StartFetchEncoder().wrapAndApplyHeader(buffer, 0, header);
+        frame.consumer(consumer).firstRation(firstRation).nextDeliveryId(1).cachedCount(0);
         return write(frame.encodedLength());
     }
 

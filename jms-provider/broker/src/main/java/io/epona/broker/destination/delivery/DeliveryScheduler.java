@@ -162,7 +162,8 @@ public final class DeliveryScheduler {
 
     /**
      * Runs a task as soon as a consumer has been sent all that it can take of its queue's present messages. The task waits
-     * neither for later messages to become durable, nor for other consumers to drain a backlog once this one is out of credit.
+     * neither for later messages to become durable, nor for other consumers to drain a backlog once this one has used up its
+     * credit or its ration.
      */
     public void afterTurn(QueueConsumer consumer, Runnable task) {
         MessageQueue queue = consumer.queue();
@@ -216,7 +217,7 @@ public final class DeliveryScheduler {
         return clock.time();
     }
 
-    /** Runs the queue's tasks that began when the journal ended at or before this position, or whose consumer has no credit. */
+    /** Runs the queue's tasks that began when the journal ended at or before this position, or whose consumer can take no more. */
     private void endTurn(MessageQueue queue, long position) {
         Deque<AfterTurnTask> tasks = afterTurnTasks.isEmpty() ? null : afterTurnTasks.get(queue);
         if (tasks == null) {
@@ -225,7 +226,7 @@ public final class DeliveryScheduler {
         // A task may add another, which needs a turn of its own.
         for (int left = tasks.size(); left > 0; left--) {
             AfterTurnTask next = tasks.remove();
-            if (next.appendPosition() <= position || !next.consumer().hasCredit()) {
+            if (next.appendPosition() <= position || !next.consumer().hasCreditAndRation()) {
                 next.task().run();
             } else {
                 tasks.add(next);

@@ -192,8 +192,9 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         creditBytes -= bytes;
     }
 
-    public boolean hasCredit() {
-        return usableCredit() > 0 && creditBytes > 0;
+    /** Whether both its credit and its {@linkplain ConsumerDemand#allowance ration} allow another delivery. */
+    public boolean hasCreditAndRation() {
+        return usableCredit() > 0 && creditBytes > 0 && demand.allowance() > 0;
     }
 
     /** Revokes all credit, for example when the client starts over. */
@@ -387,8 +388,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     boolean canAccept() {
         return isActive
-                && hasCredit()
-                && demand.allowance() > 0
+                && hasCreditAndRation()
                 && !isDeferred
                 && inFlight.count() < inFlightLimit
                 && sender.isWritable()
