@@ -28,9 +28,13 @@ final class Jobs {
 
     /** @param groupCount 0 for no groups */
     static void send(DeliveryFixture world, int count, int groupCount) throws JMSException {
+        send(world, 0, count, groupCount);
+    }
+
+    static void send(DeliveryFixture world, int first, int count, int groupCount) throws JMSException {
         try (Connection connection = world.connection(world.process(), "")) {
             Session session = connection.createSession(Session.SESSION_TRANSACTED);
-            for (int number = 0; number < count; number++) {
+            for (int number = first; number < first + count; number++) {
                 Message job = session.createTextMessage(Integer.toString(number));
                 job.setIntProperty("number", number);
                 if (groupCount > 0) {
