@@ -207,6 +207,11 @@ public final class DeliveryFixture implements AutoCloseable {
         return recallCount;
     }
 
+    /** Its connections share a runtime, as those of a real process do. */
+    public EponaConnectionFactory factory() {
+        return new EponaConnectionFactory(scenario.uri(0, "")).with(SimulatedRuntimes.on(newPlatform()));
+    }
+
     public JMSContext context(int mode) {
         return new EponaConnectionFactory(scenario.uri(0, "&objectClasses=io.epona.system.**"))
                 .with(SimulatedRuntimes.on(newPlatform()))

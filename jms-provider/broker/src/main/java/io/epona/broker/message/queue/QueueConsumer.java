@@ -359,13 +359,15 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     public void takeInFlight(long from, long to, QueueEntryVisitor visitor) {
         boolean wasFull = inFlight.count() >= inFlightLimit;
         isStarved = false;
+        // The queue drops its suspects with its last message, but the connection's turn must still end.
+        CrashSuspects suspects = queue.suspects;
         inFlight.take(from, to, visitor);
         if (inFlight.count() == 0 && isActive && !demand.isRecallable() && queue.needsSweep()) {
             demand.renewRation();
             queue.wake();
         }
-        if (queue.suspects != null) {
-            queue.suspects.onSettled(this);
+        if (suspects != null) {
+            suspects.onSettled(this);
         }
         if (wasFull) {
             // The consumer was dequeued with credit left, so its client has no reason to grant more.

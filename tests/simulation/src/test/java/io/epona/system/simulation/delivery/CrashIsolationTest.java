@@ -2,6 +2,7 @@ package io.epona.system.simulation.delivery;
 
 import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.system.simulation.DeliveryFixture;
@@ -10,6 +11,7 @@ import io.epona.system.simulation.world.SimulatedProcess;
 import io.epona.testing.Extended;
 import io.epona.testing.Full;
 import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -109,14 +111,37 @@ class CrashIsolationTest {
     @Test
     void shouldDeliverAnIsolatedMessageToTheFirstPoll() {
         world.run(() -> {
-            send(false, POISON + 1, 0);
-            restartUntil(() -> crashCount == 2, () -> {
-                MessageConsumer consumer =
-                        Jobs.open(world.connection(worker, "").createSession());
-                consumer.setMessageListener(Jobs.listener((number, job) -> process(job)));
-            });
+            crashTwice();
 
             assertEquals("1#3", DeliveryFixture.describe(Jobs.open(world, "").receiveNoWait()));
+        });
+    }
+
+    @Extended
+    @Test
+    void shouldPassTheTurnOnWhenAClosedConsumerSettlesTheLastMessage() {
+        world.run(() -> {
+            ConnectionFactory survivor = world.factory();
+            for (int i = 0; i < 2; i++) {
+                crashTwice();
+                Connection connection = survivor.createConnection();
+                connection.start();
+                Session session = connection.createSession(Session.SESSION_TRANSACTED);
+                try (MessageConsumer consumer = Jobs.open(session)) {
+                    assertNotNull(consumer.receive(2_000), "round=" + i);
+                }
+                pass(1_000);
+                session.commit();
+            }
+        });
+    }
+
+    private void crashTwice() throws Exception {
+        crashCount = 0;
+        send(false, POISON + 1, 0);
+        restartUntil(() -> crashCount == 2, () -> {
+            MessageConsumer consumer = Jobs.open(world.connection(worker, "").createSession());
+            consumer.setMessageListener(Jobs.listener((number, job) -> process(job)));
         });
     }
 
