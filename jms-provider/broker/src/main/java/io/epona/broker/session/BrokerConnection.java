@@ -462,6 +462,7 @@ public final class BrokerConnection implements SendingClient {
                 session.forgetProducer();
             }
         }
+        consumedQueues.recordDetachments();
     }
 
     /** Returns the temporary destinations that this connection created. */

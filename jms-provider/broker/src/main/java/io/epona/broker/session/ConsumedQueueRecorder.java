@@ -9,9 +9,11 @@ import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Records in the journal the durable queues from which one connection may have unacknowledged messages. After a crash
@@ -30,7 +32,7 @@ public final class ConsumedQueueRecorder {
     private final DestinationRegistry destinations;
     private final BrokerEventLoop loop;
 
-    /** By queue: the consumers that may hold messages, open ones and closed ones with unsettled deliveries. */
+    /** By queue: the consumers that may hold messages, open ones and closed ones with unsettled deliveries, and unprepared XA branches. */
     private final Int2IntCounterMap holdersByQueue = new Int2IntCounterMap(0);
 
     /** By queue: the position of the journal record that attaches the connection to it. */
@@ -44,6 +46,12 @@ public final class ConsumedQueueRecorder {
 
     /** The queues with short-lived consumers, and the timer that detaches from each. */
     private final Map<MessageQueue, BrokerEventLoop.Timer> lingering = new LinkedHashMap<>();
+
+    /** The attached queues from which an XA branch has consumed. */
+    private final Set<MessageQueue> keptForBranches = new HashSet<>();
+
+    /** The reserved queues whose deliveries a resuming client has claimed for an XA branch, which may complete before the resume does. */
+    private final Set<MessageQueue> claimedForBranches = new HashSet<>();
 
     /** Whether the broker has closed the connection without the client's knowledge. */
     private boolean isAbandoned;
@@ -89,9 +97,23 @@ public final class ConsumedQueueRecorder {
         lingering.putIfAbsent(queue, () -> {});
     }
 
-    /** A queue can be deleted while an attachment lingers. No record may name it after that. */
+    /** Keeps the attachment for an XA branch, whose consumer may close, until the returned task has run. */
+    Runnable keepAttached(MessageQueue queue) {
+        if (!queue.isDurable()) {
+            return () -> {};
+        }
+        addHolder(queue);
+        keptForBranches.add(queue);
+        if (queue.awaitedHolders().contains(id)) {
+            claimedForBranches.add(queue);
+        }
+        return () -> removeHolder(queue);
+    }
+
+    /** A queue can be deleted while an attachment outlasts its consumers. No record may name it after that. */
     private void forgetDeleted() {
         lingering.keySet().forEach(this::forgetIfDeleted);
+        keptForBranches.forEach(this::forgetIfDeleted);
     }
 
     private void forgetIfDeleted(MessageQueue queue) {
@@ -130,11 +152,12 @@ public final class ConsumedQueueRecorder {
             if (queue.awaitedHolders().remove(id) && !attachedQueues.containsKey(queue.number())) {
                 if (hadShortLived) {
                     effects.consumersDetached(id, queue.number());
-                } else {
+                } else if (!claimedForBranches.contains(queue)) {
                     marks.onHolderLost(id, queue);
                 }
             }
         }
+        claimedForBranches.clear();
     }
 
     void addHolder(MessageQueue queue) {
@@ -210,6 +233,9 @@ public final class ConsumedQueueRecorder {
     }
 
     private void recordDetachment(MessageQueue queue) {
+        if (holdersByQueue.get(queue.number()) == 0 && keptForBranches.remove(queue)) {
+            forgetIfDeleted(queue);
+        }
         if (lingering.containsKey(queue)) {
             lingering
                     .put(queue, loop.schedule(LINGER_MS, () -> onLingerTimeout(queue)))

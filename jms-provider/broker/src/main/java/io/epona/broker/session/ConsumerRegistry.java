@@ -208,6 +208,11 @@ public final class ConsumerRegistry {
         }
     }
 
+    /** See {@link ConsumedQueueRecorder#keepAttached}. */
+    Runnable keepAttached(MessageQueue queue) {
+        return consumedQueues.keepAttached(queue);
+    }
+
     /** Requeues the messages that the closed consumers of a queue have not settled. */
     void requeueAllOf(MessageQueue queue) {
         for (BrokerConsumer consumer : consumers.values()) {

@@ -116,6 +116,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
                 work.markUncounted();
             }
             consumer.takeInFlight(range.from(), range.to(), (chunk, index) -> work.addConsumed(queue, chunk, index));
+            work.addAttachment(connectionConsumers.keepAttached(queue));
             connectionConsumers.removeIfSettled(consumer);
         }
     }

@@ -39,6 +39,7 @@ public final class XaBranchWork {
     private final List<SpilledSends> spilledSends = new ArrayList<>();
 
     private final Map<MessageQueue, XaLockedMessages> consumed = new LinkedHashMap<>();
+    private final List<Runnable> attachments = new ArrayList<>();
     private long memoryLength;
     private long fanOutBytes;
     private long sendingAfter = Long.MAX_VALUE;
@@ -119,6 +120,17 @@ public final class XaBranchWork {
         consumed.computeIfAbsent(queue, key -> new XaLockedMessages()).add(chunk, index);
         hasGroups |= chunk.group(index) != MessageGroupKey.NONE;
         chunk.holdGroup(index);
+    }
+
+    /** Takes over a connection's attachment to a queue, which is all that the journal knows of unprepared consumption. */
+    public void addAttachment(Runnable release) {
+        attachments.add(release);
+    }
+
+    /** Called when the journal names the consumed messages, as prepared, removed or requeued. Writes nothing. */
+    public void releaseAttachments() {
+        attachments.forEach(Runnable::run);
+        attachments.clear();
     }
 
     /** Lets a session that resumes the branch continue with the groups of the consumed messages. */
@@ -230,6 +242,7 @@ public final class XaBranchWork {
     public void clear() {
         clearSends();
         consumed.clear();
+        releaseAttachments();
     }
 
     /** Releases the sends, after they were published or discarded. */

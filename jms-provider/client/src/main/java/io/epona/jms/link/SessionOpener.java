@@ -125,6 +125,7 @@ final class SessionOpener {
         if (link.state() == LinkState.REPLAYING && sends.replay() && unprepared.replay()) {
             link.moveTo(LinkState.UP);
             requests.replay();
+            branches.forgetUndoneIfLinked();
         }
     }
 }

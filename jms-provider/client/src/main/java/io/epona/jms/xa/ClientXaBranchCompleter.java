@@ -122,10 +122,9 @@ final class ClientXaBranchCompleter {
 
     /** Rolls back a branch that has ended, without waiting for an unreachable shard. */
     void rollBackInBackground() {
-        participants.forEach(each -> each.settle(xid, false));
         // Each session sends it, so that it follows whatever that session is still replaying.
         (participants.isEmpty() ? List.of(branches) : participants)
-                .forEach(each -> each.requests().rollBackInBackground(xid, shards));
+                .forEach(each -> each.rollBackInBackground(xid, shards));
         release(true);
     }
 
@@ -211,6 +210,14 @@ final class ClientXaBranchCompleter {
                 each.awaitParts(xid, null);
             }
         }
+        try {
+            return dropAndRollBack();
+        } finally {
+            participants.forEach(each -> each.afterRollback(xid));
+        }
+    }
+
+    private XaResponse dropAndRollBack() throws JMSException, XAException {
         // A replaying session sends the rollback itself, after its replay, so the replay cannot restart the branch.
         List<SessionXaBranches> speakers = new ArrayList<>();
         for (SessionXaBranches each : participants) {

@@ -6,6 +6,7 @@ import io.epona.protocol.BranchXid;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import javax.transaction.xa.XAException;
 
 /** A session's ended parts of XA branches that are not yet prepared, in order. Guarded by the session lock. */
@@ -46,14 +47,14 @@ final class EndedXaBranchParts implements Iterable<SessionXaBranchPart> {
         return found.get(found.size() - 1);
     }
 
-    /** Forgets the parts of a branch, with their sends and deliveries: they need not be replayed any more. */
-    void drop(BranchXid xid, ResendBufferArena arena) {
+    /** Removes the parts of a branch and releases their sends, which need not be replayed any more. */
+    void drop(BranchXid xid, ResendBufferArena arena, Consumer<SessionXaBranchPart> onDropped) {
         for (Iterator<SessionXaBranchPart> each = parts.iterator(); each.hasNext(); ) {
             SessionXaBranchPart part = each.next();
             if (part.xid().equals(xid)) {
                 each.remove();
                 part.sends().forEach(arena::release);
-                part.ranges().forEach(range -> range.consumer().deliveries().confirm(range.from(), range.to()));
+                onDropped.accept(part);
             }
         }
     }

@@ -220,6 +220,11 @@ final class SessionXaBranchPart {
         ackTimer = null;
     }
 
+    /** Keeps a resume from claiming what the part has consumed. */
+    void forgetDeliveries() {
+        ranges.forEach(range -> range.consumer().deliveries().confirm(range.from(), range.to()));
+    }
+
     boolean consumed(DeliveryLostInOutage delivery) {
         return ranges.stream().anyMatch(delivery::isIn);
     }

@@ -386,7 +386,7 @@ public final class SessionXaBranches {
     }
 
     /**
-     * Discards the session's work on a branch that is about to be rolled back.
+     * Discards the session's work on a branch that is about to be rolled back. {@link #afterRollback} must follow.
      *
      * @return whether the session is replaying, so that the work may still reach the broker later
      */
@@ -394,12 +394,45 @@ public final class SessionXaBranches {
         lock.lock();
         try {
             checkNotAssociated(xid);
-            // A resume may come before the branch has completed.
-            transport.consumerHistory().onRequeued();
-            drop(xid);
+            undo(xid);
             return link.action(LinkCall.ORDERED_FRAME) == LinkAction.APPEND;
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void undo(BranchXid xid) {
+        // A resume may come before the branch has completed.
+        transport.consumerHistory().onRequeued();
+        work.undo(xid, participants.isUncounted(xid));
+    }
+
+    /** Discards the session's work on a branch, and sends its rollback without waiting; while disconnected, after the reconnect. */
+    void rollBackInBackground(BranchXid xid, int shards) {
+        lock.lock();
+        try {
+            undo(xid);
+            requestSender.decide(BranchVerb.ROLLBACK, xid, shards, () -> afterRollback(xid));
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Called when a rollback has been answered or given up. */
+    void afterRollback(BranchXid xid) {
+        lock.lock();
+        try {
+            work.undone().finish(xid);
+            forgetUndoneIfLinked();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** See {@link UndoneXaBranchParts}. Lock held. */
+    public void forgetUndoneIfLinked() {
+        if (link.allows(LinkCall.EXCHANGE) && work.undone().forgetFinished()) {
+            owner.forgetSettled();
         }
     }
 

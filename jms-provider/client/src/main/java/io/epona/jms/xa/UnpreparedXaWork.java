@@ -27,6 +27,7 @@ public final class UnpreparedXaWork {
     private final SessionLock lock;
     private final SendFlowControlWindow sends;
     private final EndedXaBranchParts ended;
+    private final UndoneXaBranchParts undone = new UndoneXaBranchParts();
     private final XaBranchResender resender;
     /** The most message bytes per part that are kept for replay. */
     private final long replayLimit;
@@ -132,7 +133,21 @@ public final class UnpreparedXaWork {
     }
 
     void drop(BranchXid xid) {
-        ended.drop(xid, arena);
+        ended.drop(xid, arena, SessionXaBranchPart::forgetDeliveries);
+    }
+
+    /** Like {@link #drop}, but the deliveries stay among the {@link #undone} parts. */
+    void undo(BranchXid xid, boolean isUncounted) {
+        ended.drop(xid, arena, part -> {
+            if (!part.ranges().isEmpty()) {
+                part.setUncounted(part.isUncounted() || isUncounted);
+                undone.add(part);
+            }
+        });
+    }
+
+    UndoneXaBranchParts undone() {
+        return undone;
     }
 
     // Called while the session is reopened on a new link; lock held
@@ -153,7 +168,7 @@ public final class UnpreparedXaWork {
         if (isOfCurrent) {
             current.markRollbackOnly();
         }
-        return isOfCurrent;
+        return isOfCurrent || undone.all().anyMatch(part -> part.consumed(delivery));
     }
 
     public void onLost() {
@@ -163,6 +178,7 @@ public final class UnpreparedXaWork {
 
     public void prepareReplay() {
         resender.clear();
+        undone.all().forEach(resender::addEnd);
         ended.forEach(resender::add);
         if (current != null) {
             resender.add(current);

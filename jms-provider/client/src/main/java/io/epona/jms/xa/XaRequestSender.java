@@ -140,18 +140,8 @@ public final class XaRequestSender {
         }
     }
 
-    /** Sends a rollback without waiting; while disconnected, after the reconnect. */
-    void rollBackInBackground(BranchXid xid, int shards) {
-        lock.lock();
-        try {
-            decide(BranchVerb.ROLLBACK, xid, shards);
-        } finally {
-            lock.unlock();
-        }
-    }
-
     /**
-     * Like {@link #rollBackInBackground}, for a cross-shard transaction that its coordinator has committed.
+     * Sends, without waiting, the commit of a cross-shard transaction that its coordinator has committed.
      *
      * @param onCommitted runs with the lock held, once this shard's commit is durable
      */
@@ -159,14 +149,16 @@ public final class XaRequestSender {
         lock.lock();
         try {
             if (!participants.predatesForcedPromotion(xid)) {
-                uncommitted.put(xid, new DecidedCommit(shards, decide(BranchVerb.COMMIT, xid, shards), onCommitted));
+                RequestsAwaitingResponse.Request request = decide(BranchVerb.COMMIT, xid, shards, () -> {});
+                uncommitted.put(xid, new DecidedCommit(shards, request, onCommitted));
             }
         } finally {
             lock.unlock();
         }
     }
 
-    private RequestsAwaitingResponse.Request decide(BranchVerb verb, BranchXid xid, int shards) {
+    /** Sends an outcome without waiting; while disconnected, after the reconnect. Lock held. */
+    RequestsAwaitingResponse.Request decide(BranchVerb verb, BranchXid xid, int shards, Runnable onResponse) {
         FirstXaBranchPart firstPart = participants.firstPart(xid);
         Completion completion = completion(verb, xid, 0, shards);
         int[] number = new int[1];
@@ -176,6 +168,7 @@ public final class XaRequestSender {
                     if (response != null && response.code() != XAException.XAER_RMFAIL) {
                         onCommitted(xid);
                     }
+                    onResponse.run();
                 });
         number[0] = request.number();
         return request;

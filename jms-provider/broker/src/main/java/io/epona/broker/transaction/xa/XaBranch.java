@@ -243,6 +243,7 @@ public final class XaBranch {
         transitionTo(XaBranchState.PREPARED);
         number = branchNumber;
         preparedMs = nowMs;
+        work.releaseAttachments();
     }
 
     /** The set of shards that have prepared or will prepare a cross-shard transaction; 0 if a transaction manager decides the branch. */
