@@ -15,6 +15,7 @@ import io.epona.system.simulation.world.VirtualScheduler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Runs the real switchover and promotion of all shards on simulated sites. Its methods run in a coroutine. */
 final class ShardCommands {
@@ -34,10 +35,24 @@ final class ShardCommands {
     ShardCommands(VirtualScheduler scheduler, List<SimulatedSitePair> pairs, int site, int diesAfter) {
         this.scheduler = scheduler;
         remainingSteps = diesAfter;
-        ports = pairs.stream()
-                .<ShardPort>map(pair ->
-                        (step, cut) -> call(pair.sites().get(step.isForPrimary() ? 1 - site : site), step, cut))
+        ports = IntStream.range(0, pairs.size())
+                .mapToObj(index -> port(pairs.get(index), site, "pair" + index))
                 .toList();
+    }
+
+    /** A rejection names the port, and must read the same in each run of a seed. */
+    private ShardPort port(SimulatedSitePair pair, int site, String name) {
+        return new ShardPort() {
+            @Override
+            public ShardStep.Result call(ShardStep step, ShardCut cut) throws IOException, RequestRejectedException {
+                return ShardCommands.this.call(pair.sites().get(step.isForPrimary() ? 1 - site : site), step, cut);
+            }
+
+            @Override
+            public String toString() {
+                return name;
+            }
+        };
     }
 
     ShardedSwitchover switchover() {
