@@ -41,7 +41,7 @@ import io.epona.broker.effects.SubscriptionDeletedDecoder;
 import io.epona.broker.effects.TransactionCommittedDecoder;
 import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.ExternalBody;
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryAttributes;

@@ -3,7 +3,7 @@ package io.epona.broker.recovery;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.effects.PendingIndexedDecoder;
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.PackedEntries;
 import io.epona.broker.message.queue.QueueEntryAttributes;

@@ -2,7 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.RedeliveryCause;
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;

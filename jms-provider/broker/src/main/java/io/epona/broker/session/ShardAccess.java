@@ -4,7 +4,7 @@ import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;

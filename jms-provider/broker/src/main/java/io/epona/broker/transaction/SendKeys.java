@@ -1,7 +1,7 @@
 package io.epona.broker.transaction;
 
 import io.epona.broker.destination.SendDestination;
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.epona.broker.destination.delivery;
 
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;

@@ -3,7 +3,7 @@ package io.epona.broker.destination.delivery;
 import io.epona.broker.destination.delivery.DeadLetterMover.DeadLetterCause;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.DeliveryHistory;
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryAttributes;

@@ -2,7 +2,7 @@ package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendDestinationRegistry;
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.NewQueueEntry;
 import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.message.selector.MessagePropertyReader;

@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.collections.LongRowHashTable;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;

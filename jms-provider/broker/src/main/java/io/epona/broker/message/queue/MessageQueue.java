@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.recall.CrashSuspects;
 import java.util.Arrays;

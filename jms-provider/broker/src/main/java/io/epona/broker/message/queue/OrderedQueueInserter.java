@@ -1,5 +1,7 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.MessageGroupKey;
+
 /** Inserts messages into a queue in number order. This moves other entries, so none may be in flight. */
 public final class OrderedQueueInserter {
     private OrderedQueueInserter() {}

@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.MessageGroupKey;
 import java.nio.ByteBuffer;
 import org.agrona.DirectBuffer;
 

@@ -1,6 +1,7 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.DeliveryHistory;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.collections.DeadlineHeap;
 import java.util.function.IntConsumer;
 

@@ -1,6 +1,7 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.DeliveryHistory;
+import io.epona.broker.message.MessageGroupKey;
 
 /** Rebuilds one queue from journal records, which may be replayed out of message order and more than once. */
 public final class QueueRecovery {

@@ -1,6 +1,6 @@
 package io.epona.broker.message.selector;
 
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.protocol.GroupHash;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.ValueReader;

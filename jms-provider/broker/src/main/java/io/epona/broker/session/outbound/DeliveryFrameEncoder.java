@@ -2,7 +2,7 @@ package io.epona.broker.session.outbound;
 
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.DeliveryHistory;
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.protocol.MessageBatch;

@@ -1,7 +1,7 @@
 package io.epona.broker.transaction.large;
 
 import io.epona.broker.destination.SendDestination;
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;

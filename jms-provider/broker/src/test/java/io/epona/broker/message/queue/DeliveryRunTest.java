@@ -3,6 +3,7 @@ package io.epona.broker.message.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.collections.DeadlineHeap;
 import java.util.ArrayList;
 import java.util.Collections;

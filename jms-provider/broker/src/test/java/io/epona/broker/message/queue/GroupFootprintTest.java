@@ -3,6 +3,7 @@ package io.epona.broker.message.queue;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.testing.Extended;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

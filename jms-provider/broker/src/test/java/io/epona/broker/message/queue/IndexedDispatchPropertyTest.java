@@ -2,6 +2,7 @@ package io.epona.broker.message.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.SelectorQueueFixture.Delivery;
 import io.epona.broker.message.selector.RandomSelectors;
 import io.epona.broker.message.selector.SampleMessage;

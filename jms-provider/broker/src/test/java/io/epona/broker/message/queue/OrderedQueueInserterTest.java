@@ -2,6 +2,7 @@ package io.epona.broker.message.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.broker.message.MessageGroupKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

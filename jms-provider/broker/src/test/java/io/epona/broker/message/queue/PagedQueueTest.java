@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.message.DeliveryHistory;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.page.SimulatedScratchFile;
 import io.epona.buffer.NioBuffer;

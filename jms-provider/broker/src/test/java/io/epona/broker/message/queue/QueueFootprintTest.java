@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.testing.Extended;
 import java.util.ArrayList;

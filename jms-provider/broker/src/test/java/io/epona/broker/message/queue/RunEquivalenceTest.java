@@ -2,6 +2,7 @@ package io.epona.broker.message.queue;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;

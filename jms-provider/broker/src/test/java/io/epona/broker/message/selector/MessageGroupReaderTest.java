@@ -2,7 +2,7 @@ package io.epona.broker.message.selector;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.broker.message.queue.MessageGroupKey;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.GroupHash;
 import io.epona.protocol.message.EncodedMessage;

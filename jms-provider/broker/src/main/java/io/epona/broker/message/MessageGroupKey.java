@@ -1,4 +1,4 @@
-package io.epona.broker.message.queue;
+package io.epona.broker.message;
 
 /**
  * Packs a queue entry's message group into a long: a key hashed from the group id, and flags in the lowest bits. Groups
@@ -36,7 +36,7 @@ public final class MessageGroupKey {
         return (group & FIRST) != 0;
     }
 
-    static long withFirst(long group, boolean isFirst) {
+    public static long withFirst(long group, boolean isFirst) {
         return isFirst ? group | FIRST : group & ~FIRST;
     }
 
@@ -45,16 +45,16 @@ public final class MessageGroupKey {
         return group & KEY_MASK;
     }
 
-    static boolean isClosing(long group) {
+    public static boolean isClosing(long group) {
         return (group & CLOSING) != 0;
     }
 
     /** Whether an XA branch has consumed the message. */
-    static boolean isHeld(long group) {
+    public static boolean isHeld(long group) {
         return (group & HELD) != 0;
     }
 
-    static long withHeld(long group, boolean isHeld) {
+    public static long withHeld(long group, boolean isHeld) {
         return isHeld ? group | HELD : group & ~HELD;
     }
 }
