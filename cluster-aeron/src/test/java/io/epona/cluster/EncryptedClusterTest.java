@@ -16,7 +16,7 @@ import io.epona.harness.CommandResult;
 import io.epona.harness.Jdk;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
-import io.epona.testing.Extended;
+import io.epona.testing.Full;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mutual TLS and encrypted datagrams between real nodes. */
-@Extended
+@Full
 class EncryptedClusterTest {
     @TempDir
     private Path directory;

@@ -22,7 +22,7 @@ import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.server.cli.CliRun;
 import io.epona.server.shell.CliExitCode;
 import io.epona.system.proxy.FrameProxy;
-import io.epona.testing.Extended;
+import io.epona.testing.Full;
 import io.epona.tools.backup.BackupSource.SnapshotLostException;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -60,7 +60,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code epona backup} and {@code epona restore} against two embedded shards: the debits are on one, the credits on the other. */
-@Extended
+@Full
 class ShardedBackupTest {
     private static final int CUTS = Boolean.getBoolean("epona.soak") ? 100 : 4;
     private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(90);

@@ -22,7 +22,7 @@ import io.epona.journal.segment.SegmentHeader;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Durability;
 import io.epona.server.cli.CliRun;
-import io.epona.testing.Extended;
+import io.epona.testing.Full;
 import io.epona.testing.ManualBlock;
 import jakarta.jms.JMSContext;
 import jakarta.jms.XAJMSContext;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The runbooks of the loss report and of a point in time, and the offline tools on the journals of sites. */
-@Extended
+@Full
 class SiteJournalToolsTest {
     private static final int LARGE_SEGMENT = 1 << 20;
 
