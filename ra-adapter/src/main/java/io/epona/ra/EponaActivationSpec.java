@@ -74,8 +74,10 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         return isTopic && !isShared() ? 1 : maxSessions == null ? DEFAULT_SESSIONS : maxSessions;
     }
 
+    /** A window of 1 would ask for the next message only after the delivery, which costs a round trip. */
     int prefetch() {
-        return batch == null ? DEFAULT_BATCH : batch;
+        int messages = batch == null ? DEFAULT_BATCH : batch;
+        return messages == 1 ? 2 : messages;
     }
 
     /** The URI and credentials that are set on this bean itself. */

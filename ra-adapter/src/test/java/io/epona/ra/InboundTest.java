@@ -25,7 +25,9 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -191,7 +193,7 @@ class InboundTest {
 
     @Test
     void shouldCauseNoTransactionManagerWarnings() throws Exception {
-        try (TransactionManagerWarnings complaints = new TransactionManagerWarnings()) {
+        try (LoggedWarnings complaints = new LoggedWarnings("com.arjuna")) {
             deploy(new FakeEndpointFactory(server.transactions(), MANY, this::reply));
 
             send("in", "order");
@@ -272,6 +274,25 @@ class InboundTest {
         send("in", "order");
 
         assertEquals("order", receive("failed", TIMEOUT_MS));
+    }
+
+    @Test
+    void shouldFetchAheadButLeaveNothingBehindAHungInstance() throws Exception {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        send("in", "hangs", "1", "2");
+        try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            deploy(new FakeEndpointFactory(server.transactions(), MANY, message -> released.join()));
+            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+            while (admin.queue("in").inFlight() < 3) {
+                assertTrue(System.nanoTime() - deadlineNs < 0, "the next messages are not fetched");
+            }
+
+            deploy(new FakeEndpointFactory(server.transactions(), MANY, this::note));
+
+            assertEquals(Set.of("1", "2"), Set.of(nextReceived(), nextReceived()));
+        } finally {
+            released.complete(null);
+        }
     }
 
     @Test

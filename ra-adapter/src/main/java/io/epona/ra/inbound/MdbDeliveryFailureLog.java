@@ -4,6 +4,8 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
+import jakarta.resource.spi.UnavailableException;
+import java.util.Arrays;
 
 /**
  * Logs the failures that prevent delivery to a bean, throttled to the 1st, 10th, 100th, ... repetition. Thread-safe.
@@ -35,14 +37,32 @@ public final class MdbDeliveryFailureLog {
     }
 
     private static String remedy(Exception cause) {
-        String code = kind(cause);
-        if (ErrorCode.CONNECT_FAILED.label().equals(code)) {
-            return "; start the broker, or correct url of the resource adapter or the bean";
-        } else if (ErrorCode.AUTHENTICATION_FAILED.label().equals(code)
-                || ErrorCode.AUTHENTICATION_REQUIRED.label().equals(code)) {
-            return "; correct userName and password of the resource adapter or the bean";
+        if (cause instanceof UnavailableException) {
+            return "; enlarge the server's pool of message-driven beans, or start the bean's delivery";
         }
-        return "";
+        return Arrays.stream(ErrorCode.values())
+                .filter(code -> code.label().equals(kind(cause)))
+                .map(MdbDeliveryFailureLog::remedy)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static String remedy(ErrorCode code) {
+        return switch (code) {
+            case CONNECT_FAILED, NOT_EPONA -> "; start the broker, or correct url of the resource adapter or the bean";
+            case TLS_FAILED -> "; correct the scheme and the TLS options in url of the resource adapter or the bean";
+            case AUTHENTICATION_FAILED, AUTHENTICATION_REQUIRED ->
+                "; correct userName and password of the resource adapter or the bean";
+            case NOT_AUTHORIZED -> "; allow it in the broker's permissions file, or give the bean another userName";
+            case NO_SUCH_DESTINATION -> "; run epona destinations create, or correct the bean's destination";
+            case CLIENT_ID_IN_USE -> "; give each bean its own clientId, or set shareSubscriptions=true";
+            case SUBSCRIPTION_IN_USE, SUBSCRIPTION_MISMATCH ->
+                "; give the bean another subscriptionName, or the topic and selector of the other subscribers";
+            case INVALID_SELECTOR -> "; correct messageSelector of the bean";
+            case INVALID_PROPERTY -> "; correct maxDeliveries, redeliveryDelayMs or deadLetterQueue of the bean";
+            case QUOTA_EXCEEDED -> "; raise the user's quota, or lower maxSessions of the bean";
+            default -> "";
+        };
     }
 
     private static String kind(Exception cause) {

@@ -1,13 +1,13 @@
 package io.epona.ra.inbound;
 
 import io.epona.jms.EponaRuntime;
-import io.epona.jms.admin.EponaAdmin;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.recovery.MdbXaResourceFactory;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
+import jakarta.jms.ResourceAllocationException;
 import jakarta.jms.XAConnection;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.InvalidPropertyException;
@@ -15,9 +15,7 @@ import jakarta.resource.spi.UnavailableException;
 import jakarta.resource.spi.endpoint.MessageEndpoint;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 import javax.naming.NamingException;
 import javax.transaction.xa.XAResource;
@@ -48,6 +46,7 @@ public final class MdbEndpointActivation {
     private final ClassLoader contextClassLoader = Thread.currentThread().getContextClassLoader();
 
     private final MdbDeliveryFailureLog failures;
+    private final MdbRedeliverySettings redelivery;
     private final MdbStopSignal stop = new MdbStopSignal();
     private final List<MdbDeliverySession> sessions = new ArrayList<>();
     private XAConnection connection;
@@ -69,6 +68,7 @@ public final class MdbEndpointActivation {
         this.declared = declared;
         name = declared.name();
         failures = new MdbDeliveryFailureLog(name);
+        redelivery = new MdbRedeliverySettings(name, config);
         lookupsLeft = config.isDurable() ? DURABLE_LOOKUP_RETRIES : LOOKUP_RETRIES;
     }
 
@@ -135,8 +135,7 @@ public final class MdbEndpointActivation {
                 connect();
             }
             while (sessions.size() < destination.sessionCount()) {
-                sessions.add(
-                        MdbDeliverySession.open(connection, destination, endpoints, name, stop, failures, resources));
+                addSession();
             }
             failures.reportResumed();
             return !isAwaitingBinding();
@@ -145,8 +144,12 @@ public final class MdbEndpointActivation {
                 failures.report("server has no instance of the bean", e);
             }
         } catch (JMSException | ResourceException | NamingException | RuntimeException e) {
-            failures.report("bean gets no messages", e);
-            close();
+            if (e instanceof ResourceAllocationException && !sessions.isEmpty()) {
+                failures.report("bean has fewer sessions than maxSessions", e);
+            } else {
+                failures.report("bean gets no messages", e);
+                close();
+            }
         }
         return false;
     }
@@ -188,7 +191,7 @@ public final class MdbEndpointActivation {
         ConnectionParameters common = config.connectionParameters();
         String clientId = config.connectionClientId();
         ConnectionParameters parameters = clientId == null ? common : common.withClientId(clientId);
-        configureRedelivery(parameters);
+        redelivery.apply(common.withClientId(null), destination.destination());
         resources = xaResources.wrapperFor(common, endpoints.getClass().getClassLoader());
         connection = parameters
                 .withPrefetch(config.prefetch())
@@ -198,7 +201,17 @@ public final class MdbEndpointActivation {
         XAConnection connected = connection;
         connection.setExceptionListener(failure -> runInNewThread(() -> reopen(connected, failure)));
         connection.start();
-        LOG.info("bean is connected: bean={} destination={} {}", name, destination.destination(), parameters);
+    }
+
+    private void addSession() throws JMSException, ResourceException, NamingException {
+        sessions.add(MdbDeliverySession.open(connection, destination, endpoints, name, stop, failures, resources));
+        if (sessions.size() == 1) {
+            LOG.info(
+                    "bean is connected: bean={} destination={} {}",
+                    name,
+                    destination.destination(),
+                    config.connectionParameters());
+        }
     }
 
     /** Reconnects after the client has reported that the connection failed permanently. */
@@ -207,29 +220,6 @@ public final class MdbEndpointActivation {
             failures.report("bean gets no messages", failure);
             close();
             start();
-        }
-    }
-
-    private void configureRedelivery(ConnectionParameters parameters) throws JMSException {
-        Map<String, String> properties = new HashMap<>();
-        put(properties, "maxDeliveries", config.maxDeliveries());
-        put(properties, "redeliveryDelayMs", config.redeliveryDelayMs());
-        put(properties, "deadLetterQueue", config.deadLetterQueue());
-        if (properties.isEmpty()) {
-            return;
-        }
-        try (EponaAdmin admin = EponaAdmin.connect(parameters.url(), parameters.userName(), parameters.password())) {
-            if (destination.destination().isQueue()) {
-                admin.setQueueProperties(destination.destination().name(), true, properties);
-            } else {
-                admin.setTopicProperties(destination.destination().name(), true, properties);
-            }
-        }
-    }
-
-    private static void put(Map<String, String> properties, String key, Object value) {
-        if (value != null) {
-            properties.put(key, value.toString());
         }
     }
 

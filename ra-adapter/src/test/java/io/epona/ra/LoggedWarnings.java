@@ -1,5 +1,6 @@
 package io.epona.ra;
 
+import io.epona.logging.AsyncLogger;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
@@ -7,18 +8,24 @@ import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 
-/** Captures the transaction manager's warnings, which a server would log. */
-final class TransactionManagerWarnings extends Handler implements AutoCloseable {
-    private final Logger logger = Logger.getLogger("com.arjuna");
+/** Captures the warnings that a server would log. */
+final class LoggedWarnings extends Handler implements AutoCloseable {
+    private final Logger logger;
     private final List<String> texts = new CopyOnWriteArrayList<>();
 
-    TransactionManagerWarnings() {
+    LoggedWarnings(String loggerName) {
+        logger = Logger.getLogger(loggerName);
         setLevel(Level.WARNING);
         logger.addHandler(this);
     }
 
     List<String> texts() {
+        AsyncLogger.flush();
         return texts;
+    }
+
+    List<String> startingWith(String start) {
+        return texts().stream().filter(text -> text.startsWith(start)).toList();
     }
 
     @Override
