@@ -108,6 +108,7 @@
         <lz4.version>1.16.0</lz4.version>
         <logback.version>1.6.8</logback.version>
         <netty.version>4.2.22.Final</netty.version>
+        <spring-jms.version>6.2.19</spring-jms.version>
         <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
         <picocli.version>4.7.7</picocli.version>
         <prometheus.version>1.10.0</prometheus.version>

@@ -28,7 +28,8 @@
             <config-property-confidential>true</config-property-confidential>
         </config-property>
         <outbound-resourceadapter>
-            <connection-definition>
+            <!-- TomEE names each connection factory after its id. -->
+            <connection-definition id="epona">
                 <managedconnectionfactory-class>io.epona.ra.EponaManagedConnectionFactory</managedconnectionfactory-class>
                 <config-property>
                     <description>The connection URI, such as epona://host1:7667,host2:7667. Default: the resource adapter's URI.</description>
@@ -51,7 +52,68 @@
                     <config-property-name>clientId</config-property-name>
                     <config-property-type>java.lang.String</config-property-type>
                 </config-property>
+                <config-property>
+                    <description>Whether sessions have local transactions and client acknowledgement outside a JTA transaction. Default: false.</description>
+                    <config-property-name>honorSessionMode</config-property-name>
+                    <config-property-type>java.lang.Boolean</config-property-type>
+                </config-property>
                 <connectionfactory-interface>jakarta.jms.ConnectionFactory</connectionfactory-interface>
+                <connectionfactory-impl-class>io.epona.ra.ServerConnectionFactory</connectionfactory-impl-class>
+                <connection-interface>java.lang.AutoCloseable</connection-interface>
+                <connection-impl-class>io.epona.ra.outbound.Lease</connection-impl-class>
+            </connection-definition>
+            <connection-definition id="epona-queues">
+                <managedconnectionfactory-class>io.epona.ra.EponaManagedQueueConnectionFactory</managedconnectionfactory-class>
+                <config-property>
+                    <config-property-name>url</config-property-name>
+                    <config-property-type>java.lang.String</config-property-type>
+                </config-property>
+                <config-property>
+                    <config-property-name>userName</config-property-name>
+                    <config-property-type>java.lang.String</config-property-type>
+                </config-property>
+                <config-property>
+                    <config-property-name>password</config-property-name>
+                    <config-property-type>java.lang.String</config-property-type>
+                    <config-property-confidential>true</config-property-confidential>
+                </config-property>
+                <config-property>
+                    <config-property-name>clientId</config-property-name>
+                    <config-property-type>java.lang.String</config-property-type>
+                </config-property>
+                <config-property>
+                    <config-property-name>honorSessionMode</config-property-name>
+                    <config-property-type>java.lang.Boolean</config-property-type>
+                </config-property>
+                <connectionfactory-interface>jakarta.jms.QueueConnectionFactory</connectionfactory-interface>
+                <connectionfactory-impl-class>io.epona.ra.ServerConnectionFactory</connectionfactory-impl-class>
+                <connection-interface>java.lang.AutoCloseable</connection-interface>
+                <connection-impl-class>io.epona.ra.outbound.Lease</connection-impl-class>
+            </connection-definition>
+            <connection-definition id="epona-topics">
+                <managedconnectionfactory-class>io.epona.ra.EponaManagedTopicConnectionFactory</managedconnectionfactory-class>
+                <config-property>
+                    <config-property-name>url</config-property-name>
+                    <config-property-type>java.lang.String</config-property-type>
+                </config-property>
+                <config-property>
+                    <config-property-name>userName</config-property-name>
+                    <config-property-type>java.lang.String</config-property-type>
+                </config-property>
+                <config-property>
+                    <config-property-name>password</config-property-name>
+                    <config-property-type>java.lang.String</config-property-type>
+                    <config-property-confidential>true</config-property-confidential>
+                </config-property>
+                <config-property>
+                    <config-property-name>clientId</config-property-name>
+                    <config-property-type>java.lang.String</config-property-type>
+                </config-property>
+                <config-property>
+                    <config-property-name>honorSessionMode</config-property-name>
+                    <config-property-type>java.lang.Boolean</config-property-type>
+                </config-property>
+                <connectionfactory-interface>jakarta.jms.TopicConnectionFactory</connectionfactory-interface>
                 <connectionfactory-impl-class>io.epona.ra.ServerConnectionFactory</connectionfactory-impl-class>
                 <connection-interface>java.lang.AutoCloseable</connection-interface>
                 <connection-impl-class>io.epona.ra.outbound.Lease</connection-impl-class>

@@ -35,7 +35,7 @@ import javax.security.auth.Subject;
  *
  * <p>The server sets the properties first; thread-safe after that.
  */
-public final class EponaManagedConnectionFactory
+public class EponaManagedConnectionFactory
         implements ManagedConnectionFactory, ValidatingManagedConnectionFactory, ResourceAdapterAssociation {
     private static final long serialVersionUID = 1L;
 
@@ -44,8 +44,12 @@ public final class EponaManagedConnectionFactory
     private String userName;
     private String password;
     private String clientId;
+    private Boolean honorSessionMode;
     /** Whether the broker rejected the server's recovery credentials, so that the configured ones are tried first. */
     private transient volatile boolean isRecoveredAsConfigured;
+
+    /** Creates a factory whose properties are not set. */
+    public EponaManagedConnectionFactory() {}
 
     /** The connection URI, null for the resource adapter's. */
     public String getUrl() {
@@ -85,6 +89,23 @@ public final class EponaManagedConnectionFactory
     /** Sets the JMS client id. */
     public void setClientId(String newClientId) {
         clientId = newClientId;
+    }
+
+    /**
+     * Whether sessions have local transactions and client acknowledgement outside a JTA transaction. Otherwise they send and
+     * acknowledge at once, as Jakarta EE specifies. Null means false.
+     */
+    public Boolean getHonorSessionMode() {
+        return honorSessionMode;
+    }
+
+    /** See {@link #getHonorSessionMode}. */
+    public void setHonorSessionMode(Boolean newHonorSessionMode) {
+        honorSessionMode = newHonorSessionMode;
+    }
+
+    boolean honorsSessionMode() {
+        return Boolean.TRUE.equals(honorSessionMode);
     }
 
     @Override
@@ -259,6 +280,8 @@ public final class EponaManagedConnectionFactory
     @Override
     public boolean equals(Object other) {
         return other instanceof EponaManagedConnectionFactory that
+                && getClass() == that.getClass()
+                && honorsSessionMode() == that.honorsSessionMode()
                 && Objects.equals(url, that.url)
                 && Objects.equals(userName, that.userName)
                 && Objects.equals(password, that.password)

@@ -57,7 +57,8 @@ public final class ServerConnectionFactory
         this.factory = factory;
         this.defaults = defaults;
         this.connections = connections;
-        this.source = new PooledConnectionSource(factory, connections, factory::transactions);
+        this.source =
+                new PooledConnectionSource(factory, connections, factory::transactions, factory.honorsSessionMode());
     }
 
     private Object readResolve() {

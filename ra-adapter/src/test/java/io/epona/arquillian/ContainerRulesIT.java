@@ -82,12 +82,15 @@ class ContainerRulesIT {
     }
 
     @Test
-    void shouldIgnoreTheSessionModeOutsideATransaction() {
+    void shouldHonorTheSessionModeOutsideATransaction() {
         try (JMSContext context = server.factory.createContext(JMSContext.SESSION_TRANSACTED)) {
-            context.createProducer().send(context.createQueue("uncommitted"), "sent at once");
+            context.createProducer().send(context.createQueue("local"), "rolled back");
+            context.rollback();
+            context.createProducer().send(context.createQueue("local"), "committed");
+            context.commit();
         }
 
-        assertEquals("sent at once", receive("uncommitted"));
+        assertEquals("committed", receive("local"));
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.epona.jms.EponaConnectionFactory;
 import jakarta.jms.Connection;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.IllegalStateRuntimeException;
+import jakarta.jms.InvalidClientIDException;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -313,5 +314,26 @@ class OutboundTest {
             }
             before.destroy();
         }
+    }
+
+    @Test
+    void shouldFreeTheClientIdOnceTheConnectionIsBackInThePool() throws Exception {
+        EponaManagedConnectionFactory named = server.newFactory();
+        named.setClientId("shop");
+        ServerConnectionFactory factory = server.pool(named, TransactionSupportLevel.XATransaction);
+        EponaConnectionFactory other = new EponaConnectionFactory(broker.uri() + "?clientId=shop");
+
+        send(factory, "out", "1");
+        other.createConnection().close();
+        server.transactions().begin();
+        send(factory, "out", "2");
+        server.transactions().commit();
+        try (Connection holder = other.createConnection()) {
+            holder.start();
+            assertThrows(InvalidClientIDException.class, () -> send(factory, "out", "rejected"));
+        }
+        send(factory, "out", "3");
+
+        assertEquals(List.of("1", "2", "3"), List.of(receive("out"), receive("out"), receive("out")));
     }
 }

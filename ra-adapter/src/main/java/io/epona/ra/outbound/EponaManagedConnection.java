@@ -93,9 +93,10 @@ public final class EponaManagedConnection implements ManagedConnection {
 
     @Override
     public void associateConnection(Object connection) throws ResourceException {
-        if (!(connection instanceof Lease lease)) {
+        if (!(connection instanceof Lease handle)) {
             throw new ResourceException("connection is not Epona's: class=" + connection);
         }
+        Lease lease = handle.unwrap(handle);
         EponaManagedConnection former = lease.connection();
         if (former != null) {
             former.leases.remove(lease);

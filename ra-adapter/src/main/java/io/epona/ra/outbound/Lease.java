@@ -5,13 +5,24 @@ import jakarta.jms.JMSException;
 /**
  * The connection handle of Jakarta Connectors: one use of a managed connection, which ends when it is released or the server
  * takes the connection back. Applications never see it. Thread-safe.
+ *
+ * <p>The class is not final, because TomEE wraps each handle in a generated subclass that forwards only public methods.
  */
-public final class Lease implements AutoCloseable {
+public class Lease implements AutoCloseable {
     private volatile EponaManagedConnection connection;
     private volatile JmsExceptionTranslator.Action closeSession = this::release;
 
+    /** Only kept reachable: TomEE destroys a connection as leaked once its wrapper is garbage-collected. */
+    private volatile Lease wrapper;
+
     Lease(EponaManagedConnection connection) {
         this.connection = connection;
+    }
+
+    /** Returns the lease itself, also if it is called on the server's wrapper, which is the argument. */
+    public Lease unwrap(Lease allocated) {
+        wrapper = allocated;
+        return this;
     }
 
     /** Null once the lease has ended. */

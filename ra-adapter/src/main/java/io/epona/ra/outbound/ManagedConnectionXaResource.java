@@ -29,7 +29,7 @@ final class ManagedConnectionXaResource implements XAResource {
     /** The branch between {@link #start} and {@link #end}, else null. */
     private BranchXid active;
 
-    private int timeoutSeconds;
+    private volatile int timeoutSeconds;
 
     /** Opens the first physical connection. */
     ManagedConnectionXaResource(Supplier<PhysicalConnection> connector) {
@@ -43,15 +43,15 @@ final class ManagedConnectionXaResource implements XAResource {
     }
 
     /**
-     * Returns the physical connection for a new user. Opens another if an earlier user still pins the current one.
+     * Returns the physical connection for a new user. Opens another if the current one is retired, or still pinned.
      *
      * @throws JMSRuntimeException if connecting fails
      */
     synchronized PhysicalConnection checkOut() {
         if (!own.checkOut()) {
-            PhysicalConnection pinned = own;
+            PhysicalConnection former = own;
             own = connector.get();
-            pinned.detach();
+            former.detach();
         }
         return own;
     }
@@ -162,7 +162,7 @@ final class ManagedConnectionXaResource implements XAResource {
 
     @Override
     public int getTransactionTimeout() throws XAException {
-        return own.resource().getTransactionTimeout();
+        return own.isRetired() ? timeoutSeconds : own.resource().getTransactionTimeout();
     }
 
     @Override

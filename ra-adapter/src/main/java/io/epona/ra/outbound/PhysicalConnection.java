@@ -5,6 +5,7 @@ import io.epona.jms.destination.EponaDestination;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import jakarta.jms.Destination;
+import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import java.lang.ref.ReferenceQueue;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -23,7 +25,9 @@ import javax.transaction.xa.Xid;
  *
  * <p>Consumers and temporary destinations cannot move to another connection, so the application's session or connection pins
  * the one that has them. If the pool wants to reuse a connection that is still pinned, it detaches it and opens a replacement; the
- * last pin then closes it. Thread-safe.
+ * last pin then closes it.
+ *
+ * <p>A connection with a client id is closed instead of being pooled, so that others can take the id. Thread-safe.
  */
 final class PhysicalConnection {
     private static final AsyncLogger LOG = AsyncLogger.of(PhysicalConnection.class);
@@ -32,7 +36,9 @@ final class PhysicalConnection {
     private final XAResource resource;
     private final Set<Pin> pins = new HashSet<>();
     private final Map<EponaDestination, JmsExceptionTranslator.Action> temporaries = new HashMap<>();
-    private State state = State.CHECKED_OUT;
+    private final Set<JMSContext> locals = ConcurrentHashMap.newKeySet();
+    private final boolean hasClientId;
+    private volatile State state = State.CHECKED_OUT;
 
     private volatile Consumer<JMSException> onFailure;
     private volatile boolean isBroken;
@@ -44,6 +50,8 @@ final class PhysicalConnection {
     private enum State {
         CHECKED_OUT,
         POOLED,
+        /** Closed to free its client id. The managed connection stays valid, and connects again for its next user. */
+        RETIRED,
         DETACHED
     }
 
@@ -70,10 +78,11 @@ final class PhysicalConnection {
         this.onFailure = onFailure;
         try {
             context.setAutoStart(false);
+            hasClientId = context.getClientID() != null;
             resource = context.getXAResource();
             context.setExceptionListener(this::fail);
         } catch (JMSRuntimeException e) {
-            close();
+            close(context);
             throw e;
         }
     }
@@ -84,7 +93,11 @@ final class PhysicalConnection {
     }
 
     boolean hasFailed() {
-        return isBroken || context.hasFailed();
+        return isBroken || context.hasFailed() && !isRetired();
+    }
+
+    boolean isRetired() {
+        return state == State.RETIRED;
     }
 
     PoolableXAContext context() {
@@ -114,6 +127,20 @@ final class PhysicalConnection {
         }
     }
 
+    /** Opens a session with its own mode, which is closed at the latest before the next user gets the connection. */
+    JMSContext openLocal(int mode) {
+        JMSContext local = context.createContext(mode);
+        local.setAutoStart(false);
+        locals.add(local);
+        return local;
+    }
+
+    void closeLocal(JMSContext local) {
+        if (locals.remove(local)) {
+            close(local);
+        }
+    }
+
     /** Registers a temporary destination for deletion before the next user gets the connection. */
     synchronized void addTemporary(Destination destination, JmsExceptionTranslator.Action delete) {
         temporaries.keySet().removeIf(EponaDestination::isDeleted);
@@ -137,7 +164,7 @@ final class PhysicalConnection {
         returningUser = thread;
     }
 
-    /** Takes the connection out of the pool; false if it is pinned by someone other than the caller. */
+    /** Takes the connection out of the pool; false if it is retired, or pinned by someone other than the caller. */
     synchronized boolean checkOut() {
         if (state == State.POOLED && (pins.isEmpty() || returningUser == Thread.currentThread() && branch == null)) {
             enter(State.CHECKED_OUT);
@@ -147,7 +174,7 @@ final class PhysicalConnection {
 
     /** Returns the connection to the pool. It is reset as soon as it has no pin. */
     synchronized void checkIn() {
-        if (state != State.DETACHED) {
+        if (state == State.CHECKED_OUT) {
             enter(State.POOLED);
         }
     }
@@ -160,10 +187,17 @@ final class PhysicalConnection {
 
     private void enter(State next) {
         state = next;
-        if (pins.isEmpty() && next == State.POOLED) {
+        if (!pins.isEmpty() || next == State.CHECKED_OUT) {
+            return;
+        }
+        locals.forEach(this::closeLocal);
+        if (next != State.POOLED) {
+            close(context);
+        } else if (hasClientId) {
+            state = State.RETIRED;
+            close(context);
+        } else {
             reset();
-        } else if (pins.isEmpty() && next == State.DETACHED) {
-            close();
         }
     }
 
@@ -187,10 +221,10 @@ final class PhysicalConnection {
         }
     }
 
-    private void close() {
-        boolean hadFailed = hasFailed();
+    private void close(JMSContext closed) {
+        boolean hadFailed = context.hasFailed();
         try {
-            context.close();
+            closed.close();
         } catch (JMSRuntimeException e) {
             if (!hadFailed) {
                 LOG.warn("pooled connection did not close cleanly: cause={}", e.getMessage());

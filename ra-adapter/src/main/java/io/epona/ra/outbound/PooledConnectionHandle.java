@@ -66,7 +66,7 @@ public final class PooledConnectionHandle implements XAQueueConnection, XATopicC
 
     private synchronized PooledSessionHandle open(SessionMessagingDomain sessionKind, int mode) throws JMSException {
         checkOpen();
-        source.checkMode(mode);
+        source.modes().check(mode);
         if (session != null) {
             throw new IllegalStateException(
                     "a connection has one session at a time in a Jakarta EE server: close the other one first");
@@ -74,7 +74,7 @@ public final class PooledConnectionHandle implements XAQueueConnection, XATopicC
         if (temporaries != null && temporaries.connection().hasFailed()) {
             releaseTemporaries();
         }
-        PooledSessionHandle opened = new PooledSessionHandle(this, sessionKind, mode);
+        PooledSessionHandle opened = new PooledSessionHandle(this, sessionKind, source.modes(), mode);
         opened.binding().open(temporaries == null ? null : temporaries.connection());
         session = opened;
         if (isStarted) {
@@ -122,7 +122,7 @@ public final class PooledConnectionHandle implements XAQueueConnection, XATopicC
 
     @Override
     public Session createSession(boolean isTransacted, int mode) throws JMSException {
-        return open(domain, isTransacted ? Session.SESSION_TRANSACTED : mode);
+        return open(domain, SessionModePolicy.modeOf(isTransacted, mode));
     }
 
     @Override
@@ -137,12 +137,12 @@ public final class PooledConnectionHandle implements XAQueueConnection, XATopicC
 
     @Override
     public QueueSession createQueueSession(boolean isTransacted, int mode) throws JMSException {
-        return open(SessionMessagingDomain.QUEUES, isTransacted ? Session.SESSION_TRANSACTED : mode);
+        return open(SessionMessagingDomain.QUEUES, SessionModePolicy.modeOf(isTransacted, mode));
     }
 
     @Override
     public TopicSession createTopicSession(boolean isTransacted, int mode) throws JMSException {
-        return open(SessionMessagingDomain.TOPICS, isTransacted ? Session.SESSION_TRANSACTED : mode);
+        return open(SessionMessagingDomain.TOPICS, SessionModePolicy.modeOf(isTransacted, mode));
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.epona.ra.outbound;
 
 import io.epona.logging.AsyncLogger;
 import jakarta.jms.JMSException;
-import jakarta.jms.Session;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ConnectionManager;
 import jakarta.resource.spi.ConnectionRequestInfo;
@@ -20,13 +19,16 @@ public final class PooledConnectionSource {
     private final ManagedConnectionFactory factory;
     private final ConnectionManager pool;
     private final Supplier<TransactionSynchronizationRegistry> transactions;
+    private final SessionModePolicy modes;
     private final ReferenceQueue<Object> leaks = new ReferenceQueue<>();
 
     /** @param transactions supplies null where there is no transaction manager */
     public PooledConnectionSource(
             ManagedConnectionFactory factory,
             ConnectionManager pool,
-            Supplier<TransactionSynchronizationRegistry> transactions) {
+            Supplier<TransactionSynchronizationRegistry> transactions,
+            boolean honorsSessionMode) {
+        this.modes = new SessionModePolicy(honorsSessionMode, !(pool instanceof UnpooledConnectionAllocator));
         this.factory = factory;
         this.pool = pool;
         this.transactions = transactions;
@@ -39,7 +41,8 @@ public final class PooledConnectionSource {
             ((PhysicalConnection.Pin) leak).release();
         }
         try {
-            return (Lease) pool.allocateConnection(factory, request);
+            Lease handle = (Lease) pool.allocateConnection(factory, request);
+            return handle.unwrap(handle);
         } catch (ResourceException e) {
             throw JmsExceptionTranslator.unwrapped(e);
         }
@@ -54,15 +57,8 @@ public final class PooledConnectionSource {
         return connection.pin(owner, leaks);
     }
 
-    /** In a server, local transactions and client acknowledgement are ignored. Outside one they are rejected. */
-    void checkMode(int mode) throws JMSException {
-        if (mode < Session.SESSION_TRANSACTED || mode > Session.DUPS_OK_ACKNOWLEDGE) {
-            throw new JMSException("session mode not allowed: mode=" + mode + " allowed=0..3");
-        } else if (pool instanceof UnpooledConnectionAllocator
-                && (mode == Session.SESSION_TRANSACTED || mode == Session.CLIENT_ACKNOWLEDGE)) {
-            throw new JMSException("the resource adapter has no local transactions or client acknowledgement: mode="
-                    + mode + " remedy=\"outside a server use io.epona.jms.EponaConnectionFactory\"");
-        }
+    SessionModePolicy modes() {
+        return modes;
     }
 
     /** Identifies the calling thread's transaction; null if it has none. */

@@ -1,8 +1,6 @@
 package io.epona.ra.outbound;
 
 import jakarta.jms.Destination;
-import jakarta.jms.IllegalStateException;
-import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
@@ -13,51 +11,35 @@ import jakarta.jms.TopicSubscriber;
 
 /** A consumer of the classic API, on the connection that its session has pinned. Single-threaded, like a session. */
 final class PooledConsumerHandle implements QueueReceiver, TopicSubscriber {
-    private final PooledSessionHandle session;
-    private final JMSConsumer consumer;
+    private final RebindingPooledConsumer consumer;
     private final Destination destination;
     private final boolean isNoLocal;
-    private volatile boolean isClosed;
 
-    PooledConsumerHandle(
-            PooledSessionHandle session, JMSConsumer consumer, Destination destination, boolean isNoLocal) {
-        this.session = session;
+    PooledConsumerHandle(RebindingPooledConsumer consumer, Destination destination, boolean isNoLocal) {
+
         this.consumer = consumer;
         this.destination = destination;
         this.isNoLocal = isNoLocal;
     }
 
-    private JMSConsumer consumer() throws JMSException {
-        if (isClosed) {
-            throw new IllegalStateException("consumer is closed");
-        }
-        return consumer;
-    }
-
-    private JMSConsumer enlisted() throws JMSException {
-        consumer();
-        session.context();
-        return consumer;
-    }
-
     @Override
     public Message receive() throws JMSException {
-        return JmsExceptionTranslator.get(() -> enlisted().receive());
+        return JmsExceptionTranslator.get(() -> consumer.enlisted().receive());
     }
 
     @Override
     public Message receive(long timeoutMs) throws JMSException {
-        return JmsExceptionTranslator.get(() -> enlisted().receive(timeoutMs));
+        return JmsExceptionTranslator.get(() -> consumer.enlisted().receive(timeoutMs));
     }
 
     @Override
     public Message receiveNoWait() throws JMSException {
-        return JmsExceptionTranslator.get(() -> enlisted().receiveNoWait());
+        return JmsExceptionTranslator.get(() -> consumer.enlisted().receiveNoWait());
     }
 
     @Override
     public String getMessageSelector() throws JMSException {
-        return JmsExceptionTranslator.get(() -> consumer().getMessageSelector());
+        return JmsExceptionTranslator.get(() -> consumer.settings().getMessageSelector());
     }
 
     @Override
@@ -72,28 +54,24 @@ final class PooledConsumerHandle implements QueueReceiver, TopicSubscriber {
 
     @Override
     public Queue getQueue() throws JMSException {
-        consumer();
+        consumer.settings();
         return (Queue) destination;
     }
 
     @Override
     public Topic getTopic() throws JMSException {
-        consumer();
+        consumer.settings();
         return (Topic) destination;
     }
 
     @Override
     public boolean getNoLocal() throws JMSException {
-        consumer();
+        consumer.settings();
         return isNoLocal;
     }
 
     @Override
     public void close() throws JMSException {
-        if (!isClosed) {
-            isClosed = true;
-            session.closed(this);
-            JmsExceptionTranslator.run(consumer::close);
-        }
+        consumer.close();
     }
 }

@@ -1,6 +1,7 @@
 package io.epona.ra.outbound;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import jakarta.jms.Destination;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSProducer;
@@ -94,6 +95,8 @@ final class PooledJmsContextHandle {
             case "start" -> run(connection::start);
             case "commit" -> run(session::commit);
             case "rollback" -> run(session::rollback);
+            case "recover" -> run(session::recover);
+            case "acknowledge" -> run(session.mode()::acknowledge);
             case "getTransacted" -> session.getTransacted();
             case "getSessionMode" -> session.getAcknowledgeMode();
             case "getAutoStart" -> isAutoStarting;
@@ -104,7 +107,8 @@ final class PooledJmsContextHandle {
             case "createBrowser" -> browser((QueueBrowser) call(session.pinnedContext(), method, arguments));
             default ->
                 method.getReturnType() == JMSConsumer.class
-                        ? consumer((JMSConsumer) call(session.pinnedContext(), method, arguments))
+                        ? consumer(new RebindingPooledConsumer(session, (Destination) arguments[0], context ->
+                                (JMSConsumer) call(context, method, arguments)))
                         : call(session.context(), method, arguments);
         };
     }
@@ -122,18 +126,14 @@ final class PooledJmsContextHandle {
         return browser;
     }
 
-    private JMSConsumer consumer(JMSConsumer consumer) throws JMSException {
-        session.opened(consumer);
+    private JMSConsumer consumer(RebindingPooledConsumer consumer) throws JMSException {
         if (isAutoStarting) {
             connection.start();
         }
-        return proxy(JMSConsumer.class, (proxy, method, arguments) -> {
-            if (method.getName().equals("close")) {
-                session.closed(consumer);
-            } else {
-                session.context();
-            }
-            return call(consumer, method, arguments);
+        return proxy(JMSConsumer.class, (proxy, method, arguments) -> switch (method.getName()) {
+            case "close" -> run(consumer::close);
+            case "getMessageSelector" -> call(consumer.settings(), method, arguments);
+            default -> call(consumer.enlisted(), method, arguments);
         });
     }
 }

@@ -30,11 +30,12 @@ import jakarta.jms.TopicSubscriber;
 import jakarta.jms.XAQueueSession;
 import jakarta.jms.XATopicSession;
 import java.io.Serializable;
+import java.util.function.Function;
 import javax.transaction.xa.XAResource;
 
 /**
- * An application's session on a pooled connection. A server ignores the arguments of {@code createSession}: the session
- * takes part in the current transaction, or else sends and acknowledges immediately.
+ * An application's session on a pooled connection. It takes part in the calling thread's JTA transaction, if there
+ * is one; see {@link PooledSessionMode}.
  *
  * <p>Single-threaded, like any session.
  */
@@ -43,14 +44,18 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     private final PooledConnectionHandle connection;
     private final PooledSessionBinding binding;
     private final SessionMessagingDomain domain;
-    /** The acknowledge mode that is reported outside a transaction. */
-    private final int mode;
+    private final PooledSessionMode mode;
 
-    PooledSessionHandle(PooledConnectionHandle connection, SessionMessagingDomain domain, int mode) {
+    PooledSessionHandle(
+            PooledConnectionHandle connection, SessionMessagingDomain domain, SessionModePolicy modes, int mode) {
         this.connection = connection;
         this.binding = connection.newBinding(this::close);
         this.domain = domain;
-        this.mode = mode == Session.DUPS_OK_ACKNOWLEDGE ? mode : Session.AUTO_ACKNOWLEDGE;
+        this.mode = new PooledSessionMode(binding, modes, mode);
+    }
+
+    PooledSessionMode mode() {
+        return mode;
     }
 
     PooledSessionBinding binding() {
@@ -66,13 +71,9 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
         return binding.current().context();
     }
 
-    /** As {@link #context}, for consumers and browsers: it stays the same until the session is closed. */
+    /** As {@link #context}, for browsers and temporary destinations: it stays the same until the session is closed. */
     JMSContext pinnedContext() throws JMSException {
         return binding.pinned().context();
-    }
-
-    private boolean isInTransaction() throws JMSException {
-        return binding.isInTransaction();
     }
 
     /** Registers a consumer or browser that is closed with the session. */
@@ -87,6 +88,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     @Override
     public void close() {
         consumers.close();
+        mode.close();
         if (binding.close()) {
             connection.onSessionClosed();
         }
@@ -166,40 +168,27 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
 
     @Override
     public boolean getTransacted() throws JMSException {
-        return isInTransaction();
+        return mode.current() == Session.SESSION_TRANSACTED;
     }
 
     @Override
     public int getAcknowledgeMode() throws JMSException {
-        return isInTransaction() ? Session.SESSION_TRANSACTED : mode;
+        return mode.current();
     }
 
-    /** @throws JMSException always: the server ends transactions */
     @Override
     public void commit() throws JMSException {
-        requireTransaction("commit");
-        JmsExceptionTranslator.run(() -> context().commit());
+        mode.complete("commit", JMSContext::commit);
     }
 
-    /** @throws JMSException always: the server ends transactions */
     @Override
     public void rollback() throws JMSException {
-        requireTransaction("rollback");
-        JmsExceptionTranslator.run(() -> context().rollback());
+        mode.complete("rollback", JMSContext::rollback);
     }
 
-    private void requireTransaction(String method) throws JMSException {
-        if (!isInTransaction()) {
-            throw new IllegalStateException("session is not transacted: method=" + method);
-        }
-    }
-
-    /** Does nothing outside a transaction: each message is acknowledged as it is received. */
     @Override
     public void recover() throws JMSException {
-        if (isInTransaction()) {
-            throw new IllegalStateException("session is transacted: method=recover");
-        }
+        mode.recover();
     }
 
     @Override
@@ -237,12 +226,8 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     }
 
     private PooledConsumerHandle consumer(
-            Destination destination, boolean isNoLocal, JmsExceptionTranslator.Call<JMSConsumer> open)
-            throws JMSException {
-        PooledConsumerHandle consumer =
-                new PooledConsumerHandle(this, JmsExceptionTranslator.get(open), destination, isNoLocal);
-        opened(consumer);
-        return consumer;
+            Destination destination, boolean isNoLocal, Function<JMSContext, JMSConsumer> opener) throws JMSException {
+        return new PooledConsumerHandle(new RebindingPooledConsumer(this, destination, opener), destination, isNoLocal);
     }
 
     @Override
@@ -258,7 +243,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     @Override
     public MessageConsumer createConsumer(Destination destination, String selector, boolean isNoLocal)
             throws JMSException {
-        return consumer(destination, isNoLocal, () -> pinnedContext().createConsumer(destination, selector, isNoLocal));
+        return consumer(destination, isNoLocal, context -> context.createConsumer(destination, selector, isNoLocal));
     }
 
     @Override
@@ -268,7 +253,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
 
     @Override
     public QueueReceiver createReceiver(Queue queue, String selector) throws JMSException {
-        return consumer(queue, false, () -> pinnedContext().createConsumer(queue, selector));
+        return consumer(queue, false, context -> context.createConsumer(queue, selector));
     }
 
     @Override
@@ -278,7 +263,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
 
     @Override
     public TopicSubscriber createSubscriber(Topic topic, String selector, boolean isNoLocal) throws JMSException {
-        return consumer(topic, isNoLocal, () -> pinnedContext().createConsumer(topic, selector, isNoLocal));
+        return consumer(topic, isNoLocal, context -> context.createConsumer(topic, selector, isNoLocal));
     }
 
     @Override
@@ -289,7 +274,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     @Override
     public MessageConsumer createSharedConsumer(Topic topic, String name, String selector) throws JMSException {
         domain.rejectIf(SessionMessagingDomain.QUEUES, "createSharedConsumer");
-        return consumer(topic, false, () -> pinnedContext().createSharedConsumer(topic, name, selector));
+        return consumer(topic, false, context -> context.createSharedConsumer(topic, name, selector));
     }
 
     @Override
@@ -301,8 +286,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
         domain.rejectIf(SessionMessagingDomain.QUEUES, "createDurableSubscriber");
-        return consumer(
-                topic, isNoLocal, () -> pinnedContext().createDurableConsumer(topic, name, selector, isNoLocal));
+        return consumer(topic, isNoLocal, context -> context.createDurableConsumer(topic, name, selector, isNoLocal));
     }
 
     @Override
@@ -324,7 +308,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     @Override
     public MessageConsumer createSharedDurableConsumer(Topic topic, String name, String selector) throws JMSException {
         domain.rejectIf(SessionMessagingDomain.QUEUES, "createSharedDurableConsumer");
-        return consumer(topic, false, () -> pinnedContext().createSharedDurableConsumer(topic, name, selector));
+        return consumer(topic, false, context -> context.createSharedDurableConsumer(topic, name, selector));
     }
 
     @Override

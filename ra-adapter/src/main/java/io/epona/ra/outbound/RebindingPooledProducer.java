@@ -28,7 +28,7 @@ final class RebindingPooledProducer {
 
     /** For a send in the calling thread's transaction. */
     JMSProducer enlisted() throws JMSException {
-        JMSContext current = session.context();
+        JMSContext current = session.mode().contextForSend();
         if (current != context) {
             producer = JmsExceptionTranslator.get(() -> copy(producer, current.createProducer()));
             context = current;
