@@ -11,6 +11,7 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.testing.Extended;
 import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -20,6 +21,8 @@ import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.resource.spi.TransactionSupport.TransactionSupportLevel;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 import org.springframework.jms.listener.SessionAwareMessageListener;
 
@@ -142,6 +146,92 @@ class SessionModeTest {
 
             assertEquals("kept", consumer.receive(TIMEOUT_MS).getBody(String.class));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldMoveADurableConsumerIntoJtaAndBack(boolean isShared) throws Exception {
+        EponaTopic news = new EponaTopic("news");
+        EponaManagedConnectionFactory named = server.newFactory();
+        named.setHonorSessionMode(true);
+        named.setClientId("shop");
+        factory = server.pool(named, TransactionSupportLevel.XATransaction);
+        try (Connection connection = factory.createConnection()) {
+            connection.start();
+            Session session = connection.createSession(true, 0);
+            MessageConsumer consumer = isShared
+                    ? session.createSharedDurableConsumer(news, "all")
+                    : session.createDurableConsumer(news, "all");
+            outside.createProducer().send(news, "1").send(news, "2").send(news, "3");
+            assertEquals("1", consumer.receive(TIMEOUT_MS).getBody(String.class));
+            server.transactions().begin();
+            try {
+                assertEquals("2", consumer.receive(TIMEOUT_MS).getBody(String.class));
+            } finally {
+                server.transactions().commit();
+            }
+            session.rollback();
+
+            assertEquals("1", consumer.receive(TIMEOUT_MS).getBody(String.class));
+            assertEquals("3", consumer.receive(TIMEOUT_MS).getBody(String.class));
+        }
+    }
+
+    /** Like a server's injected context, this one creates its delegate when it is used, and never commits. */
+    @ParameterizedTest
+    @ValueSource(ints = {Session.SESSION_TRANSACTED, Session.CLIENT_ACKNOWLEDGE})
+    void shouldIgnoreTheModeOfAnInjectedContext(int mode) {
+        List<JMSContext> scope = new ArrayList<>();
+        JMSContext injected = (JMSContext) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {JMSContext.class}, (proxy, method, arguments) -> {
+                    if (scope.isEmpty()) {
+                        scope.add(factory.createContext(mode));
+                    }
+                    return method.invoke(scope.get(0), arguments);
+                });
+
+        injected.createProducer().send(OUT, next(injected.createConsumer(IN)));
+        scope.forEach(JMSContext::close);
+
+        assertHolds(OUT, "1");
+        assertHolds(IN, "2");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {Session.SESSION_TRANSACTED, Session.CLIENT_ACKNOWLEDGE})
+    void shouldHonorTheModeInATransactionThatDoesNotEnlistTheSession(int mode) throws Exception {
+        EponaManagedConnectionFactory managed = server.newFactory();
+        managed.setHonorSessionMode(true);
+        server.transactions().begin();
+        try (JMSContext context = ((ConnectionFactory) managed.createConnectionFactory()).createContext(mode)) {
+            JMSConsumer consumer = context.createConsumer(IN);
+            assertEquals("1", next(consumer));
+            if (mode == Session.SESSION_TRANSACTED) {
+                context.commit();
+            } else {
+                context.acknowledge();
+            }
+            assertEquals("2", next(consumer));
+        } finally {
+            server.transactions().rollback();
+        }
+
+        assertHolds(IN, "2");
+    }
+
+    @Test
+    void shouldNotFallBackOnTheModeInATransactionThatIsMarkedForRollback() throws Exception {
+        try (JMSContext context = factory.createContext(Session.SESSION_TRANSACTED)) {
+            JMSProducer producer = context.createProducer();
+            server.transactions().begin();
+            server.transactions().setRollbackOnly();
+            assertTrue(context.getTransacted());
+            assertThrows(JMSRuntimeException.class, () -> producer.send(OUT, "rejected"));
+            server.transactions().rollback();
+            context.commit();
+        }
+
+        assertHolds(OUT);
     }
 
     @Test

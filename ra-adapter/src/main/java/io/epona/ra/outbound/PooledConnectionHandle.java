@@ -52,7 +52,7 @@ public final class PooledConnectionHandle implements XAQueueConnection, XATopicC
     /** Opens the session and wraps it and this connection in a context. May block on the pool. */
     public XAJMSContext asContext(int mode) {
         try {
-            return PooledJmsContextHandle.of(this, open(domain, mode));
+            return PooledJmsContextHandle.of(this, open(domain, source.modes().modeOfContext(mode)));
         } catch (JMSException e) {
             throw JmsExceptionFactory.unchecked(e);
         }

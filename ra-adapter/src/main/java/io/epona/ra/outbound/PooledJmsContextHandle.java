@@ -3,6 +3,7 @@ package io.epona.ra.outbound;
 import io.epona.jms.errors.JmsExceptionFactory;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSProducer;
 import jakarta.jms.QueueBrowser;
@@ -11,6 +12,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * The simplified API on a pooled connection: proxies of a context and its producers and consumers, which delegate to
@@ -107,8 +109,7 @@ final class PooledJmsContextHandle {
             case "createBrowser" -> browser((QueueBrowser) call(session.pinnedContext(), method, arguments));
             default ->
                 method.getReturnType() == JMSConsumer.class
-                        ? consumer(new RebindingPooledConsumer(session, (Destination) arguments[0], context ->
-                                (JMSConsumer) call(context, method, arguments)))
+                        ? consumer(openConsumer(method, arguments))
                         : call(session.context(), method, arguments);
         };
     }
@@ -124,6 +125,12 @@ final class PooledJmsContextHandle {
     private QueueBrowser browser(QueueBrowser browser) {
         session.opened(browser);
         return browser;
+    }
+
+    private RebindingPooledConsumer openConsumer(Method method, Object[] arguments) throws JMSException {
+        boolean isDurable = method.getName().endsWith("DurableConsumer");
+        Function<JMSContext, JMSConsumer> opener = context -> (JMSConsumer) call(context, method, arguments);
+        return new RebindingPooledConsumer(session, (Destination) arguments[0], isDurable, opener);
     }
 
     private JMSConsumer consumer(RebindingPooledConsumer consumer) throws JMSException {

@@ -5,6 +5,7 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.JMSException;
+import jakarta.jms.TransactionRolledBackException;
 import jakarta.resource.spi.ConnectionRequestInfo;
 import jakarta.transaction.Status;
 import java.util.Objects;
@@ -174,6 +175,20 @@ final class PooledSessionBinding {
     boolean isInTransaction() throws JMSException {
         checkOpen();
         return source.transactionStatus() != Status.STATUS_NO_TRANSACTION;
+    }
+
+    /** As {@link #isInTransaction}, but false if the server does not enlist the session. May block on the pool. */
+    synchronized boolean isEnlisted() throws JMSException {
+        if (!isInTransaction()) {
+            return false;
+        }
+        try {
+            current();
+            return wasEnlisted;
+        } catch (TransactionRolledBackException e) {
+            // The transaction still governs the session, and rejects its work.
+            return true;
+        }
     }
 
     /** Returns whether the session was open. */

@@ -227,7 +227,13 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
 
     private PooledConsumerHandle consumer(
             Destination destination, boolean isNoLocal, Function<JMSContext, JMSConsumer> opener) throws JMSException {
-        return new PooledConsumerHandle(new RebindingPooledConsumer(this, destination, opener), destination, isNoLocal);
+        return new PooledConsumerHandle(
+                new RebindingPooledConsumer(this, destination, false, opener), destination, isNoLocal);
+    }
+
+    private PooledConsumerHandle durable(Topic topic, boolean isNoLocal, Function<JMSContext, JMSConsumer> opener)
+            throws JMSException {
+        return new PooledConsumerHandle(new RebindingPooledConsumer(this, topic, true, opener), topic, isNoLocal);
     }
 
     @Override
@@ -286,7 +292,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     public TopicSubscriber createDurableSubscriber(Topic topic, String name, String selector, boolean isNoLocal)
             throws JMSException {
         domain.rejectIf(SessionMessagingDomain.QUEUES, "createDurableSubscriber");
-        return consumer(topic, isNoLocal, context -> context.createDurableConsumer(topic, name, selector, isNoLocal));
+        return durable(topic, isNoLocal, context -> context.createDurableConsumer(topic, name, selector, isNoLocal));
     }
 
     @Override
@@ -308,7 +314,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     @Override
     public MessageConsumer createSharedDurableConsumer(Topic topic, String name, String selector) throws JMSException {
         domain.rejectIf(SessionMessagingDomain.QUEUES, "createSharedDurableConsumer");
-        return consumer(topic, false, context -> context.createSharedDurableConsumer(topic, name, selector));
+        return durable(topic, false, context -> context.createSharedDurableConsumer(topic, name, selector));
     }
 
     @Override

@@ -7,8 +7,8 @@ import jakarta.jms.Session;
 import java.util.function.Consumer;
 
 /**
- * Applies the mode of an application's session. A JTA transaction always takes precedence. Outside one, local transactions and
- * client acknowledgement use a second session on the pooled connection, since its XA session has neither.
+ * Applies the mode of an application's session. A JTA transaction that enlists it takes precedence. Otherwise, local
+ * transactions and client acknowledgement use a second session on the pooled connection, since its XA session has neither.
  *
  * <p>Single-threaded, except that any thread may close it.
  */
@@ -31,7 +31,12 @@ final class PooledSessionMode {
 
     /** The mode that applies to the calling thread now. */
     int current() throws JMSException {
-        return binding.isInTransaction() ? Session.SESSION_TRANSACTED : policy.effective(requested);
+        return isInJta() ? Session.SESSION_TRANSACTED : policy.effective(requested);
+    }
+
+    /** A pool without transaction support enlists nothing, so only the session's own mode can protect its messages. */
+    private boolean isInJta() throws JMSException {
+        return policy.honors(requested) ? binding.isEnlisted() : binding.isInTransaction();
     }
 
     JMSContext contextForSend() throws JMSException {
@@ -48,7 +53,7 @@ final class PooledSessionMode {
     }
 
     private boolean isLocal() throws JMSException {
-        if (!SessionModePolicy.isExplicit(requested) || binding.isInTransaction()) {
+        if (!SessionModePolicy.isExplicit(requested) || isInJta()) {
             return false;
         } else if (policy.effective(requested) != requested) {
             policy.onModeIgnored(requested);
@@ -69,7 +74,7 @@ final class PooledSessionMode {
     void complete(String method, Consumer<JMSContext> completion) throws JMSException {
         if (current() != Session.SESSION_TRANSACTED) {
             throw new IllegalStateException("session is not transacted: method=" + method);
-        } else if (binding.isInTransaction()) {
+        } else if (isInJta()) {
             JmsExceptionTranslator.run(() -> completion.accept(binding.current().context()));
         } else if (local != null) {
             hasUncommittedSends = false;
@@ -95,6 +100,7 @@ final class PooledSessionMode {
     /** Rolls back what was neither committed nor acknowledged. Idempotent. */
     synchronized void close() {
         if (hasUncommittedSends) {
+            hasUncommittedSends = false;
             policy.onClosedWithUncommittedSends();
         }
         if (local != null) {

@@ -15,6 +15,7 @@ import java.util.function.Function;
 final class RebindingPooledConsumer implements AutoCloseable {
     private final PooledSessionHandle session;
     private final Destination destination;
+    private final boolean isDurable;
     private final Function<JMSContext, JMSConsumer> opener;
     private JMSContext context;
     private JMSConsumer consumer;
@@ -22,10 +23,14 @@ final class RebindingPooledConsumer implements AutoCloseable {
 
     /** Opens the consumer, which is closed with the session at the latest. */
     RebindingPooledConsumer(
-            PooledSessionHandle session, Destination destination, Function<JMSContext, JMSConsumer> opener)
+            PooledSessionHandle session,
+            Destination destination,
+            boolean isDurable,
+            Function<JMSContext, JMSConsumer> opener)
             throws JMSException {
         this.session = session;
         this.destination = destination;
+        this.isDurable = isDurable;
         this.opener = opener;
         open(session.mode().contextForReceive());
         session.opened(this);
@@ -52,10 +57,10 @@ final class RebindingPooledConsumer implements AutoCloseable {
 
     private synchronized JMSConsumer on(JMSContext target) throws JMSException {
         if (target != context) {
-            if (!(destination instanceof Queue)) {
+            if (!isDurable && !(destination instanceof Queue)) {
                 // Closing the consumer could end its subscription, and lose the messages in it.
-                throw new IllegalStateException("a topic consumer of a transacted or client-acknowledged session"
-                        + " cannot be used both inside and outside JTA transactions: topic=" + destination
+                throw new IllegalStateException("a non-durable subscriber of a transacted or client-acknowledged"
+                        + " session cannot be used both inside and outside JTA transactions: topic=" + destination
                         + " remedy=\"create the session with AUTO_ACKNOWLEDGE\"");
             }
             context = null;

@@ -1,6 +1,7 @@
 package io.epona.ra.outbound;
 
 import io.epona.logging.AsyncLogger;
+import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -12,6 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class SessionModePolicy {
     private static final AsyncLogger LOG = AsyncLogger.of(SessionModePolicy.class);
+    /** The number of stack frames that are searched for a server's injected context. */
+    private static final int INJECTION_DEPTH = 20;
 
     private final boolean isHonored;
     private final boolean isInServer;
@@ -29,6 +32,27 @@ final class SessionModePolicy {
             return Session.SESSION_TRANSACTED;
         }
         return mode == Session.SESSION_TRANSACTED ? Session.AUTO_ACKNOWLEDGE : mode;
+    }
+
+    /**
+     * The mode for a new context. An injected context rejects {@code commit} and {@code acknowledge}, so honouring its
+     * {@code JMSSessionMode} would discard every send and repeat every delivery.
+     */
+    int modeOfContext(int requested) {
+        return isInServer && honors(requested) && isInjecting() ? Session.AUTO_ACKNOWLEDGE : requested;
+    }
+
+    /** No API reveals an injection. But each server injects a wrapper, which creates the context during its first call. */
+    private static boolean isInjecting() {
+        return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                .walk(frames -> frames.limit(INJECTION_DEPTH)
+                        .map(StackWalker.StackFrame::getDeclaringClass)
+                        .anyMatch(JMSContext.class::isAssignableFrom));
+    }
+
+    /** Whether the application has asked to commit or acknowledge, and may do so. */
+    boolean honors(int requested) {
+        return isHonored && isExplicit(requested);
     }
 
     /** Whether it is the application that commits or acknowledges. */
