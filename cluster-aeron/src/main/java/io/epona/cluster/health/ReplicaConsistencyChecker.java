@@ -31,12 +31,9 @@ final class ReplicaConsistencyChecker {
 
     private final NodeSettings settings;
     private final NodeDataDirectories directory;
-    private final long stallNs;
-    private long progress;
-    private long progressNs = System.nanoTime();
+    private final ProgressWatchdog watchdog;
     private long sparedSinceNs = System.nanoTime();
     private long steppedDownNs = System.nanoTime();
-    private int stalls;
     private RaftStatus lastStatus;
     private int silentRounds;
 
@@ -44,7 +41,8 @@ final class ReplicaConsistencyChecker {
         this.settings = settings;
         this.directory = directory;
         long stallMs = Math.max(MIN_STALL_MS, (long) STALL_HEARTBEATS * settings.heartbeatTimeoutMs());
-        stallNs = TimeUnit.MILLISECONDS.toNanos(stallMs) + settings.node() * TURN_NS;
+        long stallNs = TimeUnit.MILLISECONDS.toNanos(stallMs) + settings.node() * TURN_NS;
+        watchdog = new ProgressWatchdog(stallNs, System.nanoTime());
     }
 
     /** @param lastCommitted as it was when the reports were asked for */
@@ -127,34 +125,35 @@ final class ReplicaConsistencyChecker {
         }
     }
 
-    /** The last resort for whatever keeps Aeron from following: restart it, and if that does not help, resync once. */
     private void watchProgress(
             ClusterMembershipRunner membership, Optional<RaftStatus> status, List<NodeStatusReport> reports) {
-        long nowNs = System.nanoTime();
         long position = Math.max(
                 membership.logPosition(), status.map(own -> own.log().end()).orElse(0L));
-        boolean isHealthy = status.filter(own -> own.role().isHealthy()).isPresent();
-        boolean isQuorumThere =
-                reports.stream().filter(NodeStatusReport::isParticipating).count() + 1 >= settings.quorum();
-        stalls = isHealthy ? 0 : stalls;
-        if (isHealthy
-                || position != progress
-                || !isQuorumThere
-                || membership.isApplying()
-                || membership.isSuspended()) {
-            progress = position;
-            progressNs = nowNs;
-        } else if (nowNs - progressNs > stallNs * Math.max(1, Math.min(stalls, STALL_HEARTBEATS))) {
-            progressNs = nowNs;
-            if (PeerStatusPoller.leader(reports).isPresent() && ++stalls == 2) {
-                throw new NodeResyncRequiredException(
-                        NodeResyncReason.LEFT_BEHIND, "node cannot catch up: logEnd=" + position);
-            }
+        ProgressWatchdog.Action action =
+                watchdog.check(condition(membership, status, reports), position, System.nanoTime());
+        if (action == ProgressWatchdog.Action.RESYNC) {
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.LEFT_BEHIND, "node cannot catch up: logEnd=" + position);
+        } else if (action == ProgressWatchdog.Action.RESTART) {
             LOGGER.warn(
                     "node makes no progress although a quorum responds, and restarts replication; if this repeats, check"
                             + " with epona doctor that UDP passes between the nodes: logEnd={}",
                     position);
             membership.restart();
         }
+    }
+
+    private ProgressWatchdog.Condition condition(
+            ClusterMembershipRunner membership, Optional<RaftStatus> status, List<NodeStatusReport> reports) {
+        if (status.filter(own -> own.role().isHealthy()).isPresent()) {
+            return ProgressWatchdog.Condition.HEALTHY;
+        } else if (membership.isApplying() || membership.isSuspended()) {
+            return ProgressWatchdog.Condition.BUSY;
+        } else if (reports.stream().filter(NodeStatusReport::isParticipating).count() + 1 < settings.quorum()) {
+            return ProgressWatchdog.Condition.NO_QUORUM;
+        }
+        return PeerStatusPoller.leader(reports).isPresent()
+                ? ProgressWatchdog.Condition.BEHIND_LEADER
+                : ProgressWatchdog.Condition.NO_LEADER;
     }
 }

@@ -1,0 +1,52 @@
+package io.epona.cluster.health;
+
+/** The last resort for whatever keeps Aeron from following: restart it, and if that does not help, resync once. For one thread. */
+final class ProgressWatchdog {
+    private static final int MAX_BACKOFF_FACTOR = 8;
+
+    private final long limitNs;
+    private long lastPosition;
+    private long lastCheckNs;
+    private long stalledNs;
+    private int stallsWithLeader;
+
+    /** The state of the node and its peers at one check. */
+    enum Condition {
+        HEALTHY,
+        /** The node waits for its own journal or disk. */
+        BUSY,
+        NO_QUORUM,
+        NO_LEADER,
+        BEHIND_LEADER
+    }
+
+    enum Action {
+        NONE,
+        RESTART,
+        RESYNC
+    }
+
+    ProgressWatchdog(long limitNs, long nowNs) {
+        this.limitNs = limitNs;
+        lastCheckNs = nowNs;
+    }
+
+    /**
+     * A missing quorum pauses the timer, and does not reset it. Otherwise, of two survivors, the one with the shorter limit would
+     * reset the other's timer with each of its own restarts.
+     */
+    Action check(Condition condition, long position, long nowNs) {
+        stalledNs += condition == Condition.NO_QUORUM ? 0 : nowNs - lastCheckNs;
+        lastCheckNs = nowNs;
+        stallsWithLeader = condition == Condition.HEALTHY ? 0 : stallsWithLeader;
+        if (condition == Condition.HEALTHY || condition == Condition.BUSY || position != lastPosition) {
+            lastPosition = position;
+            stalledNs = 0;
+        }
+        if (stalledNs <= limitNs * Math.max(1, Math.min(stallsWithLeader, MAX_BACKOFF_FACTOR))) {
+            return Action.NONE;
+        }
+        stalledNs = 0;
+        return condition == Condition.BEHIND_LEADER && ++stallsWithLeader == 2 ? Action.RESYNC : Action.RESTART;
+    }
+}
