@@ -7,9 +7,11 @@ import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.archive.checksum.Checksums;
 import io.aeron.archive.client.AeronArchive;
+import io.aeron.driver.Configuration;
 import io.aeron.driver.MediaDriver;
 import io.aeron.driver.StaticDelayGenerator;
 import io.aeron.driver.ThreadingMode;
+import io.aeron.driver.reports.LossReport;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.SteadyClock;
@@ -21,6 +23,7 @@ import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.service.ClusteredServiceContainer;
 import io.epona.shaded.io.aeron.cluster.service.RecoveryState;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,6 +35,7 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.NoOpLock;
+import org.agrona.concurrent.UnsafeBuffer;
 
 /** Configures, launches and closes Aeron's agents for an {@link AeronAgentLoop}. Confined to the Raft thread. */
 final class AeronAgentLauncher {
@@ -51,6 +55,9 @@ final class AeronAgentLauncher {
 
     /** For the mark files. They are sparse and mapped, so a write that finds no space is a fault of the JVM. */
     private static final long LAUNCH_SPACE = 4L << 20;
+
+    /** For the driver's control file and the {@link PrivateLogBuffers}. The launch allocates both, and nothing is added later. */
+    private static final long SHARED_MEMORY_SPACE = 28L << 20;
 
     /** The minimum time for which the nodes of a new cluster wait for the last one. */
     private static final long FIRST_CANVASS_MS = 5_000;
@@ -81,6 +88,7 @@ final class AeronAgentLauncher {
     private final SteadyClock clock;
     private final List<AgentInvoker> invokers = new ArrayList<>();
     private final List<Aeron> clients = new ArrayList<>();
+    private PrivateLogBuffers buffers;
     private MediaDriver driver;
     private Archive archive;
     private AgentInvoker service;
@@ -106,19 +114,34 @@ final class AeronAgentLauncher {
                 < LAUNCH_SPACE) {
             throw new IOException("disk is full: required=" + LAUNCH_SPACE + " directory=" + settings.directory());
         }
-        NodeDataDirectories.delete(memoryParent);
-        if (!Files.isDirectory(memoryParent.getParent())) {
-            // The directories above may be shared with other users' nodes.
-            Files.createDirectories(memoryParent.getParent());
-        }
-        // This fails if another user has taken the name meanwhile.
-        Files.createDirectory(memoryParent, PrivateFileModes.ofDirectory(memoryParent));
+        createSharedMemory();
         launchDriver(network);
         PrivateFileModes.createDirectories(RaftLogStartupRepair.archive(settings.directory()));
         launchArchive();
         PrivateFileModes.createDirectories(RaftLogStartupRepair.agreement(settings.directory()));
         launchService(log);
         launchConsensus(module, isNewCluster ? FIRST_CANVASS_MS : 0);
+    }
+
+    private void createSharedMemory() throws IOException {
+        NodeDataDirectories.delete(memoryParent);
+        if (!Files.isDirectory(memoryParent.getParent())) {
+            // The directories above may be shared with other users' nodes.
+            Files.createDirectories(memoryParent.getParent());
+        }
+        long usable = Files.getFileStore(memoryParent.getParent()).getUsableSpace();
+        if (usable < SHARED_MEMORY_SPACE) {
+            throw new IOException("shared memory is full: required=" + SHARED_MEMORY_SPACE + " usable=" + usable
+                    + " directory=" + memoryParent.getParent());
+        }
+        // This fails if another user has taken the name meanwhile.
+        Files.createDirectory(memoryParent, PrivateFileModes.ofDirectory(memoryParent));
+        buffers = new PrivateLogBuffers(memoryParent.resolve("zeros"));
+    }
+
+    /** Frees the memory of the streams that have ended. */
+    void reclaimBuffers() {
+        buffers.reclaim();
     }
 
     private IntSupplier dutyCycle(AgentInvoker invoker) {
@@ -139,7 +162,7 @@ final class AeronAgentLauncher {
         return false;
     }
 
-    /** A client whose conductor the caller invokes. */
+    /** A client whose conductor the caller invokes. Only at the launch, since shared memory may be deleted afterwards. */
     Aeron connect() {
         // Aeron would wait for the file for as long as the liveness timeout.
         if (!Files.exists(Path.of(memory, CncFileDescriptor.CNC_FILE))) {
@@ -147,7 +170,7 @@ final class AeronAgentLauncher {
                     "shared memory was deleted; does another node on this machine have the same port? directory="
                             + memory);
         }
-        Aeron client = Aeron.connect(new Aeron.Context()
+        Aeron.Context context = new Aeron.Context()
                 .aeronDirectoryName(memory)
                 .epochClock(clock)
                 .nanoClock(clock)
@@ -156,17 +179,23 @@ final class AeronAgentLauncher {
                 .driverTimeoutMs(LIVENESS_TIMEOUT.toMillis())
                 .clientLock(NoOpLock.INSTANCE)
                 .subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)
-                .errorHandler(errors));
+                .errorHandler(errors);
+        AeronInternals.setLogBuffersFactory(context, buffers::open);
+        Aeron client = Aeron.connect(context);
         clients.add(client);
         return client;
     }
 
     private void launchDriver(MediaDriver.Context network) {
+        AeronInternals.setLogFactory(network, buffers);
+        // Nothing reads this report, and its file would be sparse.
+        AeronInternals.setLossReport(network, new LossReport(new UnsafeBuffer(ByteBuffer.allocateDirect(0))));
         driver = MediaDriver.launch(network.aeronDirectoryName(memory)
                 .epochClock(clock)
                 .nanoClock(clock)
                 .dirDeleteOnStart(true)
                 .dirDeleteOnShutdown(true)
+                .counterValuesBufferLength(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_MIN)
                 .threadingMode(ThreadingMode.INVOKER)
                 .asyncExecutorEnabled(false)
                 .mtuLength(Math.min(settings.mtu(), NodeSettings.MAX_CONTROL_MTU))
@@ -321,7 +350,8 @@ final class AeronAgentLauncher {
         CloseHelper.closeAll(errors, clients);
         loop.driver.clear();
         CloseHelper.close(errors, driver);
-        if (driver != null) {
+        if (buffers != null) {
+            CloseHelper.close(errors, buffers);
             CloseHelper.close(errors, () -> NodeDataDirectories.delete(memoryParent));
         }
     }

@@ -26,7 +26,7 @@ public final class AeronErrorLogger implements ErrorHandler {
      */
     private static final Map<String, String> REMEDIES = Map.of(
             "Net.bind", "free this node's UDP ports and cluster.sourcePorts, and check its address",
-            "insufficient usable storage", "give /dev/shm at least 256 MB",
+            "no memory for a stream", "give the process more memory",
             "low storage threshold", "free disk space",
             "unresolved", "make the names in cluster.members resolvable",
             "segmentFile=", "none, the node checks its Raft log and resyncs if it is damaged",

@@ -245,6 +245,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         replication.poll();
         if (clock.nanoTime() - statusDueNs >= 0 && !agents.hasEnded()) {
             publishStatus();
+            agents.reclaimBuffers();
         }
         if (hasMoved) {
             return 0;

@@ -1,6 +1,5 @@
 package io.epona.cluster.raft;
 
-import io.aeron.driver.Configuration;
 import io.epona.cluster.LoopbackMembers;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.files.NodeDataDirectories;
@@ -121,8 +120,6 @@ final class RaftSimulation {
                 : Files.createTempDirectory("epona-raft-");
         SimulatedCluster cluster =
                 new SimulatedCluster(MEMBERS.subList(0, nodeCount), electionTimeoutMs, directory, random, corrections);
-        // Clearing the default's 40 MB at each start would take most of a run's time.
-        System.setProperty(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_PROP_NAME, "1m");
         try {
             long recoveryMs = scenario.run(cluster);
             RaftInvariants invariants = cluster.invariants();
@@ -137,7 +134,6 @@ final class RaftSimulation {
             Files.write(traceFile(), cluster.trace());
             throw new AssertionError(e.getMessage() + " seed=" + seed + " trace=" + traceFile(), e);
         } finally {
-            System.clearProperty(Configuration.COUNTERS_VALUES_BUFFER_LENGTH_PROP_NAME);
             cluster.close();
             NodeDataDirectories.delete(directory);
         }

@@ -3,12 +3,14 @@ package io.epona.cluster.raft;
 import io.epona.broker.replica.BatchId;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.simulation.SimulatedHost;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
 import io.epona.shaded.io.aeron.cluster.service.Cluster;
+import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.AgentTerminationException;
 
@@ -54,6 +56,8 @@ final class SimulatedProcess {
                     batchId -> {},
                     platform);
             lifecycle.launch();
+            // As systemd does at a logout. No election may need these files.
+            NodeDataDirectories.delete(Path.of(settings.own().aeronDirectory()));
         });
     }
 

@@ -1,0 +1,165 @@
+package io.epona.cluster.raft;
+
+import io.aeron.LogBuffers;
+import io.aeron.driver.buffer.LogFactory;
+import io.aeron.driver.buffer.RawLog;
+import io.aeron.logbuffer.LogBufferDescriptor;
+import io.epona.cluster.base.NodeSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.agrona.BufferUtil;
+import org.agrona.CloseHelper;
+import org.agrona.concurrent.UnsafeBuffer;
+
+/**
+ * Keeps the buffers of Aeron's streams in the memory of this process. Aeron would create a file of up to 48 MiB in shared memory for
+ * each stream. Every election opens streams, so a node could follow for months and then find that directory deleted or full.
+ *
+ * <p>Each buffer is a copy-on-write mapping of one open, unlinked file of zeros. Unlike a direct buffer, it takes memory only where
+ * it is written, and does not count towards the JVM's limit. Confined to the Raft thread.
+ */
+final class PrivateLogBuffers implements LogFactory {
+    private static final int FILL_LENGTH = 64 << 10;
+
+    private final FileChannel zeros;
+    private final Map<String, Log> byName = new HashMap<>();
+
+    /** Creates the file of zeros. It is not sparse, since a memory file system allocates a page even to read a hole. */
+    PrivateLogBuffers(Path file) throws IOException {
+        zeros = FileChannel.open(
+                file,
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+        try {
+            ByteBuffer block = ByteBuffer.allocate(FILL_LENGTH);
+            while (zeros.position() < NodeSettings.LOG_TERM_LENGTH) {
+                zeros.write(block.clear());
+            }
+        } catch (IOException e) {
+            zeros.close();
+            throw new IOException("shared memory cannot be written: file=" + file + " cause=" + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public RawLog newPublication(long correlationId, int termLength, boolean isSparse) {
+        Log log = new Log(Long.toString(correlationId), termLength);
+        byName.put(log.name, log);
+        return log;
+    }
+
+    @Override
+    public RawLog newImage(long correlationId, int termLength, boolean isSparse) {
+        return newPublication(correlationId, termLength, isSparse);
+    }
+
+    /** Returns a client's view of the buffer with a {@link RawLog#fileName}. */
+    LogBuffers open(String name) {
+        Log log = byName.get(name);
+        if (log == null || !isOpen(log.metaData)) {
+            throw new IllegalStateException("stream has ended: id=" + name);
+        }
+        UnsafeBuffer view = new UnsafeBuffer(log.mappedMetaData);
+        log.views.add(view);
+        return AeronInternals.newLogBuffers(log.sliceTerms(), view);
+    }
+
+    /** Unmaps the buffers that the driver and all clients have closed, and returns how many remain. */
+    int reclaim() {
+        byName.values().removeIf(Log::unmapIfClosed);
+        return byName.size();
+    }
+
+    private static boolean isOpen(UnsafeBuffer view) {
+        return view.capacity() > 0;
+    }
+
+    private ByteBuffer map(int length) {
+        try {
+            return zeros.map(FileChannel.MapMode.PRIVATE, 0, length);
+        } catch (IOException e) {
+            throw new UncheckedIOException("no memory for a stream: length=" + length, e);
+        }
+    }
+
+    /** Leaves a buffer that is still open to the garbage collector, since an access to an unmapped one would crash the JVM. */
+    @Override
+    public void close() {
+        reclaim();
+        CloseHelper.close(zeros);
+    }
+
+    private final class Log implements RawLog {
+        private final String name;
+        private final ByteBuffer[] mappedTerms = new ByteBuffer[LogBufferDescriptor.PARTITION_COUNT];
+        private final ByteBuffer mappedMetaData = map(LogBufferDescriptor.LOG_META_DATA_LENGTH);
+        private final UnsafeBuffer[] terms = new UnsafeBuffer[LogBufferDescriptor.PARTITION_COUNT];
+        private final UnsafeBuffer metaData = new UnsafeBuffer(mappedMetaData);
+
+        /** The driver and each client have a view of the metadata, which they empty when they close the buffer. */
+        private final List<UnsafeBuffer> views = new ArrayList<>(List.of(metaData));
+
+        Log(String name, int termLength) {
+            this.name = name;
+            Arrays.setAll(mappedTerms, index -> map(termLength));
+            Arrays.setAll(terms, index -> new UnsafeBuffer(mappedTerms[index]));
+        }
+
+        boolean unmapIfClosed() {
+            views.removeIf(view -> !isOpen(view));
+            if (views.isEmpty()) {
+                Arrays.stream(mappedTerms).forEach(BufferUtil::free);
+                BufferUtil.free(mappedMetaData);
+            }
+            return views.isEmpty();
+        }
+
+        @Override
+        public int termLength() {
+            return mappedTerms[0].capacity();
+        }
+
+        @Override
+        public UnsafeBuffer[] termBuffers() {
+            return terms;
+        }
+
+        @Override
+        public UnsafeBuffer metaData() {
+            return metaData;
+        }
+
+        @Override
+        public ByteBuffer[] sliceTerms() {
+            return Arrays.stream(mappedTerms).map(ByteBuffer::slice).toArray(ByteBuffer[]::new);
+        }
+
+        @Override
+        public String fileName() {
+            return name;
+        }
+
+        @Override
+        public boolean free() {
+            close();
+            return true;
+        }
+
+        @Override
+        public void close() {
+            metaData.wrap(0, 0);
+            Arrays.stream(terms).forEach(term -> term.wrap(0, 0));
+        }
+    }
+}
