@@ -18,7 +18,7 @@ public record NetworkSettings(int mtu, String sourcePorts, TlsFiles tls, boolean
     /** No encryption, and whatever suits the network. */
     public static final NetworkSettings DEFAULT = new NetworkSettings(0, "", null, true);
 
-    /** The buffer size that each of Aeron's sockets requests, in bytes. */
+    /** The recommended minimum for the kernel's limits on socket buffers, in bytes. */
     public static final int SOCKET_BUFFER_LENGTH = NodeSettings.SOCKET_BUFFER_LENGTH;
 
     private static final int MIN_MTU = 512;

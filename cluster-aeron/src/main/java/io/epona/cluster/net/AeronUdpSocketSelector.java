@@ -1,8 +1,11 @@
 package io.epona.cluster.net;
 
+import io.aeron.ChannelUri;
 import io.aeron.CommonContext;
 import io.aeron.driver.DataPacketDispatcher;
+import io.aeron.driver.DriverConductorProxy;
 import io.aeron.driver.MediaDriver;
+import io.aeron.driver.NetworkPublication;
 import io.aeron.driver.media.ImageConnection;
 import io.aeron.driver.media.PortManager;
 import io.aeron.driver.media.ReceiveChannelEndpoint;
@@ -13,6 +16,7 @@ import io.aeron.driver.media.UdpChannelTransport;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
 import io.aeron.protocol.SetupFlyweight;
+import io.aeron.protocol.StatusMessageFlyweight;
 import io.epona.shaded.io.aeron.cluster.client.AeronCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -79,8 +83,14 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     }
 
     /** Makes a driver use these sockets. */
-    public MediaDriver.Context install(MediaDriver.Context driver) {
-        return driver.sendChannelEndpointSupplier(Outbound::new)
+    public MediaDriver.Context install(MediaDriver.Context driver) throws IOException {
+        SocketBuffers buffers = SocketBuffers.granted();
+        return driver.socketRcvbufLength(buffers.receiveLength())
+                .socketSndbufLength(buffers.sendLength())
+                .initialWindowLength(buffers.window())
+                .sendChannelEndpointSupplier((channel, status, context) -> channel.isManualControlMode()
+                        ? new LogOutbound(channel, status, context)
+                        : new Outbound(channel, status, context))
                 .receiveChannelEndpointSupplier(Inbound::new)
                 .senderPortManager(this)
                 .receiverPortManager(this);
@@ -173,7 +183,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     }
 
     /** Sends data, and receives status messages and requests to retransmit. */
-    private final class Outbound extends SendChannelEndpoint {
+    private class Outbound extends SendChannelEndpoint {
         private final Readiness readiness = new Readiness();
         private final String endpoint;
         private final int receiver;
@@ -245,7 +255,83 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         @Override
         public int send(ByteBuffer buffer, InetSocketAddress to) {
             int length = buffer.remaining();
-            return super.send(seal(buffer, receiver), to) > 0 ? length : 0;
+            return sendSealed(seal(buffer, receiver), to) > 0 ? length : 0;
+        }
+
+        final int sendSealed(ByteBuffer datagram, InetSocketAddress to) {
+            return super.send(datagram, to);
+        }
+    }
+
+    /** The socket of the leader's log, which alone has several destinations. */
+    private final class LogOutbound extends Outbound {
+        private final LogFanOut fanOut =
+                new LogFanOut(plain -> seal(plain, ClusterDatagramCipher.ANY_RECEIVER), this::sendSealed, clock);
+
+        LogOutbound(UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
+            super(channel, status, driver);
+        }
+
+        @Override
+        public int send(ByteBuffer buffer) {
+            return fanOut.send(buffer) ? buffer.remaining() : 0;
+        }
+
+        @Override
+        public void onStatusMessage(
+                StatusMessageFlyweight status,
+                UnsafeBuffer buffer,
+                int length,
+                InetSocketAddress from,
+                DriverConductorProxy conductor) {
+            super.onStatusMessage(status, buffer, length, from, conductor);
+            fanOut.onStatus(status, from);
+        }
+
+        @Override
+        public void onNakMessage(NakFlyweight request, UnsafeBuffer buffer, int length, InetSocketAddress from) {
+            fanOut.restrictTo(from);
+            try {
+                super.onNakMessage(request, buffer, length, from);
+            } finally {
+                fanOut.restrictTo(null);
+            }
+        }
+
+        @Override
+        public void registerForSend(NetworkPublication stream) {
+            super.registerForSend(stream);
+            fanOut.onOpened(stream);
+        }
+
+        @Override
+        public void unregisterForSend(NetworkPublication stream) {
+            super.unregisterForSend(stream);
+            fanOut.onClosed(stream);
+        }
+
+        @Override
+        public void addDestination(ChannelUri uri, InetSocketAddress address, long registrationId) {
+            super.addDestination(uri, address, registrationId);
+            fanOut.add(uri.get(CommonContext.ENDPOINT_PARAM_NAME), address, registrationId);
+        }
+
+        @Override
+        public void removeDestination(ChannelUri uri, InetSocketAddress address) {
+            super.removeDestination(uri, address);
+            fanOut.remove(address);
+        }
+
+        @Override
+        public void removeDestination(long registrationId) {
+            super.removeDestination(registrationId);
+            fanOut.remove(registrationId);
+        }
+
+        @Override
+        public void resolutionChange(String name, InetSocketAddress address) {
+            super.resolutionChange(name, address);
+            fanOut.onResolved(name, address);
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** One seeded run of a {@link SimulatedCluster}. A run that fails writes its trace to {@code target}, and names its seed. */
 final class RaftSimulation {
@@ -51,6 +52,8 @@ final class RaftSimulation {
     Result runFaults() throws Exception {
         return runRandom(cluster -> {
             cluster.preferLeaders(seed % 4 == 3 ? Set.of(1) : Set.of());
+            // None, one, two or three of the nodes have small socket buffers.
+            IntStream.range(0, Math.floorMod(seed, 5) - 1).forEach(cluster.network()::limitBuffers);
             RaftFaults faults = new RaftFaults(cluster, random, coverage);
             cluster.startAll();
             if (random.nextInt(4) > 0) {

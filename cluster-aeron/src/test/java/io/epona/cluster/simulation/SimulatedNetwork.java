@@ -32,6 +32,8 @@ public final class SimulatedNetwork {
             new PriorityQueue<>(Comparator.comparingLong(Flight::arrivalNs).thenComparingLong(Flight::number));
     private final List<Datagram> held = new ArrayList<>();
     private final List<LinkFault> faults = new ArrayList<>();
+    private final Map<Integer, Integer> bufferLengths = new HashMap<>();
+    private int overflowCount;
     private long flightCount;
     private int bindCount;
 
@@ -67,6 +69,27 @@ public final class SimulatedNetwork {
             throw new BindException("Address already in use");
         }
         return port;
+    }
+
+    /** Gives a host the socket buffers of Ubuntu's default, before its process starts. */
+    public void limitBuffers(int node) {
+        bufferLengths.put(node, 212_992);
+    }
+
+    int bufferLength(int node) {
+        return bufferLengths.getOrDefault(node, 4 << 20);
+    }
+
+    /** Counts an overflow if it returns false. */
+    boolean fitsBuffer(int node, int length) {
+        boolean fits = length <= bufferLength(node);
+        overflowCount += fits ? 0 : 1;
+        return fits;
+    }
+
+    /** The number of datagrams that a full socket has dropped. */
+    public int overflowCount() {
+        return overflowCount;
     }
 
     void unbind(int port) {

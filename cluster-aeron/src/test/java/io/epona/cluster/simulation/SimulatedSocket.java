@@ -1,6 +1,5 @@
 package io.epona.cluster.simulation;
 
-import io.epona.cluster.base.NodeSettings;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -31,7 +30,7 @@ final class SimulatedSocket extends DatagramChannel {
     }
 
     void deliver(SimulatedNetwork.Datagram datagram) {
-        if (!host.isDead() && receivedLength < NodeSettings.SOCKET_BUFFER_LENGTH) {
+        if (!host.isDead() && host.network.fitsBuffer(host.node, receivedLength + datagram.content().length)) {
             received.add(datagram);
             receivedLength += datagram.content().length;
             host.onArrival();
@@ -116,7 +115,7 @@ final class SimulatedSocket extends DatagramChannel {
     /** Aeron asks only for the sizes of the buffers. */
     @Override
     public <T> T getOption(SocketOption<T> name) {
-        return name.type().cast(NodeSettings.SOCKET_BUFFER_LENGTH);
+        return name.type().cast(host.network.bufferLength(host.node));
     }
 
     @Override

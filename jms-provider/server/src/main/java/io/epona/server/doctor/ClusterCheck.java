@@ -145,7 +145,7 @@ final class ClusterCheck {
         if (limit < NetworkSettings.SOCKET_BUFFER_LENGTH) {
             report.addFinding(
                     CLUSTER,
-                    "socket buffers are too small, so datagrams are dropped under load: " + name + "=" + limit,
+                    "socket buffers are too small, which slows replication under load: " + name + "=" + limit,
                     "sysctl -w net.core." + name + "=" + NetworkSettings.SOCKET_BUFFER_LENGTH);
         }
     }
