@@ -22,8 +22,8 @@ public interface JournalRecoveryHandler extends RecoveredRecordHandler {
      */
     default void onEnd(JournalSegment oldest) throws JournalCorruptException {}
 
-    /** Called by a replica that goes on passing records to this handler: its log now starts at this position, which may be unchanged. */
-    default void onLogStart(long position) {}
+    /** Called by a replica that goes on passing records to this handler: it may have dropped the start of its log. */
+    default void onLogStart(Journal journal) {}
 
     /** The position that such a replica passes to {@link Journal#keepFilesFor}. */
     default long keptPosition() {

@@ -7,6 +7,7 @@ import io.epona.broker.storage.effect.EffectReader;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.UnsupportedJournalFormatException;
 import io.epona.journal.CheckpointReader;
+import io.epona.journal.Journal;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalRecoveryHandler;
@@ -66,11 +67,13 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
 
     /** Forgets what a restart would no longer find, since a follower or standby stays in recovery for months. */
     @Override
-    public void onLogStart(long position) {
+    public void onLogStart(Journal journal) {
+        long position = journal.oldestPosition();
         if (position > Math.max(logStart, checkpointPosition)) {
             logStart = position;
-            applier.largeTransactions().forgetBefore(position);
-            state.site().forgetBefore(position);
+            applier.forgetBefore(position);
+            state.history().attach(journal);
+            state.journaledParts().forEach(part -> part.forgetBefore(position));
         }
     }
 

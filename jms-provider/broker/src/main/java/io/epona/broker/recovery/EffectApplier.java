@@ -410,6 +410,18 @@ final class EffectApplier implements EffectHandler {
         return List.copyOf(unknownQueues.values());
     }
 
+    /** Frees what the leader has freed without a record, once a replica's log starts at a position. */
+    void forgetBefore(long position) {
+        largeTransactions.forgetBefore(position);
+        destinations.durableQueues().forEach(queue -> queue.recovery().shrinkIfEmpty());
+        // A detachment that follows the deletion of its queue leaves an empty placeholder.
+        for (MessageQueue queue : unknownQueues()) {
+            if (queue.messageCount() == 0 && queue.awaitedHolders().isEmpty()) {
+                dropPlaceholder(queue.number());
+            }
+        }
+    }
+
     /** Completes the queues, producers and transactions after the last effect. */
     void finish(long checkpointPosition, long nowMs) {
         destinations.durableQueues().forEach(queue -> queue.recovery().finishRecovery(nowMs));

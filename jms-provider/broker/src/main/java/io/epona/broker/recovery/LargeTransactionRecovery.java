@@ -40,7 +40,7 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
     /** The transactions that belong to prepared XA branches. */
     private final LongHashSet claimed = new LongHashSet();
 
-    /** By transaction, the position of its last message in the log. */
+    /** By transaction, the position of its last record in the log; 0 if only the checkpoint has it. */
     private final Map<Long, Long> lastPositions = new HashMap<>();
 
     /** @param queues looks up queues by number, including those whose creation record has not been read yet */
@@ -87,6 +87,7 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
     @Override
     public void onPendingIndexed(PendingIndexedDecoder indexed, long position) {
         LargeTransaction transaction = transaction(indexed.transaction());
+        lastPositions.put(transaction.number(), position);
         DestinationSends sends = transaction.part((int) indexed.destination());
         int length = indexed.entriesLength();
         int start = indexed.limit() + PendingIndexedDecoder.entriesHeaderLength();
@@ -150,7 +151,6 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
             }
         });
         lastPositions.values().removeIf(last -> last < position);
-        large.forgetBefore(position);
     }
 
     /** Marks a transaction as part of a prepared branch and returns it, or null if it is unknown. */

@@ -131,7 +131,7 @@ final class FollowerJournal {
         journal.keepFilesFor(handler.keptPosition());
         if (unneeded >= 0) {
             journal.dropBefore(unneeded);
-            handler.onLogStart(journal.oldestPosition());
+            handler.onLogStart(journal);
         }
     }
 

@@ -359,7 +359,7 @@ public final class SiteAgent {
             if (receiver.accept(chunk, primary, storableVersion())) {
                 diagnosis.setStreamProblem(SiteProblem.NONE);
             }
-            recovery.onLogStart(journal.oldestPosition());
+            recovery.onLogStart(journal);
         } catch (SiteProblemException e) {
             diagnosis.setStreamProblem(e.problem());
         }

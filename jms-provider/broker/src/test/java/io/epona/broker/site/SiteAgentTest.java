@@ -15,9 +15,12 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.settings.SiteSettings;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder.MessageContent;
+import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder.PendingFields;
 import io.epona.broker.storage.site.SiteRole;
@@ -361,12 +364,7 @@ class SiteAgentTest {
         long open = 2;
         writePendingMessage(rolledBack);
         writePendingMessage(open);
-        while (east.journal.appendPosition() < 3L * SEGMENT_LENGTH) {
-            for (int i = 0; i < 200; i++) {
-                east.state.effects().numbersGiven(open, 0);
-            }
-            catchUp();
-        }
+        fillThreeSegments(open);
         assertEquals(1, west.state.large().find(rolledBack).count());
 
         // As compaction does it.
@@ -376,6 +374,42 @@ class SiteAgentTest {
 
         assertNull(west.state.large().find(rolledBack));
         assertEquals(1, west.state.large().find(open).count());
+    }
+
+    @Test
+    void shouldForgetTheHistoryMetadataOfDroppedMessagesAndDeletedQueues() throws JournalOpenException {
+        long dropped = 1;
+        long kept = 2;
+        HistoryRecordEncoder encoder = new HistoryRecordEncoder(east.state.effects());
+        encoder.rescheduled(new long[] {dropped}, new long[] {nowMs});
+        encoder.deleted(true, "dropped", dropped);
+        encoder.committed(dropped, dropped, new int[] {1});
+        east.state.effects().consumersDetached(new ConnectionId(1, 1), 1);
+        fillThreeSegments(dropped);
+        encoder.deleted(true, "kept", kept);
+        encoder.committed(kept, kept, new int[] {1});
+        MessageHistoryMetadata history = west.state.history();
+        assertEquals(nowMs, history.dueMs(dropped, 0));
+        assertEquals(1, west.recovery.unknownQueues().size());
+
+        east.journal.dropBefore(2L * SEGMENT_LENGTH);
+        catchUp();
+
+        assertEquals(0, history.dueMs(dropped, 0));
+        assertEquals(0, history.deletedUpTo(true, "dropped"));
+        assertNull(history.commitOf(dropped));
+        assertEquals(List.of(), west.recovery.unknownQueues());
+        assertEquals(kept, history.deletedUpTo(true, "kept"));
+        assertEquals(kept, history.commitOf(kept).lastMessage());
+    }
+
+    private void fillThreeSegments(long lastMessage) throws JournalOpenException {
+        while (east.journal.appendPosition() < 3L * SEGMENT_LENGTH) {
+            for (int i = 0; i < 200; i++) {
+                east.state.effects().numbersGiven(lastMessage, 0);
+            }
+            catchUp();
+        }
     }
 
     private void writePendingMessage(long transaction) {

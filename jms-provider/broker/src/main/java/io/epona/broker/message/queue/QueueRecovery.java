@@ -186,6 +186,11 @@ public final class QueueRecovery {
         }
     }
 
+    /** Frees the chunks of a queue that has been drained. */
+    public void shrinkIfEmpty() {
+        queue.shrinkIfIdle();
+    }
+
     /** Takes over the entries that were recovered for this queue before its name was known. */
     public void adopt(MessageQueue nameless) {
         assert nameless.memory == queue.memory;

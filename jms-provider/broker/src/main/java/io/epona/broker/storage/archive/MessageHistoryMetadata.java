@@ -78,9 +78,14 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
         archiveRecovery = new HistoryArchiveRecovery(archive);
     }
 
+    /** Sets the log from which {@link #forgetBefore} learns the dropped messages. A replica needs that during its recovery. */
+    public void attach(Journal journal) {
+        segments = new SegmentMessageNumberRanges(journal, lastNumber);
+    }
+
     /** Called once, after recovery. */
     public void open(Journal journal) {
-        segments = new SegmentMessageNumberRanges(journal, lastNumber);
+        attach(journal);
         dueTimes.open(journal.appendPosition());
         archive.open();
     }
