@@ -12,8 +12,6 @@ x-node: &node
   environment:
     EPONA_CLUSTER_MEMBERS: epona-0:7670,epona-1:7670,epona-2:7670
     EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
-  # Aeron's buffers do not fit the default of 64 MB.
-  shm_size: 512m
   # Netty unpacks its native library here.
   tmpfs:
     - /tmp:exec

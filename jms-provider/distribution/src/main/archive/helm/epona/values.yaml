@@ -70,7 +70,7 @@ logLevel: info
 # Further environment variables, as in a container's env.
 extraEnv: []
 
-# JVM options. The rest of the memory limit is for direct memory, /dev/shm and the page cache.
+# JVM options. The rest of the memory limit is for direct memory, replication buffers and the page cache.
 javaOptions: -XX:MaxRAMPercentage=40
 
 resources:

@@ -178,10 +178,6 @@ spec:
             - name: config
               mountPath: /etc/epona/config
               readOnly: true
-            {{- if $isCluster }}
-            - name: shm
-              mountPath: /dev/shm
-            {{- end }}
             {{- range $kind := list "users" "tls" }}
             {{- if (get $.Values $kind).enabled }}
             - name: {{ $kind }}
@@ -208,13 +204,6 @@ spec:
               - path: epona.properties
                 fieldRef:
                   fieldPath: metadata.annotations['epona.io/config']
-        {{- if $isCluster }}
-        # Aeron's buffers do not fit the 64 MB that a container has by default.
-        - name: shm
-          emptyDir:
-            medium: Memory
-            sizeLimit: 512Mi
-        {{- end }}
         {{- range $kind := list "users" "tls" }}
         {{- if (get $.Values $kind).enabled }}
         - name: {{ $kind }}

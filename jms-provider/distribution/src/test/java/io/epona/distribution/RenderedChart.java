@@ -115,6 +115,8 @@ record RenderedChart(List<YamlNode> manifests) {
         container().at("args").items().forEach(argument -> arguments.add(argument.text()));
         environment.forEach((name, value) -> arguments.replaceAll(each -> each.replace("$(" + name + ")", value)));
         List<Mount> mounts = new ArrayList<>();
+        // Container runtimes give this to every pod.
+        mounts.add(Mount.tmpfs("size=64m", "/dev/shm"));
         for (YamlNode mount : container().at("volumeMounts").items()) {
             mounts.add(mount(mount.text("name"), mount.text("mountPath"), index, directory));
         }
