@@ -1,10 +1,15 @@
 package io.epona.cluster.health;
 
+import java.util.HashMap;
+import java.util.Map;
+
 /** The last resort for whatever keeps Aeron from following: restart it, and if that does not help, resync once. For one thread. */
 final class ProgressWatchdog {
     private static final int MAX_BACKOFF_FACTOR = 8;
 
     private final long limitNs;
+    private final Map<Integer, Long> peerLogEnds = new HashMap<>();
+    private boolean hasPeerAdvanced;
     private long lastPosition;
     private long lastCheckNs;
     private long stalledNs;
@@ -31,6 +36,12 @@ final class ProgressWatchdog {
         lastCheckNs = nowNs;
     }
 
+    /** The winner of an election must wait until a quorum has copied its log, so without a leader a peer's progress counts too. */
+    void onPeerLog(int node, long logEnd) {
+        Long before = peerLogEnds.put(node, logEnd);
+        hasPeerAdvanced |= before != null && logEnd > before;
+    }
+
     /**
      * A missing quorum pauses the timer, and does not reset it. Otherwise, of two survivors, the one with the shorter limit would
      * reset the other's timer with each of its own restarts.
@@ -39,8 +50,10 @@ final class ProgressWatchdog {
         stalledNs += condition == Condition.NO_QUORUM ? 0 : nowNs - lastCheckNs;
         lastCheckNs = nowNs;
         stallsWithLeader = condition == Condition.HEALTHY ? 0 : stallsWithLeader;
-        if (condition == Condition.HEALTHY || condition == Condition.BUSY || position != lastPosition) {
-            lastPosition = position;
+        boolean hasAdvanced = position != lastPosition || condition == Condition.NO_LEADER && hasPeerAdvanced;
+        lastPosition = position;
+        hasPeerAdvanced = false;
+        if (condition == Condition.HEALTHY || condition == Condition.BUSY || hasAdvanced) {
             stalledNs = 0;
         }
         if (stalledNs <= limitNs * Math.max(1, Math.min(stallsWithLeader, MAX_BACKOFF_FACTOR))) {

@@ -60,6 +60,9 @@ final class ReplicaConsistencyChecker {
                 requireReachableLog(status.get(), reports);
                 repairLatentDamage(membership, view);
             }
+            reports.stream()
+                    .filter(peer -> peer.isParticipating() && peer.log() != null)
+                    .forEach(peer -> watchdog.onPeerLog(peer.node(), peer.log().end()));
             watchProgress(membership, status, reports);
         } catch (NodeResyncRequiredException e) {
             membership.resync(e);

@@ -45,4 +45,15 @@ class ProgressWatchdogTest {
         assertEquals(Action.NONE, after(2 * LIMIT_NS, Condition.BEHIND_LEADER));
         assertEquals(Action.RESTART, after(1, Condition.BEHIND_LEADER));
     }
+
+    @Test
+    void shouldCountAPeersProgressOnlyWithoutALeader() {
+        watchdog.onPeerLog(1, 100);
+        watchdog.onPeerLog(1, 200);
+        assertEquals(Action.NONE, after(LIMIT_NS + 1, Condition.NO_LEADER));
+        watchdog.onPeerLog(1, 200);
+        assertEquals(Action.RESTART, after(LIMIT_NS + 1, Condition.NO_LEADER));
+        watchdog.onPeerLog(1, 300);
+        assertEquals(Action.RESTART, after(LIMIT_NS + 1, Condition.BEHIND_LEADER));
+    }
 }
