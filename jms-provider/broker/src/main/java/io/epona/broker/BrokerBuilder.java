@@ -48,6 +48,7 @@ public final class BrokerBuilder {
     private Budgets budgets;
     private long queueCache;
     private SiteSettings site;
+    private Map<String, Integer> siteSettingHashes = Map.of();
     private ListenerConfig.SitePort sitePort;
     private boolean isShardRequired;
     private int resumeGraceMs = CoreSettings.DEFAULT_GRACE_MS;
@@ -198,7 +199,14 @@ public final class BrokerBuilder {
                 new TreeMap<>(gatewayPorts), Map.copyOf(idleTimeoutsMs), gatewayKeepAliveMs, stompOrigins);
         return new BrokerConfig(
                 new BrokerConfig.Storage(
-                        directory, isInMemory, isShardRequired, durability, scrubRate, journalSettings, site),
+                        directory,
+                        isInMemory,
+                        isShardRequired,
+                        durability,
+                        scrubRate,
+                        journalSettings,
+                        site,
+                        siteSettingHashes),
                 new ListenerConfig(host, port, usesTcp, tls, tlsPort, vmName, gateways, sitePort),
                 new BrokerConfig.Access(users, rights, quotas, isAnonymousAllowed, directoryLogins, verifiesSenders),
                 destinations,
@@ -278,6 +286,15 @@ public final class BrokerBuilder {
     public BrokerBuilder siteLink(int localPort, SiteEndpoint partner) {
         sitePort = new ListenerConfig.SitePort(localPort, partner);
         site = site == null ? SiteSettings.DEFAULT : site;
+        return this;
+    }
+
+    /**
+     * Sets a hash for each setting that must be the same at the {@linkplain #site second site}. If both sites have some, a difference is reported by its
+     * key, and prevents a switchover. Users, permissions and quotas are always compared.
+     */
+    public BrokerBuilder siteSettingHashes(Map<String, Integer> hashes) {
+        siteSettingHashes = Map.copyOf(hashes);
         return this;
     }
 

@@ -16,6 +16,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -50,7 +51,8 @@ record BrokerConfig(
             Durability durability,
             long scrubRate,
             UnaryOperator<JournalConfig.Builder> journalSettings,
-            SiteSettings site) {}
+            SiteSettings site,
+            Map<String, Integer> siteSettingHashes) {}
 
     /** Authentication and authorization. A component is null if it was not set. */
     record Access(

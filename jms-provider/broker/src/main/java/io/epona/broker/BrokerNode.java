@@ -18,6 +18,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.agrona.concurrent.SystemEpochClock;
@@ -54,7 +55,12 @@ public final class BrokerNode implements AutoCloseable {
         this.cluster = cluster;
         this.site = Optional.ofNullable(config.storage().site())
                 .filter(settings -> config.directory() != null)
-                .map(settings -> new LocalSite(settings, config.directory(), config.listeners()::probePorts));
+                .map(settings -> new LocalSite(
+                        settings,
+                        config.storage().siteSettingHashes(),
+                        config.storage().scrubRate(),
+                        config.directory(),
+                        config.listeners()::probePorts));
         this.config = config;
         this.onServing = onServing;
     }
@@ -282,6 +288,7 @@ public final class BrokerNode implements AutoCloseable {
     /** Shuts down gracefully: a leader finishes the work in progress, and the other nodes elect a new one. */
     @Override
     public void close() {
+        site.filter(local -> isClustered()).ifPresent(this::linger);
         EponaBroker served;
         synchronized (this) {
             isClosed = true;
@@ -295,6 +302,14 @@ public final class BrokerNode implements AutoCloseable {
         try {
             end.await();
             AsyncLogger.flush();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void linger(LocalSite local) {
+        try {
+            end.await(local.lingerMs(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -541,7 +541,7 @@ public final class EponaBroker implements AutoCloseable {
         }
     }
 
-    /** A switchover ships the rest of the log before the journal is closed. */
+    /** A switchover or a shutdown ships the rest of the log before the journal is closed. */
     private void closeSite() {
         try (SiteAgentRunner closing = site) {
             if (closing != null) {

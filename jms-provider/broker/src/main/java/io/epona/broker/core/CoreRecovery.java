@@ -86,6 +86,7 @@ public final class CoreRecovery {
             LOGGER.warn(
                     "this primary runs without its site settings, so it is neither replicated nor fenced: epoch={}",
                     siteState.epoch().number());
+            state.site().setMarkWriter(() -> state.site().continueMarks(clock.time(), journal));
         }
         handler.finish(clock.time());
         state.numbers().skipIfClockWentBack();

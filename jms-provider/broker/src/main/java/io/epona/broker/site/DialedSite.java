@@ -42,6 +42,32 @@ final class DialedSite {
         }
     }
 
+    /**
+     * Returns why a primary must ignore a requester, and ship nothing to it. A seed goes only to the site that has responded. A seeded standby
+     * has passed that check, so it still follows while only it can connect, unless another standby has responded.
+     *
+     * @param lastFailure of the primary's own attempts to connect
+     */
+    SiteProblem refusalOf(SiteState requester, SiteProblem lastFailure) {
+        SiteState responder = last.state();
+        if (store.role() != SiteRole.PRIMARY
+                || !isFollower(requester)
+                || requester.siteId() == responder.siteId()
+                || requester.epoch().supersedes(store.epoch())) {
+            return SiteProblem.NONE;
+        } else if (isFollower(responder)) {
+            return SiteProblem.Kind.SECOND_STANDBY.with("standby=" + Long.toHexString(responder.siteId()));
+        }
+        String detail = "the primary seeds only the site that responds at its site.partner " + lastFailure.detail();
+        return requester.role() == SiteRole.SEEDING ? SiteProblem.Kind.ONE_WAY.with(detail.strip()) : SiteProblem.NONE;
+    }
+
+    private boolean isFollower(SiteState site) {
+        return site.role() == SiteRole.SEEDING
+                || site.role() == SiteRole.STANDBY
+                        && site.deploymentId() == store.state().deploymentId();
+    }
+
     /** {@link SiteState#NONE} unless it has responded recently. */
     SiteState state() {
         return isRecent(respondedNs) ? last.state() : SiteState.NONE;

@@ -2,8 +2,11 @@ package io.epona.broker.site;
 
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteSettings;
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.users.Users;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -14,7 +17,11 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class LocalSite implements AutoCloseable {
+    /** The time that a leader usually needs to stop its core, and to have its last mark committed. */
+    private static final long LINGER_MS = 1_000;
+
     private final SiteSettings settings;
+    private final long scrubRate;
     private final SiteDirectory directory;
     private final Supplier<Optional<String>> portProbe;
 
@@ -24,9 +31,25 @@ public final class LocalSite implements AutoCloseable {
     /** The last attempt to reach the other site, so that a new leader need not wait for one. */
     private volatile Consumer<SiteAgent> lastAttempt = agent -> {};
 
+    private volatile SiteConfiguration configuration;
+
+    /** The users that the configuration has the hashes of; null at first. */
+    private Users hashedUsers;
+
+    /** Whether the last attempt has found a standby. */
+    private volatile boolean hasStandby;
+
     private boolean isClosed;
 
-    public LocalSite(SiteSettings settings, Path dataDirectory, Supplier<Optional<String>> portProbe) {
+    /** @param settingHashes see {@link SiteConfiguration#settings} */
+    public LocalSite(
+            SiteSettings settings,
+            Map<String, Integer> settingHashes,
+            long scrubRate,
+            Path dataDirectory,
+            Supplier<Optional<String>> portProbe) {
+        this.configuration = new SiteConfiguration(Map.of(), settingHashes);
+        this.scrubRate = scrubRate;
         this.settings = settings;
         this.directory = new SiteDirectory(dataDirectory);
         this.portProbe = portProbe;
@@ -46,6 +69,8 @@ public final class LocalSite implements AutoCloseable {
 
     /** Directs calls to a new agent. Called by the journal's owner. */
     public synchronized SiteAgentRunner attach(SiteAgent agent) {
+        agent.setConfiguration(configuration);
+        agent.scrub().setRate(scrubRate);
         lastAttempt.accept(agent);
         runner = new SiteAgentRunner(agent);
         if (isClosed) {
@@ -101,6 +126,23 @@ public final class LocalSite implements AutoCloseable {
         return current != null && current.isStalled(durationMs);
     }
 
+    /** Gives the agent the users that are in force, and renews {@link #lastStatus}. One thread at a time. */
+    public void refresh(Users users) {
+        if (users != hashedUsers) {
+            hashedUsers = users;
+            configuration = new SiteConfiguration(users.siteHashes(), configuration.settings());
+        }
+        run(agent -> agent.setConfiguration(configuration));
+    }
+
+    /**
+     * For how long a node that is being stopped should stay in its cluster. If all nodes are stopped at once, the leader needs the followers to commit
+     * the mark that ends its log.
+     */
+    public long lingerMs() {
+        return hasStandby && runner == null ? LINGER_MS : 0;
+    }
+
     /** See {@link SiteAgent#nextRequest}. */
     public SiteRequest nextRequest() {
         return query(SiteAgent::nextRequest).orElse(SiteRequest.STATUS);
@@ -110,16 +152,19 @@ public final class LocalSite implements AutoCloseable {
     public void onResponse(SiteResponse response) {
         SiteResponse withoutRecords = new SiteResponse(response.status(), Optional.empty(), SiteProblem.NONE);
         lastAttempt = agent -> agent.onResponse(withoutRecords);
+        hasStandby = response.status().role() == SiteRole.STANDBY;
         run(agent -> agent.onResponse(response));
     }
 
     /** See {@link SiteAgent#onUnreachable}. */
-    public void onUnreachable(String reason) {
-        lastAttempt = agent -> agent.onUnreachable(reason);
+    public void onUnreachable(LinkFailure failure) {
+        hasStandby = false;
+        lastAttempt = agent -> agent.onUnreachable(failure);
         run(lastAttempt);
     }
 
-    private void run(Consumer<SiteAgent> task) {
+    /** Like {@link #query}, without a result. */
+    public void run(Consumer<SiteAgent> task) {
         query(agent -> {
             task.accept(agent);
             return agent.phase();

@@ -79,7 +79,7 @@ final class LogShipper {
             // The live records of the last dropped segment may have their only copies at the very end of the log.
             return read(start, journal.oldestPosition(), marks.request(), records);
         }
-        long position = isContinued ? fetch.received().position() : positionOf(fetch.after());
+        long position = isContinued ? fetch.received().position() : positionOf(fetch.after(), standby.markTimeMs());
         if (isSeed) {
             progress.onSeeded(position);
         } else if (standby.role() == SiteRole.STANDBY) {
@@ -105,7 +105,7 @@ final class LogShipper {
                 && offset.position() >= journal.oldestPosition();
     }
 
-    private long positionOf(MarkId mark) throws SiteProblemException {
+    private long positionOf(MarkId mark, long timeMs) throws SiteProblemException {
         Optional<MarkIndex.Entry> found;
         try {
             found = store.marks().find(mark.sequence(), journal);
@@ -117,8 +117,11 @@ final class LogShipper {
         }
         progress.forget();
         long last = store.lastMark().sequence();
+        // An earlier release that ran without site settings may have started the sequence again.
+        boolean predatesLog = timeMs < store.marks().after(0).orElse(MarkIndex.Entry.NONE).mark().timeMs();
+        boolean isDiverged = !predatesLog && (found.isPresent() || mark.sequence() > last);
         throw new SiteProblemException(
-                found.isPresent() || mark.sequence() > last ? SiteProblem.Kind.DIVERGED : SiteProblem.Kind.CUT_OFF,
+                isDiverged ? SiteProblem.Kind.DIVERGED : SiteProblem.Kind.CUT_OFF,
                 "standbyMark=" + mark.sequence() + " primaryMark=" + last);
     }
 

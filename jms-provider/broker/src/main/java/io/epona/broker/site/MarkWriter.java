@@ -82,6 +82,13 @@ final class MarkWriter {
         }
     }
 
+    /** Ends the log with a mark, unless it does so already. */
+    void writeLast() {
+        if (effects.writtenLength() > markedLength && hasRoom()) {
+            write();
+        }
+    }
+
     boolean hasRoom() {
         return effects.reserve().hasRoomToCopy(MARK_LENGTH);
     }

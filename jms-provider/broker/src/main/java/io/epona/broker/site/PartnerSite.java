@@ -17,6 +17,7 @@ final class PartnerSite {
 
     private boolean hasBeenAsked;
     private boolean hasResponded;
+    private boolean isRejecting;
 
     /** Why the last attempt to reach it has failed, or what it has reached instead. */
     private SiteProblem failure = SiteProblem.Kind.UNREACHABLE.with("");
@@ -67,8 +68,22 @@ final class PartnerSite {
                 : SiteProblem.NONE;
     }
 
-    /** An attempt to reach it has got a response, or has failed for a reason. */
-    void onAsked(String reason) {
+    void onResponded() {
+        isRejecting = false;
+        onAsked("");
+    }
+
+    void onUnreachable(LinkFailure attempt) {
+        isRejecting = attempt.kind() == LinkFailure.Kind.REJECTION;
+        onAsked(attempt.reason());
+    }
+
+    /** Whether it runs, but has a role that this site cannot learn. */
+    boolean isRejecting() {
+        return isRejecting && !isReachable();
+    }
+
+    private void onAsked(String reason) {
         hasBeenAsked = true;
         hasResponded = reason.isEmpty();
         if (hasResponded) {
@@ -117,9 +132,16 @@ final class PartnerSite {
     /** The problem that a standby reports, if only it can know that. */
     SiteProblem ownProblem() {
         SiteProblem.Kind kind = status.problem().kind();
-        return kind == SiteProblem.Kind.UNREACHABLE || kind == SiteProblem.Kind.NO_PRIMARY
+        return kind == SiteProblem.Kind.UNREACHABLE
+                        || kind == SiteProblem.Kind.NO_PRIMARY
+                        || kind == SiteProblem.Kind.SETTINGS_DIFFER
                 ? SiteProblem.NONE
                 : status.problem().ofOtherSite();
+    }
+
+    /** The outcome of this site's own last attempt, whether or not the other site's requests arrive. */
+    SiteProblem lastFailure() {
+        return hasResponded ? SiteProblem.NONE : failure;
     }
 
     SiteProblem problem() {

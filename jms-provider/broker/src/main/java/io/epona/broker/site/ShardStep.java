@@ -63,14 +63,14 @@ public enum ShardStep {
             case RELEASE -> shard.release(cut, agent.phase());
             case HAND_OVER -> shard.allowHandover(agent.phase());
             case UNSEAL -> agent.unseal();
-            case CHECK_PROMOTION -> agent.checkPromotion(false);
+            case CHECK_PROMOTION -> agent.checks().checkPromotion(agent.phase(), false);
             case FREEZE -> {
-                agent.checkPromotion(shard.isFrozen());
+                agent.checks().checkPromotion(agent.phase(), shard.isFrozen());
                 shard.freeze();
             }
             case ADVANCE -> shard.advance(cut);
             case PROMOTE -> {
-                agent.checkPromotion(shard.isFrozen());
+                agent.checks().checkPromotion(agent.phase(), shard.isFrozen());
                 shard.requireFrozenAt(cut);
                 agent.forcePromotion();
             }
@@ -88,7 +88,7 @@ public enum ShardStep {
             return;
         }
         if (!shard.mustFinishSwitchover(agent.phase())) {
-            agent.checkSwitchover();
+            agent.checks().checkSwitchover(agent.status());
             shard.checkSeal();
         }
         if (this == SEAL) {

@@ -16,7 +16,6 @@ import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
 import io.epona.logging.AsyncLogger;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardCut;
 import java.time.Instant;
 import java.util.List;
@@ -36,10 +35,8 @@ import org.agrona.concurrent.EpochClock;
 public final class SiteAgent {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SiteAgent.class);
 
-    /** Clients wait while the standby catches up, so a switchover starts only below this lag, and is cancelled after twice as long. */
-    private static final long MAX_SWITCHOVER_LAG_MS = 5_000;
-
-    private static final long SEAL_TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(2 * MAX_SWITCHOVER_LAG_MS);
+    private static final long SEAL_TIMEOUT_NS =
+            TimeUnit.MILLISECONDS.toNanos(2 * RoleChangeChecks.MAX_SWITCHOVER_LAG_MS);
     private static final long TAKEOVER_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -62,7 +59,10 @@ public final class SiteAgent {
     private final ShardSite shard;
     private final DialedSite dialed;
     private final SiteStartup startup;
+    private final StandbyScrub scrub;
+    private final LogDrain drain;
     private final SiteDiagnosis diagnosis;
+    private final RoleChangeChecks checks;
     private SitePhase phase = SitePhase.STARTING;
     private long phaseNs;
     private long checkedNs;
@@ -111,7 +111,10 @@ public final class SiteAgent {
                 state, journal, siteJournal, recovery, new PrimaryCuts(state, marks, partner, runId), nanoTime);
         dialed = new DialedSite(store, shard, nanoTime);
         startup = new SiteStartup(settings, recovery, journal, store, partner, dialed);
-        diagnosis = new SiteDiagnosis(store, partner, progress, shard);
+        scrub = new StandbyScrub(journal, nanoTime);
+        drain = new LogDrain(store, partner, journal.isReplicated());
+        diagnosis = new SiteDiagnosis(store, partner, progress, shard, startup, scrub);
+        checks = new RoleChangeChecks(store, partner, dialed, diagnosis);
         checkedNs = nanoTime.getAsLong();
         if (!role().isWritable()) {
             transitionTo(role() == SiteRole.SEEDING ? SitePhase.DISCARD : SitePhase.PASSIVE);
@@ -131,12 +134,26 @@ public final class SiteAgent {
         return shard;
     }
 
+    RoleChangeChecks checks() {
+        return checks;
+    }
+
+    public StandbyScrub scrub() {
+        return scrub;
+    }
+
+    /** Sets what is compared with the other site, at the start and whenever it may have changed. */
+    public void setConfiguration(SiteConfiguration configuration) {
+        diagnosis.setConfiguration(configuration);
+    }
+
     private void transitionTo(SitePhase next) {
         if (!phase.permits(next)) {
             throw new IllegalStateException("site phase: from=" + phase + " to=" + next);
         }
         phase = next;
         phaseNs = nanoTime.getAsLong();
+        scrub.setEnabled(false);
         if (next == SitePhase.SERVING) {
             diagnosis.setStreamProblem(SiteProblem.NONE);
             shard.beforeServing(clock.time());
@@ -171,6 +188,10 @@ public final class SiteAgent {
             transitionTo(SitePhase.SERVING);
         } else if (phase == SitePhase.PASSIVE) {
             applySpooled();
+            scrub.setEnabled(role() == SiteRole.STANDBY);
+            scrub.tick();
+        } else if (phase == SitePhase.DRAINING) {
+            drain.tick(TimeUnit.NANOSECONDS.toMillis(elapsedNs), diagnosis.streamProblem());
         } else if (phase == SitePhase.SEALED) {
             handOver(elapsedNs);
         } else if (phase == SitePhase.DEMOTED
@@ -205,7 +226,7 @@ public final class SiteAgent {
     public void beforeCycle() {
         effects.requireNoGroup();
         siteJournal.poll();
-        if (role() == SiteRole.NONE && versions.allows(SiteStore.SINCE_VERSION)) {
+        if (role() == SiteRole.NONE && versions.allows(SiteStore.SINCE_VERSION) && startup.mayBeginDeployment()) {
             long siteId = randomIds.getAsLong();
             history.gaps().onLeaderDrops(history.segments().dropped());
             siteJournal.write(new SiteState(
@@ -230,14 +251,31 @@ public final class SiteAgent {
         return Math.max(clock.time(), epoch().startedMs() + 1);
     }
 
-    /** Called in the phase {@link SitePhase#STOPPING}, once the core can write nothing more. */
+    /** Called once the core can write nothing more: in the phase {@link SitePhase#STOPPING}, or else for a graceful shutdown. */
     public void onCoreStopped() {
+        if (phase == SitePhase.SERVING) {
+            beginDrain();
+            return;
+        }
         if (role() == SiteRole.PRIMARY) {
             marks.write();
             shard.onSealed();
             siteJournal.sync();
         }
         transitionTo(role() == SiteRole.PRIMARY ? SitePhase.SEALED : SitePhase.DEMOTED);
+    }
+
+    private void beginDrain() {
+        if (role() == SiteRole.PRIMARY) {
+            marks.writeLast();
+            siteJournal.sync();
+        }
+        transitionTo(SitePhase.DRAINING);
+    }
+
+    /** Whether a shutdown has shipped all that it can, so that the journal may be closed. */
+    public boolean isDrained() {
+        return drain.isOver();
     }
 
     private void handOver(long elapsedNs) {
@@ -259,9 +297,9 @@ public final class SiteAgent {
         }
     }
 
-    /** Whether a write is under way, after which a {@link #tick} has work. */
-    public boolean isWriting() {
-        return !siteJournal.isSettled();
+    /** Whether a write or a requested scrub is under way, after which a {@link #tick} has work. */
+    public boolean isBusy() {
+        return !siteJournal.isSettled() || scrub.isRequested();
     }
 
     /** Whether the next chunk must wait for the disk. */
@@ -281,7 +319,7 @@ public final class SiteAgent {
     }
 
     private boolean isShipping() {
-        return (phase == SitePhase.SERVING || phase == SitePhase.STOPPING || phase == SitePhase.SEALED)
+        return phase.ships()
                 && role() == SiteRole.PRIMARY
                 && siteJournal.durableState().role() == SiteRole.PRIMARY;
     }
@@ -295,7 +333,8 @@ public final class SiteAgent {
     public SiteResponse onRequest(SiteRequest request, ShippedRecords buffer) {
         SiteStatus standby = request.status();
         dialed.onRequest(standby);
-        SiteProblem mismatch = standby.role() == SiteRole.NONE ? SiteProblem.NONE : onStatus(standby);
+        SiteProblem refusal = dialed.refusalOf(standby.state(), partner.lastFailure());
+        SiteProblem mismatch = refusal.exists() || standby.role() == SiteRole.NONE ? refusal : onStatus(standby);
         if (mismatch.exists() || standby.role().isWritable() || request.fetch().isEmpty() || !isShipping()) {
             return new SiteResponse(status(), Optional.empty(), mismatch);
         }
@@ -332,7 +371,7 @@ public final class SiteAgent {
 
     /** Handles a response of the other site. */
     public void onResponse(SiteResponse response) {
-        partner.onAsked("");
+        partner.onResponded();
         dialed.onResponse(response.status());
         SiteProblem mismatch = onStatus(response.status());
         startup.onResponse(response.status(), mismatch);
@@ -370,8 +409,13 @@ public final class SiteAgent {
     }
 
     /** An attempt to reach the other site has failed at all of its addresses. */
-    public void onUnreachable(String reason) {
-        partner.onAsked(reason);
+    public void onUnreachable(LinkFailure failure) {
+        partner.onUnreachable(failure);
+        startup.onUnreachable(failure, clock.time());
+        if (journal.isReplicated() && failure.kind() != LinkFailure.Kind.SILENCE) {
+            // A mark tells the next leader that the site has been serving despite this failure.
+            marks.request();
+        }
     }
 
     /** Whether an attempt to reach the other site has ended. Until then, its silence means nothing. */
@@ -384,6 +428,9 @@ public final class SiteAgent {
         SiteEpoch theirs = heard.state().epoch();
         if (!phase.isFinal() && role() == SiteRole.PRIMARY && dialed.isRival() && dialed.isLaterPrimary()) {
             fenceAsReplaced(dialed.state().epoch().startedMs());
+        } else if (phase == SitePhase.SERVING && role() == SiteRole.NONE && dialed.isRival()) {
+            LOGGER.error("site stops serving, it has no role and the other site is a primary");
+            transitionTo(SitePhase.STOPPING);
         }
         if (mismatch.exists() || phase.isFinal()) {
             return mismatch;
@@ -433,21 +480,8 @@ public final class SiteAgent {
     /** Starts a switchover, on the primary. It has succeeded once the epoch rises, and was cancelled if this site serves again. */
     public void switchOver() throws RequestRejectedException {
         shard.requireAlone();
-        checkSwitchover();
+        checks.checkSwitchover(status());
         seal();
-    }
-
-    void checkSwitchover() throws RequestRejectedException {
-        SiteStatus status = status();
-        if (phase != SitePhase.SERVING || role() != SiteRole.PRIMARY) {
-            throw rejection("a switchover starts at the serving primary");
-        } else if (status.problem().exists() || !partner.is(SiteRole.STANDBY)) {
-            throw rejection("cannot switch over, "
-                    + status.problem().or(SiteProblem.Kind.NO_STANDBY.with("")).message());
-        } else if (status.lag().ms() > MAX_SWITCHOVER_LAG_MS) {
-            throw rejection("cannot switch over, the standby is too far behind: lagMs="
-                    + status.lag().ms() + " limitMs=" + MAX_SWITCHOVER_LAG_MS);
-        }
     }
 
     void seal() {
@@ -462,37 +496,13 @@ public final class SiteAgent {
 
     /** Makes this site the primary without the other one, whose records after this site's last mark are lost. A site without a role begins a deployment. */
     public void promote() throws RequestRejectedException {
-        if (phase.isUndecided() && role() == SiteRole.NONE) {
-            requireSilentPrimary();
+        if (role() == SiteRole.NONE) {
+            checks.requireSilentPrimary();
             startup.force();
         } else {
-            checkPromotion(false);
+            checks.checkPromotion(phase, false);
             shard.requireAlone();
             forcePromotion();
-        }
-    }
-
-    private void requireSilentPrimary() throws RequestRejectedException {
-        if (partner.is(SiteRole.PRIMARY) || dialed.isRival()) {
-            throw rejection("cannot force a promotion while the primary responds; "
-                    + (role() == SiteRole.FENCED
-                            ? "this site is fenced, so " + diagnosis.fencedAdvice()
-                            : "switch over, or stop it first"));
-        }
-    }
-
-    void checkPromotion(boolean mayPrimaryRespond) throws RequestRejectedException {
-        if (phase.isUndecided() && role() == SiteRole.NONE) {
-            throw rejection("a shard without a role is promoted by itself, with one --site");
-        } else if (role().isWritable()) {
-            throw rejection("site is already the primary");
-        } else if (role() == SiteRole.SEEDING) {
-            throw rejection("cannot promote a standby whose seed is incomplete");
-        } else if (!mayPrimaryRespond) {
-            requireSilentPrimary();
-        }
-        if (phase != SitePhase.PASSIVE) {
-            throw rejection("site is changing its role, try again");
         }
     }
 
@@ -521,20 +531,15 @@ public final class SiteAgent {
     public void reseed() throws RequestRejectedException {
         if (phase != SitePhase.PASSIVE
                 || role().isWritable()
-                || !diagnosis.problem(phase).exists()) {
-            throw rejection("only a fenced site, or a standby that cannot follow, is reseeded");
+                || !diagnosis.dataProblem(phase).exists()) {
+            throw checks.rejection("only a fenced site, or a standby that cannot follow, is reseeded");
         } else if (!partner.is(SiteRole.PRIMARY) && partner.problem().kind() != SiteProblem.Kind.OTHER_DEPLOYMENT) {
-            throw rejection("cannot reseed without a primary");
+            throw checks.rejection("cannot reseed without a primary");
         } else if (journal.isReplicated()) {
-            throw rejection(
+            throw checks.rejection(
                     "a cluster cannot be seeded; stop its nodes, and start one as a single broker with an empty data directory");
         }
         transitionTo(SitePhase.RESEED);
-    }
-
-    private RequestRejectedException rejection(String reason) {
-        return new RequestRejectedException(
-                ErrorCode.ILLEGAL_STATE, reason + " (role=" + role().label() + " epoch=" + epoch().number() + ")");
     }
 
     public SiteStatus status() {
@@ -550,6 +555,7 @@ public final class SiteAgent {
                 isShipping() ? progress.lag() : partner.status().lag(),
                 partner.silentMs(),
                 diagnosis.problem(phase),
-                shard.status());
+                shard.status(),
+                diagnosis.configuration());
     }
 }

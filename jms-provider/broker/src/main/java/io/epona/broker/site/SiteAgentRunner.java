@@ -38,6 +38,7 @@ public final class SiteAgentRunner implements AutoCloseable {
     private volatile SitePhase phase;
     private volatile SiteStatus status = SiteStatus.UNKNOWN;
     private volatile boolean isClosed;
+    private volatile boolean hasServed;
     /** Empty while a core runs, whose event loop has its own probe. */
     private volatile OptionalLong tickNs = OptionalLong.empty();
 
@@ -132,6 +133,7 @@ public final class SiteAgentRunner implements AutoCloseable {
      * @param stopCore called there when the core must stop
      */
     public void serveOn(BrokerEventLoop loop, Runnable stopCore) {
+        hasServed = true;
         Runnable runCalls = () -> {
             while (phase == SitePhase.SERVING && run(calls.poll())) {
                 if (phase == SitePhase.STOPPING) {
@@ -150,7 +152,7 @@ public final class SiteAgentRunner implements AutoCloseable {
     }
 
     /**
-     * Completes a switchover or a fence on this thread, once the event loop has exited.
+     * Completes a switchover, a fence or a shutdown on this thread, once the event loop has exited.
      *
      * @param awaitLoopExit waits for at most so many milliseconds, and returns whether it has
      * @throws JournalOpenException if it does not exit, and so may still write to the journal
@@ -163,6 +165,9 @@ public final class SiteAgentRunner implements AutoCloseable {
                                 + LOOP_EXIT_TIMEOUT_MS,
                         null);
             }
+            wakeUp = () -> {};
+            runWithoutCore(agent::onCoreStopped);
+        } else if (hasServed && !isClosed && awaitLoopExit.test(IDLE_MS)) {
             wakeUp = () -> {};
             runWithoutCore(agent::onCoreStopped);
         }
@@ -179,7 +184,7 @@ public final class SiteAgentRunner implements AutoCloseable {
                 if (agent.isSaturated()) {
                     LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(WRITING_MS));
                 } else {
-                    run(calls.poll(agent.isWriting() ? WRITING_MS : IDLE_MS, TimeUnit.MILLISECONDS));
+                    run(calls.poll(agent.isBusy() ? WRITING_MS : IDLE_MS, TimeUnit.MILLISECONDS));
                 }
             }
         } catch (InterruptedException e) {
@@ -195,7 +200,7 @@ public final class SiteAgentRunner implements AutoCloseable {
     private boolean tick() throws JournalOpenException {
         agent.tick();
         phase = agent.phase();
-        return phase != SitePhase.SERVING && !phase.isFinal();
+        return phase != SitePhase.SERVING && !phase.isFinal() && !agent.isDrained();
     }
 
     /** @param pending null for none, which returns false */

@@ -3,6 +3,7 @@ package io.epona.broker.site;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.logging.AsyncLogger;
+import java.util.List;
 
 /** Selects the one problem that a site reports, and logs its changes. Confined to the journal's owner. */
 final class SiteDiagnosis {
@@ -12,30 +13,69 @@ final class SiteDiagnosis {
     private final PartnerSite partner;
     private final StandbyProgress progress;
     private final ShardSite shard;
+    private final SiteStartup startup;
+    private final StandbyScrub scrub;
+    private SiteConfiguration configuration = SiteConfiguration.UNKNOWN;
 
     /** The outcome of the last fetch, on either side. */
     private SiteProblem streamProblem = SiteProblem.NONE;
 
     private SiteProblem.Kind loggedKind = SiteProblem.Kind.NONE;
 
-    SiteDiagnosis(SiteStore store, PartnerSite partner, StandbyProgress progress, ShardSite shard) {
+    SiteDiagnosis(
+            SiteStore store,
+            PartnerSite partner,
+            StandbyProgress progress,
+            ShardSite shard,
+            SiteStartup startup,
+            StandbyScrub scrub) {
         this.store = store;
         this.partner = partner;
         this.progress = progress;
         this.shard = shard;
+        this.startup = startup;
+        this.scrub = scrub;
+    }
+
+    void setConfiguration(SiteConfiguration current) {
+        configuration = current;
+    }
+
+    SiteConfiguration configuration() {
+        return configuration;
+    }
+
+    SiteProblem streamProblem() {
+        return streamProblem;
     }
 
     void setStreamProblem(SiteProblem problem) {
         streamProblem = problem;
     }
 
+    /** Anything that would keep the standby from taking over. */
     SiteProblem problem(SitePhase phase) {
+        SiteProblem problem = dataProblem(phase);
+        if (problem.exists() || configuration.equals(partner.status().configuration())) {
+            return problem;
+        }
+        List<String> names = configuration.differences(partner.status().configuration());
+        return names.isEmpty() ? problem : SiteProblem.Kind.SETTINGS_DIFFER.with("settings=" + String.join(",", names));
+    }
+
+    /** Likewise, apart from the configuration. */
+    SiteProblem dataProblem(SitePhase phase) {
         if (phase == SitePhase.WAITING && store.role() == SiteRole.NONE) {
             SiteProblem link = partner.problem();
             return SiteProblem.Kind.NO_ROLE.with(
                     link.exists()
                             ? link.message()
                             : "otherRole=" + partner.status().role().label());
+        } else if (phase == SitePhase.SERVING && store.role() == SiteRole.NONE) {
+            String detail = "otherRole=" + partner.status().role().label();
+            return partner.problem().or(partner.ownProblem()).or(SiteProblem.Kind.NO_STANDBY.with(detail));
+        } else if (phase == SitePhase.WAITING && startup.awaitsPartnerRole()) {
+            return SiteProblem.Kind.UNKNOWN_ROLE.with(partner.problem().detail());
         } else if (store.role() == SiteRole.FENCED || store.role().isWritable() && partner.is(SiteRole.FENCED)) {
             return SiteProblem.Kind.FENCED.with(
                     fencedAdvice() + " (epoch=" + store.epoch().number() + ")");
@@ -49,7 +89,8 @@ final class SiteDiagnosis {
         }
         boolean hasPrimary = partner.is(SiteRole.PRIMARY) || phase == SitePhase.DEMOTED;
         return partner.problem()
-                .or(hasPrimary ? streamProblem.or(shard.lackOfCuts()) : SiteProblem.Kind.NO_PRIMARY.with(""));
+                .or(hasPrimary ? streamProblem.or(shard.lackOfCuts()) : SiteProblem.Kind.NO_PRIMARY.with(""))
+                .or(scrub.problem());
     }
 
     /** The next step for the fenced site, which may have messages that exist nowhere else. */

@@ -21,7 +21,9 @@ public enum SitePhase {
     /** Likewise, after deleting the journal, which is an incomplete seed. */
     DISCARD,
     /** Likewise, after setting the journal aside. */
-    RESEED;
+    RESEED,
+    /** The core has stopped for a shutdown, and the journal should stay open until the standby has the end of the log. */
+    DRAINING;
 
     /** Whether the agent has nothing left to do. */
     public boolean isFinal() {
@@ -33,6 +35,11 @@ public enum SitePhase {
         return this != SERVING && this != PASSIVE && this != WAITING;
     }
 
+    /** Whether a primary ships its log. */
+    boolean ships() {
+        return this == SERVING || this == STOPPING || this == SEALED || this == DRAINING;
+    }
+
     boolean isUndecided() {
         return this == STARTING || this == WAITING;
     }
@@ -42,11 +49,11 @@ public enum SitePhase {
             case STARTING -> next == WAITING || next == PASSIVE || next == SERVING || next == DISCARD;
             case WAITING -> next == PASSIVE || next == SERVING;
             case PASSIVE -> next == SERVING || next == DISCARD || next == RESEED;
-            case SERVING -> next == STOPPING;
+            case SERVING -> next == STOPPING || next == DRAINING;
             case STOPPING -> next == SEALED || next == DEMOTED;
             case SEALED -> next == DEMOTED || next == RESTART;
             case DEMOTED -> next == RESTART;
-            case RESTART, DISCARD, RESEED -> false;
+            case RESTART, DISCARD, RESEED, DRAINING -> false;
         };
     }
 }

@@ -37,7 +37,11 @@ public record SiteProblem(Kind kind, String detail) {
                 "no cut of all shards is released; each must serve and have a standby that follows, and shard 0 needs a supervisor"),
         SWITCHOVER_UNFINISHED("a switchover of all shards was interrupted; repeat it"),
         PROMOTION_UNFINISHED(
-                "a forced promotion of all shards has begun; if its command has ended, repeat or cancel it");
+                "a forced promotion of all shards has begun; if its command has ended, repeat or cancel it"),
+        UNKNOWN_ROLE(
+                "the other site responds without its status and may have been promoted, so this one does not serve; repair the link"),
+        SETTINGS_DIFFER("the sites have different users, permissions or settings; give both the same"),
+        DAMAGED_JOURNAL("the standby's journal is damaged; check its disk, and reseed it");
 
         private final String text;
 
@@ -57,6 +61,11 @@ public record SiteProblem(Kind kind, String detail) {
 
     public boolean exists() {
         return kind != Kind.NONE;
+    }
+
+    /** Whether the standby cannot store the log. A shard's standby gets its next cut only by catching up, and an unfit one still protects the messages. */
+    public boolean stopsReplication() {
+        return exists() && kind != Kind.NO_CUTS && kind != Kind.SETTINGS_DIFFER && kind != Kind.DAMAGED_JOURNAL;
     }
 
     /** This problem, or else the other. */

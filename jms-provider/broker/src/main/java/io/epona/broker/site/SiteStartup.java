@@ -13,12 +13,16 @@ import io.epona.journal.JournalOpenException;
  * Decides whether a primary, or a site without a role, may serve after its journal was opened. Confined to the journal's owner.
  *
  * <p>A journal without a role may be empty, restored, or new to sites, and cannot tell whether a silent partner serves. It therefore begins a deployment
- * only for a partner that asks it for a seed, or by force.
+ * only for a partner that asks it for a seed, or by force. One that is new to sites goes on serving until then, as it did without them.
  */
 final class SiteStartup {
+    /** A cluster that has had no serving leader for longer may have been replaced meanwhile. */
+    private static final long MAX_FAILOVER_MS = 60_000;
+
     private final boolean startsAsStandby;
     private final boolean isEmpty;
     private final boolean isCluster;
+    private final boolean isCompacted;
     private final SiteStore store;
     private final PartnerSite partner;
     private final DialedSite dialed;
@@ -29,7 +33,13 @@ final class SiteStartup {
     /** Whether another deployment has got its primary since this site's last mark. Its silence or restart does not end that. */
     private boolean mayBeReplaced;
 
-    private boolean isForced;
+    /** Whether the last response came from a site that is not waiting for a seed. Its silence does not end that. */
+    private boolean hasOtherClaimant;
+
+    /** The sign of life of a partner whose role is unknown. Its silence or restart does not end a rejection. */
+    private LinkFailure.Kind signOfLife = LinkFailure.Kind.SILENCE;
+
+    private boolean mayBeginDeployment;
 
     enum Decision {
         WAIT,
@@ -49,6 +59,7 @@ final class SiteStartup {
         this.startsAsStandby = settings.startsAsStandby();
         this.isEmpty = !recovery.hasEffects();
         this.isCluster = journal.isReplicated();
+        this.isCompacted = journal.oldestPosition() > 0;
         this.store = store;
         this.partner = partner;
         this.dialed = dialed;
@@ -64,6 +75,8 @@ final class SiteStartup {
     }
 
     void onResponse(SiteStatus status, SiteProblem mismatch) {
+        signOfLife = LinkFailure.Kind.SILENCE;
+        hasOtherClaimant = status.role() != SiteRole.SEEDING;
         // A copy stays one while the original restarts.
         // A cluster that lists its own nodes has only heard its former leader.
         isServedByCopy &= !isCluster;
@@ -74,9 +87,30 @@ final class SiteStartup {
                 && dialed.state().epoch().startedMs() >= store.lastMark().timeMs();
     }
 
+    /** A cluster whose last leader has served during the same failure is only failing over, which a broken link must not prevent. */
+    void onUnreachable(LinkFailure failure, long nowMs) {
+        long idleMs = Math.max(0, nowMs - store.lastMark().timeMs());
+        if (isCluster && idleMs < Math.min(failure.respondingMs(), MAX_FAILOVER_MS)) {
+            signOfLife = LinkFailure.Kind.SILENCE;
+        } else if (signOfLife != LinkFailure.Kind.REJECTION) {
+            signOfLife = failure.kind();
+        }
+    }
+
+    /** Whether the other site lives, and neither its responses nor its requests have told whether it was promoted. */
+    boolean awaitsPartnerRole() {
+        return signOfLife != LinkFailure.Kind.SILENCE && !partner.isReachable();
+    }
+
     /** Lets a site without a role begin a deployment. */
     void force() {
-        isForced = true;
+        mayBeginDeployment = true;
+    }
+
+    /** Whether a site without a role may become the primary. */
+    boolean mayBeginDeployment() {
+        mayBeginDeployment |= dialed.state().role() == SiteRole.SEEDING && dialed.isMutual();
+        return mayBeginDeployment;
     }
 
     /** @throws JournalOpenException if this site would have to be seeded and cannot be, or is behind its standby */
@@ -94,19 +128,39 @@ final class SiteStartup {
             }
             return Decision.SEED;
         }
-        return isForced || other.role() == SiteRole.SEEDING && dialed.isMutual() ? Decision.SERVE : Decision.WAIT;
+        // A restored copy of a site's journal keeps its marks, and the start of its epoch.
+        boolean isNewToSites =
+                !isEmpty && store.lastMark().sequence() == 0 && store.epoch().startedMs() == 0;
+        return mayBeginDeployment() || isNewToSites && partner.hasBeenAsked() && !hasOtherClaimant
+                ? Decision.SERVE
+                : Decision.WAIT;
     }
 
     private Decision decideAsPrimary() throws JournalOpenException {
         SiteMark mark = store.lastMark();
         long standbySequence = partner.standbySequence(store.epoch());
-        if (standbySequence > mark.sequence()) {
+        if (standbySequence > mark.sequence() && !hasServedSince(partner.status())) {
             throw new JournalOpenException(
                     "the standby has records that this journal lacks, as after a disk snapshot or a repair;"
                             + " promote the standby, or stop it to serve this copy and then reseed it: standbyMark="
                             + standbySequence + " primaryMark=" + mark.sequence(),
                     null);
         }
-        return partner.hasBeenAsked() && !isServedByCopy && !mayBeReplaced ? Decision.SERVE : Decision.WAIT;
+        return partner.hasBeenAsked() && !isServedByCopy && !mayBeReplaced && !awaitsPartnerRole()
+                ? Decision.SERVE
+                : Decision.WAIT;
+    }
+
+    /**
+     * Whether this journal has changes that the standby lacks, despite a lower sequence. Either an older copy has been served on purpose, or an earlier
+     * release has dropped all marks while it ran without site settings.
+     */
+    private boolean hasServedSince(SiteStatus standby) {
+        SiteMark mark = store.lastMark();
+        return mark.sequence() == 0
+                ? isCompacted
+                : mark.sequence() < standby.mark().sequence()
+                        && mark.id().runId() != standby.mark().runId()
+                        && mark.timeMs() > standby.markTimeMs();
     }
 }

@@ -25,10 +25,20 @@ public record SiteStatus(
         Lag lag,
         long silentMs,
         SiteProblem problem,
-        ShardSiteStatus shard) {
+        ShardSiteStatus shard,
+        SiteConfiguration configuration) {
     /** The status of a cluster's follower, and of a broker in recovery. They cannot speak for their site. */
     public static final SiteStatus UNKNOWN = new SiteStatus(
-            SiteState.NONE, SitePhase.STARTING, MarkId.NONE, 0, 0, Lag.NONE, 0, SiteProblem.NONE, ShardSiteStatus.NONE);
+            SiteState.NONE,
+            SitePhase.STARTING,
+            MarkId.NONE,
+            0,
+            0,
+            Lag.NONE,
+            0,
+            SiteProblem.NONE,
+            ShardSiteStatus.NONE,
+            SiteConfiguration.UNKNOWN);
 
     /**
      * How far the standby is behind.

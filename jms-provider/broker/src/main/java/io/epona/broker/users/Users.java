@@ -348,6 +348,18 @@ public final class Users {
                 + quotaTexts().hashCode() + ",anonymous=" + isAnonymousAllowed + ",verifySender=" + verifiesSenders;
     }
 
+    /** The hashes by which sites are compared. They cover the salted passwords too, because a client must be able to log in at either. */
+    public Map<String, Integer> siteHashes() {
+        List<String> verifiers =
+                sorted.stream().map(user -> user.verifier().text()).toList();
+        return Map.of(
+                "users", Objects.hash(isConfigured, namesAndRoles(), verifiers),
+                "rights", Objects.hash(hasRights(), ruleTexts()),
+                "quotas", quotaTexts().hashCode(),
+                "anonymous", Boolean.hashCode(isAnonymousAllowed),
+                "verifySender", Boolean.hashCode(verifiesSenders));
+    }
+
     private List<String> namesAndRoles() {
         return sorted.stream().map(user -> user.name() + " " + user.roles()).toList();
     }

@@ -6,6 +6,7 @@ import io.epona.broker.replica.SimulatedCluster;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.site.SiteAgent;
+import io.epona.broker.site.SiteConfiguration;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteStatus;
@@ -23,6 +24,7 @@ import io.epona.tools.backup.BackupReader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -52,6 +54,7 @@ final class SimulatedSite implements DurabilityListener {
     private Runnable observer = () -> {};
     private Predicate<String> isExpectedFailure = message -> false;
     private int effectsVersion = EffectsSchemaVersions.SUPPORTED;
+    private SiteConfiguration configuration = SiteConfiguration.UNKNOWN;
     private int operationsUntilCrash;
     private boolean isCrashing;
     private boolean isDurableDue;
@@ -97,6 +100,12 @@ final class SimulatedSite implements DurabilityListener {
         effectsVersion = version;
     }
 
+    /** Replaces the users, which takes effect at once. */
+    void setUsersHash(int hash) {
+        configuration = new SiteConfiguration(Map.of("users", hash), Map.of());
+        call(running -> running.setConfiguration(configuration));
+    }
+
     void onDiskOperation(Runnable listener) {
         onDiskOperation = listener;
     }
@@ -123,6 +132,7 @@ final class SimulatedSite implements DurabilityListener {
             } else {
                 agent = recovery.openSite(
                         siteSettings, () -> effectsVersion, loop::nowNs, () -> random.nextLong(1, Long.MAX_VALUE));
+                agent.setConfiguration(configuration);
             }
             return true;
         });
@@ -331,10 +341,9 @@ final class SimulatedSite implements DurabilityListener {
                     if (phase.isFinal()) {
                         reopen(phase);
                     } else if (phase == SitePhase.STOPPING) {
-                        core.stop(ErrorCode.BROKER_CLOSING, "");
-                        core = null;
-                        loop.clear();
-                        agent.onCoreStopped();
+                        stopCore();
+                    } else if (agent.isDrained()) {
+                        stop(RestartKind.GRACEFUL);
                     } else if (core != null) {
                         return false;
                     } else {
@@ -342,6 +351,20 @@ final class SimulatedSite implements DurabilityListener {
                     }
                     return true;
                 });
+    }
+
+    /** Begins a graceful shutdown of a serving site, which stays up while it ships the end of its log. */
+    void shutDown() {
+        if (isServing()) {
+            call(running -> stopCore());
+        }
+    }
+
+    private void stopCore() {
+        core.stop(ErrorCode.BROKER_CLOSING, "");
+        core = null;
+        loop.clear();
+        agent.onCoreStopped();
     }
 
     private boolean tick(SitePhase before) throws JournalOpenException {

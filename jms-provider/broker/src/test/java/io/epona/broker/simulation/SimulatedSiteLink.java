@@ -1,5 +1,6 @@
 package io.epona.broker.simulation;
 
+import io.epona.broker.site.LinkFailure;
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.ShippedRecords;
 import io.epona.broker.site.SiteRequest;
@@ -8,6 +9,7 @@ import io.epona.broker.site.link.SiteCodecRoundTrip;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,11 @@ final class SimulatedSiteLink {
     private boolean areRequestsLost;
     private boolean areResponsesLost;
 
+    /** The response that every request gets in place of a status. */
+    private Optional<LinkFailure.Kind> refusal = Optional.empty();
+
+    private long refusedNs;
+
     SimulatedSiteLink(SimulatedSite from, SimulatedSite to, Random random) {
         this.from = from;
         this.to = to;
@@ -49,10 +56,17 @@ final class SimulatedSiteLink {
     void cut(boolean losesRequests, boolean losesResponses) {
         areRequestsLost = losesRequests;
         areResponsesLost = losesResponses;
+        refusal = Optional.empty();
+    }
+
+    /** Lasts until the next {@link #cut}. */
+    void refuse(LinkFailure.Kind kind) {
+        refusal = Optional.of(kind);
+        refusedNs = from.loop.nowNs();
     }
 
     boolean isOpen() {
-        return !areRequestsLost && from.loop.nowNs() >= stalledUntilNs && !areResponsesLost;
+        return !areRequestsLost && from.loop.nowNs() >= stalledUntilNs && !areResponsesLost && refusal.isEmpty();
     }
 
     void stall(long ms) {
@@ -93,12 +107,16 @@ final class SimulatedSiteLink {
     }
 
     private void fail() {
-        from.call(agent -> agent.onUnreachable("simulated"));
+        from.call(agent -> agent.onUnreachable(LinkFailure.silence("simulated")));
     }
 
     private void respond(SiteRequest request) {
         if (!to.hasAgent()) {
             fail();
+        } else if (refusal.isPresent()) {
+            long respondingMs = TimeUnit.NANOSECONDS.toMillis(from.loop.nowNs() - refusedNs);
+            from.call(agent -> agent.onUnreachable(new LinkFailure(refusal.get(), "refused", respondingMs)));
+            return;
         }
         to.call(agent -> {
             SiteResponse response = agent.onRequest(request);

@@ -1,6 +1,7 @@
 package io.epona.broker.simulation;
 
 import io.epona.broker.settings.SiteSettings;
+import io.epona.broker.site.LinkFailure;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteProblem;
@@ -33,6 +34,7 @@ final class SimulatedSites {
     private final Map<SimulatedSite, SimulatedSiteLink> links = new LinkedHashMap<>();
     private final List<SimulatedSite> all = new ArrayList<>();
     private Runnable beforeTurn = () -> {};
+    private boolean isRoleForced = true;
 
     /** The first site gets the settings at its next start, and the second is down. */
     SimulatedSites(SimulatedSite first, SiteSettings settings, long seed) {
@@ -68,6 +70,16 @@ final class SimulatedSites {
 
     void setPartitioned(boolean isCut) {
         links.values().forEach(link -> link.cut(isCut, isCut));
+    }
+
+    /** Each site responds without its status, until the next {@link #setPartitioned}. */
+    void refuse(LinkFailure.Kind kind) {
+        links.values().forEach(link -> link.refuse(kind));
+    }
+
+    /** Lets a broker that is new to sites serve without a role until its standby connects. */
+    void allowServingWithoutRole() {
+        isRoleForced = false;
     }
 
     void setFaultPercent(int percent) {
@@ -125,7 +137,13 @@ final class SimulatedSites {
     void awaitServing(SimulatedSite site) {
         await(
                 () -> {
-                    if (site.problem() == SiteProblem.Kind.NO_ROLE
+                    boolean lacksRole = isRoleForced
+                            && site.hasAgent()
+                            && site.isServing()
+                            && site.status().role() == SiteRole.NONE;
+                    if (lacksRole) {
+                        site.command(SiteAgent::promote);
+                    } else if (site.problem() == SiteProblem.Kind.NO_ROLE
                             && site.command(SiteAgent::promote).isPresent()
                             && partnerOf(site).isUp()) {
                         partnerOf(site).stop(RestartKind.KILL);

@@ -1,9 +1,12 @@
 package io.epona.broker.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.site.LinkFailure;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SitePhase;
+import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.SimulatedStore;
@@ -60,6 +63,9 @@ final class SiteFaults {
         if (random.nextBoolean()) {
             faults.addAll(List.of(this::partition, this::promote, this::promote, this::promote, this::reseed));
         }
+        if (random.nextBoolean()) {
+            faults.addAll(List.of(SimulatedSite::shutDown, this::refuse, this::changeUsers, this::scrub));
+        }
         if (random.nextInt(3) == 0) {
             faults.addAll(List.of(this::empty, this::rollBack, this::rollBack));
         }
@@ -75,6 +81,8 @@ final class SiteFaults {
         for (SimulatedSite site : sites.all()) {
             site.crashAfter(0);
             sites.linkFrom(site).stall(0);
+            site.setUsersHash(0);
+            sites.await(() -> site.status().phase() != SitePhase.DRAINING, "the end of a shutdown");
             start(site);
         }
         sites.idle(500);
@@ -115,6 +123,7 @@ final class SiteFaults {
             assertTrue(
                     isEmptied || mayHaveDiverged() || !SimulatedSites.needsSeed(site),
                     () -> "site needs a new seed" + sites);
+            assertNotEquals(SiteProblem.Kind.DAMAGED_JOURNAL, site.problem());
             // This phase lasts one turn of the site, which the other faults rarely hit.
             if (isActive && phase == SitePhase.STOPPING && random.nextInt(8) == 0) {
                 stop(site);
@@ -164,6 +173,28 @@ final class SiteFaults {
 
     private void cut(SimulatedSite site) {
         sites.linkFrom(site).cut(random.nextBoolean(), true);
+    }
+
+    private void refuse(SimulatedSite site) {
+        sites.linkFrom(site).refuse(anyResponse());
+    }
+
+    LinkFailure.Kind anyResponse() {
+        return random.nextBoolean() ? LinkFailure.Kind.REJECTION : LinkFailure.Kind.NO_STATUS;
+    }
+
+    private void changeUsers(SimulatedSite site) {
+        site.setUsersHash(random.nextInt(2));
+    }
+
+    /** A slow pass is overtaken by the drops of segments. */
+    private void scrub(SimulatedSite site) {
+        site.call(agent -> {
+            agent.scrub().setRate(1L << random.nextInt(10, 20));
+            if (random.nextBoolean()) {
+                agent.scrub().request();
+            }
+        });
     }
 
     private void partition(SimulatedSite site) {

@@ -1,11 +1,15 @@
 package io.epona.broker.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.simulation.SiteLedger.Contents;
+import io.epona.broker.site.LinkFailure;
 import io.epona.broker.site.SiteAgent;
+import io.epona.broker.site.SiteProblem;
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.testing.driver.BrokerResponse;
@@ -27,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
@@ -55,6 +60,11 @@ final class SiteScenario {
     private int lastId;
 
     SiteScenario(long seed, SiteSettings settings, boolean isCluster) {
+        this(seed, settings, isCluster, true);
+    }
+
+    /** @param isForced whether the first site begins a deployment before it has met the second */
+    SiteScenario(long seed, SiteSettings settings, boolean isCluster, boolean isForced) {
         random = new SplittableRandom(seed);
         Set<ModelTestFeature> features = isCluster ? Set.of(ModelTestFeature.REPLICATION) : Set.of();
         simulation =
@@ -62,6 +72,9 @@ final class SiteScenario {
         clients = new WireClients(simulation);
         sites = simulation.broker.addSite(settings);
         ledger = new SiteLedger(sites);
+        if (!isForced) {
+            sites.allowServingWithoutRole();
+        }
         simulation.restart(RestartKind.GRACEFUL, Set.of());
     }
 
@@ -189,5 +202,28 @@ final class SiteScenario {
         assertEquals(Optional.empty(), primary.command(SiteAgent::switchOver));
         assertTrue(connect(sites.partnerOf(primary)), "switchover has lost a transaction");
         sites.catchUp(sites.partnerOf(primary));
+    }
+
+    /** Fails unless a promotion after a graceful shutdown under load loses nothing. The former primary stays down. */
+    void assertDrains(SimulatedSite primary) {
+        SimulatedSite standby = sites.partnerOf(primary);
+        transact();
+        primary.shutDown();
+        sites.await(() -> standby.command(SiteAgent::promote).isEmpty(), "a promotion");
+        assertFalse(primary.isUp());
+        assertTrue(connect(standby), "shutdown has not shipped a transaction");
+    }
+
+    /** Fails if a replaced primary serves while the promoted site responds without its status. */
+    void assertWaitsForItsFence(SimulatedSite replaced, LinkFailure.Kind response) {
+        simulation.broker.setClock(simulation.nowMs() + TimeUnit.SECONDS.toMillis(30));
+        sites.refuse(response);
+        sites.idle(200);
+        replaced.start();
+        sites.idle(4_000);
+        assertEquals(SiteProblem.Kind.UNKNOWN_ROLE, replaced.problem());
+        assertFalse(replaced.isServing());
+        sites.setPartitioned(false);
+        sites.await(() -> replaced.status().role() == SiteRole.FENCED, "a fence");
     }
 }

@@ -47,6 +47,7 @@ class SiteSimulationTest {
                                 "stop when STOPPING",
                                 "stop when SEALED",
                                 "stop when DEMOTED",
+                                "stop when DRAINING",
                                 "two primaries",
                                 "loss",
                                 "promotion of STANDBY",
@@ -56,7 +57,7 @@ class SiteSimulationTest {
 
     private void run(long seed) {
         Random random = new Random(new SplittableRandom(seed).nextLong());
-        SiteScenario scenario = new SiteScenario(seed, SiteSettings.DEFAULT, random.nextInt(3) == 0);
+        SiteScenario scenario = new SiteScenario(seed, SiteSettings.DEFAULT, random.nextInt(3) == 0, seed % 2 == 0);
         scenario.write(random.nextInt(6));
         SiteFaults faults = new SiteFaults(scenario, random, coverage);
         for (int round = 0; round < ROUNDS; round++) {
@@ -64,7 +65,10 @@ class SiteSimulationTest {
             work(scenario, faults, random);
             connect(scenario, faults, faults.converge());
         }
-        scenario.assertSwitchesOver(faults.converge());
+        SimulatedSite former = faults.converge();
+        scenario.assertSwitchesOver(former);
+        scenario.assertDrains(scenario.sites.partnerOf(former));
+        scenario.assertWaitsForItsFence(scenario.sites.partnerOf(former), faults.anyResponse());
     }
 
     private void work(SiteScenario scenario, SiteFaults faults, Random random) {

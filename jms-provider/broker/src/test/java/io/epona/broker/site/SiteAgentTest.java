@@ -24,6 +24,7 @@ import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder.PendingFields;
 import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
@@ -181,9 +182,10 @@ class SiteAgentTest {
     void shouldServeARestoredJournalOnlyByForceAndWithoutAPrimary() throws Exception {
         Site backup = new Site("restored");
         backup.finishRecovery();
+        SiteStore.override(east.state.siteState().restored(), backup.journal);
         backup.journal.close();
         Site restored = new Site("restored");
-        restored.agent.onUnreachable("down");
+        restored.agent.onUnreachable(LinkFailure.silence("down"));
         assertWaits(restored, "cause=down");
         restored.ask(east);
         assertWaits(restored, "otherRole=primary");
@@ -206,7 +208,7 @@ class SiteAgentTest {
     @Test
     void shouldKeepAnEmptiedSiteWaitingUntilItFindsThePrimary() throws JournalOpenException {
         Site emptied = new Site("emptied");
-        emptied.agent.onUnreachable("down");
+        emptied.agent.onUnreachable(LinkFailure.silence("down"));
         assertWaits(emptied, "has no role");
         emptied.ask(new Site("other"));
         assertWaits(emptied, "not a standby yet");
@@ -239,10 +241,18 @@ class SiteAgentTest {
                 assertThrows(JournalOpenException.class, snapshot::turn).getMessage();
         assertTrue(message.contains("promote the standby, or stop it"), message);
         snapshot.journal.close();
+        nowMs += HOUR_MS;
         Site alone = new Site("snapshot");
-        alone.agent.onUnreachable("down");
+        alone.agent.onUnreachable(LinkFailure.silence("down"));
         alone.turn();
         assertEquals(SitePhase.SERVING, alone.agent.phase());
+
+        alone.journal.close();
+        Site served = new Site("snapshot");
+        served.ask(west);
+        assertTrue(served.agent.status().mark().sequence() < west.agent.status().mark().sequence());
+        served.turn();
+        assertEquals(SitePhase.SERVING, served.agent.phase());
     }
 
     @Test
@@ -271,7 +281,7 @@ class SiteAgentTest {
         east.ask(replacement);
         assertWaits(east, "another deployment");
         nowNs += TimeUnit.MINUTES.toNanos(1);
-        east.agent.onUnreachable("down");
+        east.agent.onUnreachable(LinkFailure.silence("down"));
         assertWaits(east, "cause=down");
 
         runUntil(() -> east.is(SiteRole.FENCED), east, replacement);
@@ -315,7 +325,7 @@ class SiteAgentTest {
         Site unrelated = forceNewDeployment();
         east.journal.close();
         east = new Site("east");
-        east.agent.onUnreachable("down");
+        east.agent.onUnreachable(LinkFailure.silence("down"));
         unrelated.ask(east);
         east.turn();
         east.ask(west);

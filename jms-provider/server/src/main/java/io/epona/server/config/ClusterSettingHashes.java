@@ -8,8 +8,10 @@ import java.nio.file.attribute.FileTime;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /**
@@ -81,6 +83,26 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.CLUSTER_HANDOVER_DELAY_MS,
             ConfigKey.CLUSTER_MTU);
 
+    /** Sites may also differ in their machines and networks, and in whether they are clusters. */
+    private static final Set<ConfigKey> PER_SITE = EnumSet.of(
+            ConfigKey.TLS_PASSWORD_FILE,
+            ConfigKey.SHARD_REQUIRED,
+            ConfigKey.RESUME_GRACE_MS,
+            ConfigKey.BUSY_POLL_US,
+            ConfigKey.MAX_HEAP,
+            ConfigKey.QUEUE_CACHE,
+            ConfigKey.MAX_MEMORY);
+
+    private static final List<String> PER_SITE_PREFIXES = List.of("cluster.", "journal.", "site.");
+
+    /** Their values may differ, but a site without one of them locks out the clients that use it. */
+    private static final Set<ConfigKey> SERVICES = EnumSet.of(
+            ConfigKey.AMQP_PORT,
+            ConfigKey.STOMP_PORT,
+            ConfigKey.TLS_PORT,
+            ConfigKey.TLS_CERTIFICATE,
+            ConfigKey.LDAP_URL);
+
     private final ServerConfiguration configuration;
     private final Map<String, Integer> fixed = new LinkedHashMap<>();
     private final Map<ConfigKey, Content> contents = new HashMap<>();
@@ -97,6 +119,30 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             }
         }
         configuration.destinationTexts().forEach((key, value) -> fixed.put(key, value.hashCode()));
+    }
+
+    /** The hashes by which sites are compared. Defaults are left out, so that releases may differ in their keys. The broker adds those of its users. */
+    static Map<String, Integer> ofSite(ServerConfiguration configuration) {
+        Map<String, Integer> hashes = new HashMap<>();
+        for (ConfigKey key : ConfigKey.values()) {
+            if (SERVICES.contains(key)) {
+                hashes.put(key.key(), Boolean.hashCode(configuration.has(key)));
+            } else if (isSameAtBothSites(key) && !configuration.text(key).equals(key.defaultText())) {
+                hashes.put(key.key(), configuration.text(key).hashCode());
+            }
+        }
+        // There may be thousands, and every message between the sites carries the hashes.
+        String destinations = new TreeMap<>(configuration.destinationTexts()).toString();
+        hashes.put("destinations", destinations.hashCode());
+        return hashes;
+    }
+
+    private static boolean isSameAtBothSites(ConfigKey key) {
+        boolean isHashedByBroker = FILES.contains(key) || key == ConfigKey.ANONYMOUS || key == ConfigKey.VERIFY_SENDER;
+        return !isHashedByBroker
+                && !PER_NODE.contains(key)
+                && !PER_SITE.contains(key)
+                && PER_SITE_PREFIXES.stream().noneMatch(key.key()::startsWith);
     }
 
     @Override

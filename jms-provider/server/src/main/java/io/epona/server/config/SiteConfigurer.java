@@ -29,6 +29,7 @@ public final class SiteConfigurer {
                 configuration.flag(ConfigKey.SITE_STANDBY),
                 configuration.number(ConfigKey.SITE_MAX_LAG),
                 configuration.number(ConfigKey.SITE_HISTORY_MS)));
+        builder.siteSettingHashes(ClusterSettingHashes.ofSite(configuration));
         try {
             builder.siteLink(configuration.integer(ConfigKey.SITE_PORT), partner(configuration));
         } catch (IOException | TlsException e) {

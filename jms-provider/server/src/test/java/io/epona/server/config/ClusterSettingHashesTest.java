@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterSettingHashesTest {
     /** What the first release with clusters advertises. A leader logs an error for any key that only one side has. */
@@ -45,5 +48,24 @@ class ClusterSettingHashesTest {
 
         assertTrue(
                 new ClusterSettingHashes(ServerConfiguration.read(file)).get().containsKey("journal.scrubRate"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "port=1,true",
+        "site.historyMs=1000,true",
+        "journal.scrubRate=1000,true",
+        "cluster.logLength=64MB,true",
+        "amqp.port=5672,false",
+        "durability=os,false",
+        "destinations.autoCreate=false,false"
+    })
+    void shouldCompareBetweenSitesOnlyWhatClientsNotice(String setting, boolean isSame, @TempDir Path directory)
+            throws Exception {
+        Path file = Files.writeString(directory.resolve("epona.conf"), setting);
+
+        Map<String, Integer> hashes = ClusterSettingHashes.ofSite(ServerConfiguration.read(file));
+
+        assertEquals(isSame, hashes.equals(ClusterSettingHashes.ofSite(ServerConfiguration.defaults())));
     }
 }

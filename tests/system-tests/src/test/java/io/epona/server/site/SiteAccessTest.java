@@ -9,15 +9,18 @@ import io.epona.broker.users.DirectorySettings;
 import io.epona.broker.users.LoginRefusedException;
 import io.epona.broker.users.UserDirectory;
 import io.epona.broker.users.UsersFile;
+import io.epona.harness.Ports;
 import io.epona.server.certificate.HostCertificates;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.Full;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -160,6 +163,38 @@ class SiteAccessTest {
         east.awaitProblem("user=site");
         assertOutcome(1, "while the primary responds", west.command("promote --force" + as("ops")));
         HttpBrokerFixture.addUser(directory.resolve("users"), "site", "site");
+        west.awaitFollowing();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotServeBesideAPromotedSiteThatItCannotLogInTo(boolean isUntrusted) throws Exception {
+        startBoth();
+        east.close();
+        await(() -> west.command("promote --force" + as("ops")), run -> run.exitCode() == 0);
+        if (isUntrusted) {
+            east.set("site.tls.trust", null);
+        } else {
+            east.set("site.user", "unknown");
+        }
+
+        // The promoted site's requests do not arrive at another port.
+        east.set("site.port", Ports.next()).start();
+
+        east.awaitProblem("may have been promoted");
+        assertEquals(Optional.empty(), east.node().serving());
+    }
+
+    @Test
+    void shouldReportAPasswordThatWasChangedAtOneSite() throws Exception {
+        Path copy = Files.copy(directory.resolve("users"), directory.resolve("copy"));
+        west.set("users", copy);
+        startBoth();
+
+        HttpBrokerFixture.addUser(directory.resolve("users"), "app", "app");
+        west.awaitProblem("settings=users");
+
+        Files.copy(directory.resolve("users"), copy, StandardCopyOption.REPLACE_EXISTING);
         west.awaitFollowing();
     }
 

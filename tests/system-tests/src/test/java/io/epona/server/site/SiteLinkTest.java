@@ -6,6 +6,7 @@ import static io.epona.server.site.ConfiguredSite.awaitProgress;
 import static io.epona.server.site.ConfiguredSite.factory;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -18,6 +19,7 @@ import io.epona.demo.LedgerLoad;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.journal.segment.SegmentHeader;
 import io.epona.protocol.BranchXid;
 import io.epona.testing.Full;
 import jakarta.jms.Connection;
@@ -28,7 +30,10 @@ import jakarta.jms.XAJMSContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -163,7 +168,11 @@ class SiteLinkTest {
     @Test
     void shouldListPreparedBranchesAndFenceAPrimaryThatStillServes() throws Exception {
         BranchXid xid = BranchXid.of(7, new byte[] {1}, new byte[] {2});
-        east.set("site.partner", "127.0.0.1:" + Ports.next()).startAlone();
+        startBoth();
+        west.close();
+        east.close();
+        east.set("site.partner", "127.0.0.1:" + Ports.next()).start();
+        east.awaitServing();
         try (XAJMSContext context =
                 new EponaXAConnectionFactory("epona://127.0.0.1:" + east.clientPort).createXAContext()) {
             context.getXAResource().start(xid, XAResource.TMNOFLAGS);
@@ -173,6 +182,7 @@ class SiteLinkTest {
         }
         west.start();
         west.awaitFollowing();
+        await(() -> east.command("status"), run -> run.toString().contains("lagBytes=0"));
         assertOutcome(2, "requires --force", west.command("promote"));
         assertOutcome(1, "while the primary responds", west.command("promote --force"));
         toEast.set((bytes, length) -> 0);
@@ -218,6 +228,40 @@ class SiteLinkTest {
     }
 
     @Test
+    void shouldVerifyTheStandbysJournalBeforeASwitchover() throws Exception {
+        east.startAlone();
+        send(new byte[100_000]);
+        west.set("journal.scrubRate", 0).start();
+        west.awaitFollowing();
+        Path segment = west.data.resolve("journal").resolve(SegmentHeader.fileName(0));
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.wrap(new byte[] {1}), 50_000);
+        }
+
+        assertOutcome(1, "journal is damaged", west.command("switchover"));
+        assertOutcome(4, "problem=damaged_journal", west.command("status"));
+        assertOutcome(0, "formerRole=standby", west.command("reseed"));
+        west.awaitFollowing();
+        switchTo(west);
+    }
+
+    @Test
+    void shouldRejectASwitchoverToOtherSettingsAndShipAllAtAShutdown() throws Exception {
+        east.start();
+        west.set("limits.connections", 99).start();
+        await(() -> west.command("switchover"), run -> run.toString().contains("settings=limits.connections"));
+        assertOutcome(4, "problem=settings_differ", west.command("status"));
+
+        send(new byte[] {1});
+        east.close();
+
+        await(() -> west.command("promote --force"), run -> run.exitCode() == 0);
+        try (JMSContext context = factory(west).createContext()) {
+            assertNotNull(context.createConsumer(context.createQueue("orders")).receive(60_000));
+        }
+    }
+
+    @Test
     void shouldAskThePrimaryBeforePromotingARestartedStandby() throws Exception {
         startBoth();
         west.close();
@@ -238,7 +282,7 @@ class SiteLinkTest {
     void shouldNotWaitForAnAddressThatNeverResponds() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             String address = "127.0.0.1:" + silent.getLocalPort();
-            east.set("site.partner", address);
+            east.set("site.partner", address + "," + west.address());
             // In turn, their timeouts would exceed that of the test.
             west.set("site.partner", (address + ",").repeat(12) + east.address());
             east.startAlone();

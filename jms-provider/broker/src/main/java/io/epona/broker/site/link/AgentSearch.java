@@ -2,18 +2,21 @@ package io.epona.broker.site.link;
 
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteEndpoint;
+import io.epona.broker.site.LinkFailure;
 import io.epona.protocol.EponaUri;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -33,6 +36,10 @@ final class AgentSearch implements AutoCloseable {
     private final Set<SiteConnection> attempts = new HashSet<>();
 
     private final Map<EponaUri.Host, Exception> failures = new HashMap<>();
+
+    /** The addresses whose last failed connection had got a response. */
+    private final Set<EponaUri.Host> responding = new HashSet<>();
+
     private SiteConnection found;
     private boolean isOver;
 
@@ -63,7 +70,7 @@ final class AgentSearch implements AutoCloseable {
                 awaitAgent(connection, address);
                 return;
             } catch (IOException | RequestRejectedException e) {
-                discard(connection);
+                discard(connection, address);
                 onFailure(address, e);
                 pauseMs = e instanceof SocketException || e instanceof EOFException ? RECONNECT_MS : REFUSED_MS;
             }
@@ -87,7 +94,12 @@ final class AgentSearch implements AutoCloseable {
         return !isOver && attempts.add(connection);
     }
 
-    private synchronized void discard(SiteConnection connection) {
+    private synchronized void discard(SiteConnection connection, EponaUri.Host address) {
+        if (connection.hasResponded()) {
+            responding.add(address);
+        } else {
+            responding.remove(address);
+        }
         attempts.remove(connection);
         connection.close();
     }
@@ -122,6 +134,16 @@ final class AgentSearch implements AutoCloseable {
         }
         attempts.remove(found);
         return Optional.ofNullable(found);
+    }
+
+    /** The strongest sign of life at any address. A login that is under way counts, because a node delays the rejection of a wrong password. */
+    synchronized LinkFailure.Kind failureKind() {
+        boolean hasResponse = !responding.isEmpty() || attempts.stream().anyMatch(SiteConnection::hasResponded);
+        return failures.values().stream()
+                .map(SiteConnection::kindOf)
+                .reduce(
+                        hasResponse ? LinkFailure.Kind.NO_STATUS : LinkFailure.Kind.SILENCE,
+                        BinaryOperator.maxBy(Comparator.naturalOrder()));
     }
 
     synchronized String describeFailures() {

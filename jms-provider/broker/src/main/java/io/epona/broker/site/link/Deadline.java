@@ -12,6 +12,11 @@ record Deadline(long endNs) {
         return endNs - System.nanoTime();
     }
 
+    /** Leaves half of the remaining time for a later step. */
+    Deadline halfway() {
+        return new Deadline(endNs - remainingNs() / 2);
+    }
+
     boolean hasPassed() {
         return remainingNs() <= 0;
     }

@@ -44,10 +44,10 @@ final class RoleCommands {
             // Clients would otherwise wait while this site reopens its journal.
             throw new NoAgentException();
         } else if (before.role() == SiteRole.STANDBY) {
-            TakeoverChecks.beforeSwitchover(site);
+            TakeoverChecks.beforeSwitchover(site, deadline.halfway());
             caller.audit("switchover requested", "epoch", epochOf(before));
             requestHandOver(before, deadline);
-        } else if (before.isPassive()) {
+        } else if (before.isPassive() || before.role() == SiteRole.NONE) {
             throw rejection("only a standby that is seeded can take over: role="
                     + before.role().label());
         }

@@ -4,6 +4,7 @@ import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.LogOffset;
 import io.epona.broker.site.ShardSiteStatus;
 import io.epona.broker.site.ShardStep;
+import io.epona.broker.site.SiteConfiguration;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteRequest;
@@ -16,10 +17,16 @@ import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.protocol.shard.ShardCut;
 import java.net.ProtocolException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Encodes and decodes the messages of the agents. Each is a block of its own, so that each can get further fields. */
 final class SiteCodec {
+    /** The first release with sites rejects a frame with a later kind. */
+    private static final SiteProblem.Kind LAST_COMMON_PROBLEM = SiteProblem.Kind.PROMOTION_UNFINISHED;
+
     private SiteCodec() {}
 
     static BlockWriter encode(SiteRequest request) {
@@ -44,9 +51,11 @@ final class SiteCodec {
     }
 
     static BlockWriter encode(SiteStatus status) {
+        // Earlier releases reject a phase that they do not know.
+        SitePhase phase = status.phase() == SitePhase.DRAINING ? SitePhase.STOPPING : status.phase();
         return new BlockWriter()
                 .block(encode(status.state()))
-                .constant(status.phase())
+                .constant(phase)
                 .block(encode(status.mark()))
                 .number(status.markTimeMs())
                 .number(status.effectsVersion())
@@ -56,7 +65,9 @@ final class SiteCodec {
                 .block(encode(status.problem()))
                 .optional(Optional.of(status.shard())
                         .filter(ShardSiteStatus::exists)
-                        .map(SiteCodec::encode));
+                        .map(SiteCodec::encode))
+                .list(List.copyOf(status.configuration().access().entrySet()), SiteCodec::encodeHash)
+                .list(List.copyOf(status.configuration().settings().entrySet()), SiteCodec::encodeHash);
     }
 
     static SiteStatus status(BlockReader in) throws ProtocolException {
@@ -69,7 +80,18 @@ final class SiteCodec {
                 new SiteStatus.Lag(in.number(), in.number()),
                 in.number(),
                 problem(in.block()),
-                in.optional(SiteCodec::shard).orElse(ShardSiteStatus.NONE));
+                in.optional(SiteCodec::shard).orElse(ShardSiteStatus.NONE),
+                new SiteConfiguration(hashes(in), hashes(in)));
+    }
+
+    private static BlockWriter encodeHash(Map.Entry<String, Integer> hash) {
+        return new BlockWriter().text(hash.getKey()).number(hash.getValue());
+    }
+
+    private static Map<String, Integer> hashes(BlockReader in) throws ProtocolException {
+        Map<String, Integer> hashes = new HashMap<>();
+        in.list(hash -> Map.of(hash.text(), (int) hash.number())).forEach(hashes::putAll);
+        return hashes;
     }
 
     private static BlockWriter encode(ShardSiteStatus shard) {
@@ -160,12 +182,20 @@ final class SiteCodec {
         return new MarkId(in.number(), in.number());
     }
 
+    /** A later kind follows a substitute with the same message, which a reader takes if it does not know the kind. */
     private static BlockWriter encode(SiteProblem problem) {
-        return new BlockWriter().constant(problem.kind()).text(problem.detail());
+        BlockWriter out = new BlockWriter();
+        if (problem.kind().compareTo(LAST_COMMON_PROBLEM) > 0) {
+            out.constant(SiteProblem.Kind.NO_STANDBY).text(problem.message());
+        }
+        return out.constant(problem.kind()).text(problem.detail());
     }
 
     private static SiteProblem problem(BlockReader in) throws ProtocolException {
-        return new SiteProblem(in.constant(SiteProblem.Kind.class), in.text());
+        SiteProblem common = new SiteProblem(in.constant(SiteProblem.Kind.class), in.text());
+        SiteProblem.Kind[] kinds = SiteProblem.Kind.values();
+        long later = in.number();
+        return later > 0 && later < kinds.length ? new SiteProblem(kinds[(int) later], in.text()) : common;
     }
 
     private static BlockWriter encode(SiteRequest.Fetch fetch) {

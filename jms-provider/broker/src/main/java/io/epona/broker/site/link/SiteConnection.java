@@ -2,6 +2,7 @@ package io.epona.broker.site.link;
 
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteEndpoint;
+import io.epona.broker.site.LinkFailure;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
 import io.epona.broker.site.SiteStatus;
@@ -12,11 +13,15 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.scram.ScramClient;
 import io.epona.protocol.scram.ScramException;
 import io.epona.protocol.scram.ScramKeys;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ProtocolException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
 
 /** The requesting side of a connection to one node's site port. Blocks. Confined to one thread, but any may close it. */
 final class SiteConnection implements AutoCloseable {
@@ -25,6 +30,7 @@ final class SiteConnection implements AutoCloseable {
 
     private final LinkSocket socket;
     private int maxLength = LinkFrame.MAX_LOGIN_LENGTH;
+    private volatile boolean hasResponded;
 
     SiteConnection(LinkThreads threads) {
         socket = threads.watch(new Socket(), Protocol.HANDSHAKE_TIMEOUT_MS);
@@ -33,6 +39,7 @@ final class SiteConnection implements AutoCloseable {
     /** Connects and logs in. */
     void open(SiteEndpoint site, EponaUri.Host address) throws IOException, RequestRejectedException {
         socket.connect(address, site.tls());
+        hasResponded = socket.isEncrypted();
         BlockWriter login = new BlockWriter()
                 .text(site.user() == null ? "" : site.mechanism().label());
         if (site.user() == null) {
@@ -59,6 +66,23 @@ final class SiteConnection implements AutoCloseable {
         } catch (ScramException e) {
             throw new RequestRejectedException(ErrorCode.AUTHENTICATION_FAILED, e.getMessage());
         }
+    }
+
+    /** Whether the node has completed a TLS handshake, or has sent a frame. Any thread. */
+    boolean hasResponded() {
+        return hasResponded;
+    }
+
+    /** Classifies a failure of a connection. A proxy accepts and then closes connections for a site that is down, which is silence. */
+    static LinkFailure.Kind kindOf(Exception failure) {
+        if (failure instanceof NoAgentException || failure instanceof ProtocolException) {
+            return LinkFailure.Kind.NO_STATUS;
+        }
+        boolean isClosed = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof EOFException || cause instanceof SocketException);
+        return failure instanceof RequestRejectedException || failure instanceof SSLException && !isClosed
+                ? LinkFailure.Kind.REJECTION
+                : LinkFailure.Kind.SILENCE;
     }
 
     /** Allows for commands that take this long. */
@@ -92,6 +116,7 @@ final class SiteConnection implements AutoCloseable {
 
     private LinkFrame receive() throws IOException, RequestRejectedException {
         LinkFrame frame = LinkFrame.read(socket, maxLength);
+        hasResponded = true;
         return switch (frame.type()) {
             case OK, PARTIAL -> frame;
             case NO_AGENT -> throw new NoAgentException();

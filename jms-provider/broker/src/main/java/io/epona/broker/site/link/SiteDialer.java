@@ -2,10 +2,10 @@ package io.epona.broker.site.link;
 
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteEndpoint;
+import io.epona.broker.site.LinkFailure;
 import io.epona.broker.site.LocalSite;
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.SitePhase;
-import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
 import io.epona.broker.site.SiteStatus;
@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ProtocolException;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
 /** Sends this site's requests to the other site, and passes the responses to the agent. Runs on its own thread until that is interrupted. */
@@ -32,6 +34,9 @@ final class SiteDialer implements Runnable {
     private final LinkThreads threads;
     /** Records are acknowledged by a later request, once they are durable. */
     private Deadline busyUntil = Deadline.in(0);
+
+    /** Since when the other site has been responding without a status. */
+    private OptionalLong respondingNs = OptionalLong.empty();
 
     SiteDialer(LocalSite site, SiteEndpoint partner, LinkThreads threads) {
         this.site = site;
@@ -54,10 +59,10 @@ final class SiteDialer implements Runnable {
                 pauseMs = BUSY_MS;
             } catch (ProtocolException | SSLException | RequestRejectedException e) {
                 LOGGER.warn("connection to the other site has failed: partner={} cause={}", partner, e.getMessage());
-                site.onUnreachable(String.valueOf(e.getMessage()));
+                onFailure(SiteConnection.kindOf(e), String.valueOf(e.getMessage()));
                 pauseMs = SLOW_MS;
             } catch (IOException e) {
-                site.onUnreachable(String.valueOf(e.getMessage()));
+                onFailure(SiteConnection.kindOf(e), String.valueOf(e.getMessage()));
                 pauseMs = IDLE_MS;
             }
         }
@@ -69,14 +74,23 @@ final class SiteDialer implements Runnable {
             Optional<SiteConnection> found =
                     search.await(Deadline.in(FIRST_ATTEMPT_MS), failure -> !(failure instanceof NoAgentException));
             while (found.isEmpty()) {
-                site.onUnreachable(search.describeFailures());
+                onFailure(search.failureKind(), search.describeFailures());
                 found = search.await(Deadline.in(SLOW_MS), failure -> false);
             }
             return found.get();
         }
     }
 
+    private void onFailure(LinkFailure.Kind kind, String reason) {
+        long nowNs = System.nanoTime();
+        respondingNs =
+                kind == LinkFailure.Kind.SILENCE ? OptionalLong.empty() : OptionalLong.of(respondingNs.orElse(nowNs));
+        site.onUnreachable(
+                new LinkFailure(kind, reason, TimeUnit.NANOSECONDS.toMillis(nowNs - respondingNs.orElse(nowNs))));
+    }
+
     private void onResponse(SiteResponse response) {
+        respondingNs = OptionalLong.empty();
         site.onResponse(response);
         if (response.chunk().filter(chunk -> chunk.length() > 0).isPresent()) {
             busyUntil = Deadline.in(IDLE_MS);
@@ -85,9 +99,7 @@ final class SiteDialer implements Runnable {
 
     /** The pause before the next request, given this site's status after the last response. */
     static long delayMs(SiteRequest request, SiteResponse last, SiteStatus own, boolean isBusy) {
-        // A shard's standby gets its next cut only by catching up.
-        boolean isFailing = own.problem().exists() && own.problem().kind() != SiteProblem.Kind.NO_CUTS;
-        if (last.refusal().exists() || last.chunk().isPresent() && isFailing) {
+        if (last.refusal().exists() || last.chunk().isPresent() && own.problem().stopsReplication()) {
             return SLOW_MS;
         } else if (own.phase() == SitePhase.WAITING) {
             return IDLE_MS;

@@ -2,7 +2,6 @@ package io.epona.broker.site.link;
 
 import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.site.LocalSite;
-import io.epona.broker.site.SiteAgent;
 import io.epona.broker.users.Users;
 import io.epona.logging.AsyncLogger;
 import java.io.IOException;
@@ -35,6 +34,7 @@ public final class SiteLink implements AutoCloseable {
             SiteCluster cluster)
             throws IOException {
         port = new ServerSocket(address.getPort(), 0, InetAddress.getByName(address.getHostString()));
+        site.refresh(users.get());
         threads = new LinkThreads();
         RoleCommands commands = new RoleCommands(site, partner, threads);
         SiteListener listener = new SiteListener(
@@ -44,7 +44,7 @@ public final class SiteLink implements AutoCloseable {
         // The lag grows just when the other site is silent, and nothing else calls the agent.
         threads.start("status", () -> {
             while (LinkThreads.pause(REFRESH_MS)) {
-                site.query(SiteAgent::status);
+                site.refresh(users.get());
             }
         });
     }

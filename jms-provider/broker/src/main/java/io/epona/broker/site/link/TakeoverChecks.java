@@ -4,6 +4,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.site.LocalSite;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SitePhase;
+import io.epona.broker.site.SiteProblem;
 import io.epona.protocol.ErrorCode;
 import java.util.Optional;
 
@@ -11,6 +12,9 @@ import java.util.Optional;
 final class TakeoverChecks {
     private static final long POLL_MS = 50;
     private static final long FIRST_ATTEMPT_TIMEOUT_MS = 8_000;
+
+    /** Less than the time for which a command waits for one shard. */
+    private static final long SCRUB_TIMEOUT_MS = 10_000;
 
     private TakeoverChecks() {}
 
@@ -25,14 +29,37 @@ final class TakeoverChecks {
         }
     }
 
-    /** Tries the client ports on the agent's thread, so that the site cannot start to listen on them meanwhile. */
+    /** Blocks while the standby verifies its journal. The primary still serves. */
     static void beforeSwitchover(LocalSite site) throws NoAgentException, RequestRejectedException {
+        beforeSwitchover(site, Deadline.in(SCRUB_TIMEOUT_MS));
+    }
+
+    /** Likewise, until a deadline. */
+    static void beforeSwitchover(LocalSite site, Deadline deadline) throws NoAgentException, RequestRejectedException {
+        site.run(agent -> agent.scrub().request());
+        while (site.query(agent -> agent.scrub().isRequested()).orElseThrow(NoAgentException::new)) {
+            if (deadline.hasPassed() || !LinkThreads.pause(POLL_MS)) {
+                throw rejection("the standby is still verifying its journal; repeat the command");
+            }
+        }
+        SiteProblem damage = site.query(agent -> agent.scrub().problem()).orElseThrow(NoAgentException::new);
+        if (damage.exists()) {
+            throw rejection(damage.message());
+        }
+        requireFreePorts(site);
+    }
+
+    private static RequestRejectedException rejection(String reason) {
+        return new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "cannot switch over, " + reason);
+    }
+
+    /** Tries the client ports on the agent's thread, so that the site cannot start to listen on them meanwhile. */
+    private static void requireFreePorts(LocalSite site) throws NoAgentException, RequestRejectedException {
         Optional<String> problem = site.query(
                         agent -> agent.phase() == SitePhase.PASSIVE ? site.probePorts() : Optional.<String>empty())
                 .orElseThrow(NoAgentException::new);
         if (problem.isPresent()) {
-            throw new RequestRejectedException(
-                    ErrorCode.ILLEGAL_STATE, "cannot switch over, the standby cannot listen: " + problem.get());
+            throw rejection("the standby cannot listen: " + problem.get());
         }
     }
 }

@@ -109,6 +109,17 @@ public final class SiteStore implements JournaledState {
         markWriter = writer;
     }
 
+    /**
+     * Appends a mark for a primary that runs without its site settings, so that the sequence does not fall behind the standby's.
+     *
+     * @param nowMs also serves as the id of the run
+     */
+    public void continueMarks(long nowMs, Journal journal) {
+        SiteMark last = lastMark();
+        MarkId next = new MarkId(last.sequence() + 1, nowMs);
+        append(new SiteMark(next, nowMs, last.droppedSequence(), 0, true, last.shard()), journal);
+    }
+
     public void pin(long position) {
         pinnedPosition = position;
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.LogOffset;
 import io.epona.broker.site.ShardSiteStatus;
+import io.epona.broker.site.SiteConfiguration;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteRequest;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SiteDialerTest {
     @ParameterizedTest
-    @CsvSource({"NONE,0", "NO_CUTS,0", "DAMAGED_STREAM,1000", "DISK_FULL,1000"})
+    @CsvSource({"NONE,0", "NO_CUTS,0", "SETTINGS_DIFFER,0", "DAMAGED_JOURNAL,0", "DAMAGED_STREAM,1000", "DISK_FULL,1000"})
     void shouldPauseALaggingStandbyOnlyIfItCannotStoreTheLog(SiteProblem.Kind problem, long pauseMs) {
         SiteStatus standby = new SiteStatus(
                 SiteState.NONE.as(SiteRole.STANDBY, SiteEpoch.NONE),
@@ -32,7 +33,8 @@ class SiteDialerTest {
                 SiteStatus.Lag.NONE,
                 0,
                 new SiteProblem(problem, ""),
-                ShardSiteStatus.NONE);
+                ShardSiteStatus.NONE,
+                SiteConfiguration.UNKNOWN);
         SiteRequest.Fetch fetch = new SiteRequest.Fetch(MarkId.NONE, LogOffset.NONE);
         LogChunk chunk = new LogChunk(fetch, LogOffset.NONE, 0, ByteBuffer.allocate(1), 0, true);
         SiteResponse response = new SiteResponse(SiteStatus.UNKNOWN, Optional.of(chunk), SiteProblem.NONE);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.settings.SiteSettings;
+import io.epona.broker.site.LinkFailure;
 import io.epona.broker.site.LocalSite;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.users.Users;
@@ -23,6 +24,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,7 +44,7 @@ class SitePortTest {
     @BeforeEach
     void listen(@TempDir Path directory) throws IOException {
         link = new SiteLink(
-                new LocalSite(SiteSettings.DEFAULT, directory, Optional::empty),
+                new LocalSite(SiteSettings.DEFAULT, Map.of(), 0, directory, Optional::empty),
                 new InetSocketAddress("127.0.0.1", port),
                 null,
                 Users::none,
@@ -182,6 +184,20 @@ class SitePortTest {
             });
 
             assertEquals("connection timed out: waitedMs=50", failure.getMessage());
+        }
+    }
+
+    @Test
+    void shouldTellAResponseFromSilence() throws IOException {
+        assertEquals(LinkFailure.Kind.NO_STATUS, failureAt(endpoint));
+        assertEquals(LinkFailure.Kind.REJECTION, failureAt(endpoint.withLogin("site", () -> "wrong")));
+        assertEquals(LinkFailure.Kind.SILENCE, failureAt(SiteEndpoint.of("127.0.0.1:" + Ports.next())));
+    }
+
+    private LinkFailure.Kind failureAt(SiteEndpoint site) throws IOException {
+        try (AgentSearch search = new AgentSearch(site, threads)) {
+            assertEquals(Optional.empty(), search.await(Deadline.in(60_000), failure -> true));
+            return search.failureKind();
         }
     }
 }

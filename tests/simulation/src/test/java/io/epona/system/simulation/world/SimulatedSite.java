@@ -138,7 +138,7 @@ public final class SimulatedSite {
         }
         if (own.isAlive() && !broker.isServing()) {
             broker.wakeWriter();
-            tickAfter(agent.isWriting() ? WRITING_NS : IDLE_NS);
+            tickAfter(agent.isBusy() ? WRITING_NS : IDLE_NS);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.epona.system.simulation.world;
 
+import io.epona.broker.site.LinkFailure;
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.ShippedRecords;
 import io.epona.broker.site.SiteAgent;
@@ -126,7 +127,7 @@ public final class SimulatedSitePair {
 
         void poll() {
             long own = exchange;
-            process.after(TIMEOUT_NS, () -> end(own, false, agent -> agent.onUnreachable("timeout")));
+            process.after(TIMEOUT_NS, () -> end(own, false, agent -> agent.onUnreachable(LinkFailure.silence("timeout"))));
             site.call(agent -> {
                 SiteRequest request = agent.nextRequest();
                 transmit(() -> onRequest(own, request));
@@ -135,7 +136,7 @@ public final class SimulatedSitePair {
 
         private void onRequest(long own, SiteRequest request) {
             if (!partner.broker().isRunning()) {
-                transmit(() -> end(own, false, agent -> agent.onUnreachable("refused")));
+                transmit(() -> end(own, false, agent -> agent.onUnreachable(LinkFailure.silence("refused"))));
             }
             partner.call(agent -> {
                 SiteResponse last = agent.onRequest(request);

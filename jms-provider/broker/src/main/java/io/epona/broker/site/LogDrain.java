@@ -1,0 +1,51 @@
+package io.epona.broker.site;
+
+import io.epona.broker.storage.site.SiteRole;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.logging.AsyncLogger;
+
+/** Decides for how long a primary that is shutting down ships the end of its log. Confined to the journal's owner. */
+final class LogDrain {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(LogDrain.class);
+    private static final long TIMEOUT_MS = 20_000;
+
+    /** A cluster's clients wait for the next leader meanwhile, which ships the rest. */
+    private static final long CLUSTER_TIMEOUT_MS = 2_000;
+
+    /** A standby that refuses connections, and has sent no request for this long, is down. */
+    private static final long STOPPED_MS = 500;
+
+    private final SiteStore store;
+    private final PartnerSite partner;
+    private final long timeoutMs;
+    private boolean isOver;
+
+    LogDrain(SiteStore store, PartnerSite partner, boolean isCluster) {
+        this.store = store;
+        this.partner = partner;
+        this.timeoutMs = isCluster ? CLUSTER_TIMEOUT_MS : TIMEOUT_MS;
+    }
+
+    /** @param refusal of the standby's last fetch */
+    void tick(long elapsedMs, SiteProblem refusal) {
+        long last = store.lastMark().sequence();
+        if (isOver || store.role() != SiteRole.PRIMARY || partner.standbySequence(store.epoch()) == last) {
+            isOver = true;
+        } else if (elapsedMs >= timeoutMs || refusal.exists() || !isFollowed()) {
+            isOver = true;
+            LOGGER.warn(
+                    "primary stops, and the standby has not confirmed the end of the log: mark={} standbyMark={} waitedMs={}",
+                    last,
+                    partner.status().mark().sequence(),
+                    elapsedMs);
+        }
+    }
+
+    private boolean isFollowed() {
+        return partner.is(SiteRole.STANDBY) && (partner.hasResponded() || partner.silentMs() < STOPPED_MS);
+    }
+
+    boolean isOver() {
+        return isOver;
+    }
+}
