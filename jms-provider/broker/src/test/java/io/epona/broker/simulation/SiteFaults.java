@@ -64,7 +64,7 @@ final class SiteFaults {
             faults.addAll(List.of(this::partition, this::promote, this::promote, this::promote, this::reseed));
         }
         if (random.nextBoolean()) {
-            faults.addAll(List.of(SimulatedSite::shutDown, this::refuse, this::changeUsers, this::scrub));
+            faults.addAll(List.of(this::shutDown, this::refuse, this::changeUsers, this::scrub));
         }
         if (random.nextInt(3) == 0) {
             faults.addAll(List.of(this::empty, this::rollBack, this::rollBack));
@@ -127,6 +127,8 @@ final class SiteFaults {
             // This phase lasts one turn of the site, which the other faults rarely hit.
             if (isActive && phase == SitePhase.STOPPING && random.nextInt(8) == 0) {
                 stop(site);
+            } else if (isActive && phase == SitePhase.DRAINING && random.nextInt(32) == 0) {
+                stop(site);
             }
         }
         // The steps of a switchover take only a few turns.
@@ -175,8 +177,13 @@ final class SiteFaults {
         sites.linkFrom(site).cut(random.nextBoolean(), true);
     }
 
+    private void shutDown(SimulatedSite site) {
+        (site.isServing() ? site : sites.partnerOf(site)).shutDown();
+    }
+
     private void refuse(SimulatedSite site) {
         sites.linkFrom(site).refuse(anyResponse());
+        sites.linkFrom(anySite()).refuse(anyResponse());
     }
 
     LinkFailure.Kind anyResponse() {
