@@ -7,6 +7,8 @@ import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.cluster.log.RaftEntryDecoder;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.log.RaftProposalFragment;
+import io.epona.cluster.log.ReadOnlyRaftLog;
+import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,7 +16,7 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /** Reads the batches with which a node's Raft log continues its journal, committed or not. For one thread, and one run. */
-final class RaftTailReplay implements RaftEntryDecoder.Handler {
+public final class RaftTailReplay implements RaftEntryDecoder.Handler {
     private final LastCommittedJournalBatch head;
     private final Target target;
     private final ReplicationBatchAssembler assembler;
@@ -23,13 +25,13 @@ final class RaftTailReplay implements RaftEntryDecoder.Handler {
 
     /** Receives the batches in their order. */
     @FunctionalInterface
-    interface Target {
+    public interface Target {
         /** @throws NodeResyncRequiredException if the batch does not continue the journal */
         void apply(BatchId batchId, DirectBuffer batch, int length, long logPosition);
     }
 
     /** @param head of the journal */
-    RaftTailReplay(LastCommittedJournalBatch head, Target target) {
+    public RaftTailReplay(LastCommittedJournalBatch head, Target target) {
         this.head = head;
         this.target = target;
         assembler = ReplicationBatchAssembler.after(head.batchId());
@@ -48,6 +50,18 @@ final class RaftTailReplay implements RaftEntryDecoder.Handler {
             return "";
         } catch (NodeResyncRequiredException e) {
             return e.getMessage();
+        }
+    }
+
+    /** Like {@link #run}, for a tool that needs only the entries; see {@link ReadOnlyRaftLog}. */
+    public String readOnly(Path cluster) {
+        try {
+            ReadOnlyRaftLog.replay(cluster, head.logPosition(), this);
+            return "";
+        } catch (NodeResyncRequiredException e) {
+            return e.getMessage();
+        } catch (IOException e) {
+            return FileErrors.describe(e);
         }
     }
 

@@ -38,7 +38,7 @@ public final class NodeDataDirectories {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeDataDirectories.class);
     private static final String DRAFT_SUFFIX = ".joining";
     private static final String JOURNAL = "journal";
-    private static final String DIVERGED = "diverged-";
+    public static final String DIVERGED = "diverged-";
     private static final Pattern RECORDING_FILE = Pattern.compile("\\d{1,18}-\\d+\\.rec");
 
     /** Exists once a draft is verified. Names the directory that keeps the old files, or is empty. */

@@ -10,6 +10,7 @@ import io.aeron.archive.codecs.RecordingDescriptorHeaderEncoder;
 import io.aeron.archive.codecs.RecordingState;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.buffer.NioBuffer;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -24,7 +25,6 @@ import java.util.Optional;
 import java.util.function.ToLongFunction;
 import java.util.zip.CRC32C;
 import org.agrona.SemanticVersion;
-import org.agrona.concurrent.UnsafeBuffer;
 
 /** The catalog of Aeron's archive, whose own class is not public. Read once; for one thread. */
 final class AeronArchiveCatalog {
@@ -82,17 +82,17 @@ final class AeronArchiveCatalog {
     }
 
     private CatalogHeaderDecoder catalogHeader() {
-        return new CatalogHeaderDecoder().wrap(new UnsafeBuffer(bytes), 0, CatalogHeaderDecoder.BLOCK_LENGTH, 0);
+        return new CatalogHeaderDecoder().wrap(wrap(bytes), 0, CatalogHeaderDecoder.BLOCK_LENGTH, 0);
     }
 
     private RecordingDescriptorHeaderDecoder header(int offset) {
-        return new RecordingDescriptorHeaderDecoder().wrap(new UnsafeBuffer(bytes), offset, HEADER_LENGTH, 0);
+        return new RecordingDescriptorHeaderDecoder().wrap(wrap(bytes), offset, HEADER_LENGTH, 0);
     }
 
     private AeronArchiveRecording read(int offset) {
         byte[] entry = entry(offset);
         RecordingDescriptorDecoder fields = new RecordingDescriptorDecoder()
-                .wrap(new UnsafeBuffer(entry), 0, RecordingDescriptorDecoder.BLOCK_LENGTH, 0);
+                .wrap(wrap(entry), 0, RecordingDescriptorDecoder.BLOCK_LENGTH, 0);
         // When Aeron closes a recording after a crash, it leaves the checksum of the open one.
         byte[] open = entry.clone();
         encoder(open).stopPosition(AeronArchiveRecording.OPEN).stopTimestamp(AeronArchiveRecording.OPEN);
@@ -116,7 +116,7 @@ final class AeronArchiveCatalog {
     }
 
     private static RecordingDescriptorEncoder encoder(byte[] entry) {
-        return new RecordingDescriptorEncoder().wrap(new UnsafeBuffer(entry), 0);
+        return new RecordingDescriptorEncoder().wrap(wrap(entry), 0);
     }
 
     private static int checksum(byte[] entry) {
@@ -151,12 +151,12 @@ final class AeronArchiveCatalog {
                 encoder(entry).stopPosition(stops.applyAsLong(recording));
                 System.arraycopy(entry, 0, bytes, offset + HEADER_LENGTH, entry.length);
                 new RecordingDescriptorHeaderEncoder()
-                        .wrap(new UnsafeBuffer(bytes), offset)
+                        .wrap(wrap(bytes), offset)
                         .checksum(checksum(entry));
             }
         }
         Arrays.fill(bytes, end, bytes.length, (byte) 0);
-        new CatalogHeaderEncoder().wrap(new UnsafeBuffer(bytes), 0).nextRecordingId(nextId);
+        new CatalogHeaderEncoder().wrap(wrap(bytes), 0).nextRecordingId(nextId);
         deleteOrphans();
         if (!Arrays.equals(before, bytes)) {
             new DurableFileOperations().write(archive.resolve(FILE_NAME), bytes);
@@ -173,5 +173,11 @@ final class AeronArchiveCatalog {
                 }
             }
         }
+    }
+
+    private static NioBuffer wrap(byte[] content) {
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(content);
+        return buffer;
     }
 }

@@ -25,7 +25,7 @@ final class AeronRecordingScanner {
 
     private final AeronArchiveRecording recording;
     private final byte[] window = new byte[MAX_WRITE_LENGTH];
-    private final DataHeaderFlyweight frame = new DataHeaderFlyweight();
+    private final AeronFrame frame = new AeronFrame(window);
     private final CRC32C crc = new CRC32C();
     private long windowStart;
     private int windowLength;
@@ -33,7 +33,7 @@ final class AeronRecordingScanner {
     /** Receives a valid data frame, which is reused afterwards. */
     @FunctionalInterface
     interface Visitor {
-        void onFrame(DataHeaderFlyweight frame, long endPosition);
+        void onFrame(AeronFrame frame, long endPosition);
     }
 
     AeronRecordingScanner(AeronArchiveRecording recording) {
@@ -47,7 +47,7 @@ final class AeronRecordingScanner {
             int length = BitUtil.align(frame.frameLength(), FrameDescriptor.FRAME_ALIGNMENT);
             if (frame.headerType() == HeaderFlyweight.HDR_TYPE_DATA) {
                 int offset = load(position, length);
-                frame.wrap(window, offset, length);
+                frame.moveTo(offset);
                 crc.reset();
                 crc.update(window, offset + HEADER, length - HEADER);
                 // The archive stores the checksum in place of the session id.
@@ -66,7 +66,7 @@ final class AeronRecordingScanner {
         if (position % FrameDescriptor.FRAME_ALIGNMENT != 0) {
             return false;
         }
-        frame.wrap(window, load(position, HEADER), HEADER);
+        frame.moveTo(load(position, HEADER));
         AeronArchiveRecording.Layout layout = recording.layout();
         int termOffset = (int) (position & (layout.termLength() - 1));
         int room = layout.termLength() - termOffset;

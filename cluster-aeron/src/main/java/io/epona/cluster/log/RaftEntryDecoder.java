@@ -1,17 +1,19 @@
 package io.epona.cluster.log;
 
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.epona.buffer.NioBuffer;
 import io.epona.shaded.io.aeron.cluster.client.AeronCluster;
 import io.epona.shaded.io.aeron.cluster.codecs.MessageHeaderDecoder;
 import io.epona.shaded.io.aeron.cluster.codecs.NewLeadershipTermEventDecoder;
 import io.epona.shaded.io.aeron.cluster.codecs.SessionMessageHeaderDecoder;
 import org.agrona.DirectBuffer;
-import org.agrona.ExpandableArrayBuffer;
 
 /** Reassembles the entries of the Raft log from its frames, and decodes the two kinds that Epona uses. */
 public final class RaftEntryDecoder {
+    private static final int INITIAL_LENGTH = 4096;
+
     private final Handler handler;
-    private final ExpandableArrayBuffer entry = new ExpandableArrayBuffer();
+    private final NioBuffer entry = NioBuffer.growable(INITIAL_LENGTH);
 
     /** Negative before the first entry begins: a purged log may start within one. */
     private int length = -1;
@@ -28,15 +30,13 @@ public final class RaftEntryDecoder {
         this.handler = handler;
     }
 
-    void onFrame(DataHeaderFlyweight frame, long endPosition) {
+    void onFrame(AeronFrame frame, long endPosition) {
         if ((frame.flags() & DataHeaderFlyweight.BEGIN_FLAG) != 0) {
             length = 0;
         } else if (length < 0) {
             return;
         }
-        int payloadLength = frame.frameLength() - DataHeaderFlyweight.HEADER_LENGTH;
-        entry.putBytes(length, frame, DataHeaderFlyweight.HEADER_LENGTH, payloadLength);
-        length += payloadLength;
+        length += frame.copyPayload(entry, length);
         if ((frame.flags() & DataHeaderFlyweight.END_FLAG) == 0) {
             return;
         }

@@ -2,6 +2,7 @@ package io.epona.server.backup;
 
 import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.protocol.text.TimeArgumentParser;
+import io.epona.server.journal.OfflineJournal;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LoggingOptions;
@@ -60,7 +61,7 @@ public final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--until",
             paramLabel = "TIME",
-            description = "Restore a standby's state at this time, such as 2026-12-19T10:00:00Z or -15m.")
+            description = "Restore a standby's state at this time, such as 2026-12-19T10:00:00Z, -15m or latest.")
     private String until;
 
     @Option(names = "--shard", paramLabel = "N", description = "The shard to restore from a backup of several.")
@@ -115,14 +116,17 @@ public final class RestoreCommand implements Callable<Integer> {
         }
         Instant time;
         try {
-            time = TimeArgumentParser.parse(until, InstantSource.system().instant());
+            time = until.equals("latest")
+                    ? PointInTimeRestore.LATEST
+                    : TimeArgumentParser.parse(until, InstantSource.system().instant());
         } catch (IllegalArgumentException e) {
             throw usage("invalid --until: " + e.getMessage());
         }
-        Path journal = backup.resolve(DataDirectoryLayout.JOURNAL);
-        BackupSummary summary =
-                PointInTimeRestore.run(Files.isDirectory(journal) ? journal : backup, time, isAlone, data, printer);
-        return printer.finish("restored", summary, new BackupResult.Restored(data.toString(), null));
+        try (OfflineJournal journal =
+                OfflineJournal.open(backup, spec.commandLine().getErr())) {
+            BackupSummary summary = PointInTimeRestore.run(journal.segments(), time, isAlone, data, printer);
+            return printer.finish("restored", summary, new BackupResult.Restored(data.toString(), null));
+        }
     }
 
     private void rejectPartOfBackup() throws CommandFailedException {

@@ -24,7 +24,6 @@ final class JournalDirectoryParameter {
         if (!Files.isDirectory(directory)) {
             throw new CommandFailedException(CliExitCode.FAILED, "not a directory: directory=" + directory, null);
         }
-        Path journal = directory.resolve("journal");
-        return Files.isDirectory(journal) ? journal : directory;
+        return OfflineJournal.segmentsOf(directory);
     }
 }

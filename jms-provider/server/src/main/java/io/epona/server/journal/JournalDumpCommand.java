@@ -62,8 +62,9 @@ final class JournalDumpCommand implements Callable<Integer> {
         JournalEffectDescriber describer = new JournalEffectDescriber(withBodies);
         checkTypes(describer);
         PrintWriter err = spec.commandLine().getErr();
-        ReadOnlyJournalInspector inspection = options.open();
-        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
+        try (OfflineJournal journal = options.open(err);
+                PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
+            ReadOnlyJournalInspector inspection = journal.inspect();
             JournalDump dump = new JournalDump(inspection, out, err, options.isJson(), describer);
             dump.select(from, to == null ? Long.MAX_VALUE : to, types);
             JournalEndState end = inspection.read(dump);

@@ -91,7 +91,9 @@ final class JournalExport {
 
     /** @return false if a message is no longer at its scanned position */
     private boolean scanAndPrint(boolean isFirst) throws CommandFailedException, IOException, JournalOpenException {
-        try (DamageTolerantJournal journal = DamageTolerantJournal.open(directory, null)) {
+        try (OfflineJournal opened = OfflineJournal.open(directory, err);
+                DamageTolerantJournal journal = DamageTolerantJournal.open(opened.segments(), null)) {
+            hasOmissions |= opened.problem().isPresent();
             JournalScanProgress reading = new JournalScanProgress(err, journal.inspection());
             IntactJournalGroupReader groups = new IntactJournalGroupReader(journal.inspection());
             try (JournalExportScan scan = groups.read(() -> new JournalExportScan(reading))) {

@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
             "0:everything that was selected is exported",
             "1:failed, or records are damaged or unknown and only the readable messages were exported",
             "2:usage error",
-            "4:the selection omits a prepared XA branch that uses a selected destination"
+            "4:the selection omits a prepared XA branch that uses a selected destination, or a Raft log is damaged"
         })
 final class JournalExportCommand implements Callable<Integer> {
     @Spec

@@ -27,7 +27,14 @@ public record JournalHealth(long length, long neededLength, long messages, int d
      * @param err receives a progress line every second
      */
     public static JournalHealth of(Path directory, PrintWriter err) throws IOException, JournalOpenException {
-        ReadOnlyJournalInspector inspection = ReadOnlyJournalInspector.open(directory);
+        try (OfflineJournal journal = OfflineJournal.open(directory, err)) {
+            return read(journal, err);
+        }
+    }
+
+    private static JournalHealth read(OfflineJournal journal, PrintWriter err)
+            throws IOException, JournalOpenException {
+        ReadOnlyJournalInspector inspection = journal.inspect();
         JournalScanProgress progress = new JournalScanProgress(err, inspection);
         JournalStatistics statistics =
                 new IntactJournalGroupReader(inspection).read(() -> new JournalStatistics(progress));
@@ -42,7 +49,7 @@ public record JournalHealth(long length, long neededLength, long messages, int d
                 inspection.checkpoint().map(JournalCheckpoint::isDamaged).orElse(false);
         int damageCount = statistics.damageCount() > 0
                 ? statistics.damageCount()
-                : OfflineConsistencyCheck.of(directory).damageCount();
+                : OfflineConsistencyCheck.of(journal.segments()).damageCount();
         return new JournalHealth(
                 inspection.segments().stream().mapToLong(JournalSegment::length).sum(),
                 neededLength,

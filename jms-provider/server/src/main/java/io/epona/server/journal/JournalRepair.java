@@ -58,11 +58,18 @@ final class JournalRepair implements AutoCloseable {
 
     void run() throws CommandFailedException, IOException, JournalOpenException {
         checkTarget();
-        checkSpace();
+        try (OfflineJournal journal = OfflineJournal.open(segments, err)) {
+            repair(journal.segments());
+            journal.problem().ifPresent(notes::add);
+        }
+    }
+
+    private void repair(Path log) throws CommandFailedException, IOException, JournalOpenException {
+        checkSpace(log);
         operations.create(target);
         boolean isDone = false;
         try {
-            read();
+            read(log);
             check();
             operations.rename(target.resolve(UNFINISHED), target.resolve("journal"));
             isDone = true;
@@ -86,8 +93,8 @@ final class JournalRepair implements AutoCloseable {
         }
     }
 
-    private void read() throws IOException, JournalOpenException {
-        try (DamageTolerantJournal journal = DamageTolerantJournal.open(segments, target)) {
+    private void read(Path log) throws IOException, JournalOpenException {
+        try (DamageTolerantJournal journal = DamageTolerantJournal.open(log, target)) {
             segmentDamages = journal.damages();
             missing = journal.missing();
             ReadOnlyJournalInspector inspection = journal.inspection();
@@ -99,7 +106,7 @@ final class JournalRepair implements AutoCloseable {
             noteShortFiles(journal);
             if (!isDamaged()) {
                 // Segments missing at either end leave no damaged region, so only the audit detects them.
-                verification.audit(segments).problems().forEach(problem -> notes.add("in the original: " + problem));
+                verification.audit(log).problems().forEach(problem -> notes.add("in the original: " + problem));
             }
             copy(groups, new JournalScanProgress(err, inspection, "copied"));
         }
@@ -132,9 +139,9 @@ final class JournalRepair implements AutoCloseable {
         }
     }
 
-    private void checkSpace() throws CommandFailedException, IOException {
+    private void checkSpace(Path log) throws CommandFailedException, IOException {
         long needed = JournalRepairCopier.SPARE_LENGTH;
-        try (Stream<Path> files = Files.list(segments)) {
+        try (Stream<Path> files = Files.list(log)) {
             for (Path file :
                     files.filter(file -> file.toString().endsWith(".epj")).toList()) {
                 needed += Files.size(file);

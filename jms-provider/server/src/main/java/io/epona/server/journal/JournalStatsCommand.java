@@ -38,8 +38,13 @@ final class JournalStatsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
-        ReadOnlyJournalInspector inspection = options.open();
         PrintWriter err = spec.commandLine().getErr();
+        try (OfflineJournal journal = options.open(err)) {
+            return print(journal.inspect(), err);
+        }
+    }
+
+    private int print(ReadOnlyJournalInspector inspection, PrintWriter err) throws IOException {
         JournalScanProgress progress = new JournalScanProgress(err, inspection);
         IntactJournalGroupReader groups = new IntactJournalGroupReader(inspection);
         JournalStatistics statistics = groups.read(() -> new JournalStatistics(progress));

@@ -1,9 +1,8 @@
 package io.epona.server.journal;
 
-import io.epona.journal.JournalOpenException;
-import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Path;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,7 +29,7 @@ final class JournalToolOptions {
         return directory.path();
     }
 
-    ReadOnlyJournalInspector open() throws CommandFailedException, IOException, JournalOpenException {
-        return ReadOnlyJournalInspector.open(directory.path());
+    OfflineJournal open(PrintWriter err) throws CommandFailedException, IOException {
+        return OfflineJournal.open(directory.path(), err);
     }
 }

@@ -43,15 +43,16 @@ final class JournalVerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
-        try (PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
-            return verify(out);
+        try (OfflineJournal journal = options.open(spec.commandLine().getErr());
+                PrintWriter out = StandardStreams.of(spec).bufferedOut()) {
+            return verify(journal, out);
         }
     }
 
-    private int verify(PrintWriter out) throws CommandFailedException, IOException, JournalOpenException {
+    private int verify(OfflineJournal journal, PrintWriter out) throws IOException, JournalOpenException {
         ReadOnlyJournalInspector inspection;
         try {
-            inspection = options.open();
+            inspection = journal.inspect();
         } catch (JournalCorruptException e) {
             printUnreadable(e, out);
             return CliExitCode.FAILED;
@@ -60,7 +61,8 @@ final class JournalVerifyCommand implements Callable<Integer> {
                 new JournalScanProgress(spec.commandLine().getErr(), inspection);
         IntactJournalGroupReader groups = new IntactJournalGroupReader(inspection);
         try (JournalVerification verification = groups.read(() -> new JournalVerification(progress))) {
-            JournalVerifyReport report = JournalVerifyReport.of(verification, groups.end(), inspection, options.path());
+            JournalVerifyReport report =
+                    JournalVerifyReport.of(verification, groups.end(), inspection, journal.segments());
             groups.site().warning().ifPresent(spec.commandLine().getErr()::println);
             if (options.isJson()) {
                 out.println(JsonWriter.of(report));

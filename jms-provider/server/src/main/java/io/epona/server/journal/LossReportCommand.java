@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.agrona.CloseHelper;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -74,13 +75,30 @@ public final class LossReportCommand implements Callable<Integer> {
     @Mixin
     private LoggingOptions logging;
 
+    private final List<OfflineJournal> opened = new ArrayList<>();
+
     @Override
     public Integer call() throws CommandFailedException, IOException, JournalOpenException {
         if (mark != null && mark < 1) {
             throw new ParameterException(spec.commandLine(), "--mark must be at least 1: value=" + mark);
         }
-        Path oldJournal = options.path();
-        Path newJournal = newSite == null ? null : JournalDirectoryParameter.journalOf(newSite);
+        try {
+            return report();
+        } finally {
+            CloseHelper.closeAll(opened);
+        }
+    }
+
+    private Path open(Path directory) throws CommandFailedException, IOException {
+        PrintWriter err = spec.commandLine().getErr();
+        OfflineJournal journal = OfflineJournal.open(JournalDirectoryParameter.journalOf(directory), err);
+        opened.add(journal);
+        return journal.segments();
+    }
+
+    private int report() throws CommandFailedException, IOException, JournalOpenException {
+        Path oldJournal = open(options.directory());
+        Path newJournal = newSite == null ? null : open(newSite);
         List<LossReport.Journals> others = new ArrayList<>();
         for (String each : otherShards) {
             others.add(parseShard(each));
@@ -93,6 +111,7 @@ public final class LossReportCommand implements Callable<Integer> {
             LossReport.Summary summary = LossReport.write(
                     new LossReport.Journals(oldJournal, newJournal, mark == null ? 0 : mark),
                     others,
+                    opened.stream().flatMap(each -> each.problem().stream()).toList(),
                     files,
                     InstantSource.system().millis());
             files.finish();
@@ -110,12 +129,12 @@ public final class LossReportCommand implements Callable<Integer> {
             throw new ParameterException(
                     spec.commandLine(), "--other-shard must be DIR, DIR=DATA or DIR=N: value=" + value);
         }
-        Path oldJournal = JournalDirectoryParameter.journalOf(Path.of(parts.get(0)));
+        Path oldJournal = open(Path.of(parts.get(0)));
         if (parts.size() == 1) {
             return new LossReport.Journals(oldJournal, null, 0);
         }
         return parts.get(1).matches("\\d{1,18}")
                 ? new LossReport.Journals(oldJournal, null, Long.parseLong(parts.get(1)))
-                : new LossReport.Journals(oldJournal, JournalDirectoryParameter.journalOf(Path.of(parts.get(1))), 0);
+                : new LossReport.Journals(oldJournal, open(Path.of(parts.get(1))), 0);
     }
 }

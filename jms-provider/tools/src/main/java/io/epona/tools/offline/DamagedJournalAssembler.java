@@ -265,7 +265,7 @@ public final class DamagedJournalAssembler {
         }
     }
 
-    private static void link(Path staged, Path file) throws IOException {
+    static void link(Path staged, Path file) throws IOException {
         try {
             Files.createSymbolicLink(staged, file.toRealPath());
         } catch (FileSystemException | UnsupportedOperationException e) {

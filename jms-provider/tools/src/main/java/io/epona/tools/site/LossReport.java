@@ -95,8 +95,10 @@ public final class LossReport {
      * Reads the journals without changing or locking them. Blocks.
      *
      * @param otherShards only to follow the messages that were handed over
+     * @param gaps the known reasons why a journal may be incomplete
      */
-    public static Summary write(Journals journals, List<Journals> otherShards, Output output, long nowMs)
+    public static Summary write(
+            Journals journals, List<Journals> otherShards, List<String> gaps, Output output, long nowMs)
             throws IOException, JournalOpenException {
         List<ComparedSites> shards = new ArrayList<>();
         try {
@@ -108,13 +110,13 @@ public final class LossReport {
             }
             LossReport report = new LossReport(shards.get(0), shards.subList(1, shards.size()), output, nowMs);
             report.lost.findArrived(shards);
-            return report.write(shards.get(0).mark(), shards.stream().anyMatch(ComparedSites::mayMissArrivals));
+            return report.write(shards.get(0).mark(), shards.stream().anyMatch(ComparedSites::mayMissArrivals), gaps);
         } finally {
             CloseHelper.closeAll(shards);
         }
     }
 
-    private Summary write(MarkId mark, boolean mayMissArrivals) throws IOException {
+    private Summary write(MarkId mark, boolean mayMissArrivals, List<String> gaps) throws IOException {
         ChangesAfterMark changes = oldAtMark.changes();
         lost.write();
         redeliveries.write();
@@ -126,6 +128,7 @@ public final class LossReport {
         }
         long sentAndConsumed = changes.consumedCount() + moved.countSentAndConsumed();
         List<String> inexact = findInexact(changes);
+        inexact.addAll(gaps);
         if (mayMissArrivals) {
             inexact.add(
                     "the new site has dropped the mark, so a message that was imported and consumed there may count as lost");

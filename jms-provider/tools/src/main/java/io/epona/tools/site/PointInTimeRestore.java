@@ -22,6 +22,9 @@ import java.util.HexFormat;
 
 /** Makes a plain broker's data directory from a standby's log up to a mark. The standby may be running. */
 public final class PointInTimeRestore {
+    /** Stands for the time of the last mark. */
+    public static final Instant LATEST = Instant.MAX;
+
     private final SiteLog log;
     private final Instant until;
     private final BackupProgress progress;
@@ -68,7 +71,7 @@ public final class PointInTimeRestore {
         }
         log.read(this::note);
         Instant last = Instant.ofEpochMilli(log.lastMark().timeMs());
-        if (endPosition == 0 || !isPastEnd && until.isAfter(last)) {
+        if (endPosition == 0 || !isPastEnd && until.isAfter(last) && !until.equals(LATEST)) {
             throw log.failure(
                     "time is outside the standby's history",
                     " until=" + until + " earliest=" + Instant.ofEpochMilli(first.timeMs()) + " latest=" + last);

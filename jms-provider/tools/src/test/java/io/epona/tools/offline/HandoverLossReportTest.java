@@ -124,6 +124,7 @@ class HandoverLossReportTest {
         return LossReport.write(
                 new LossReport.Journals(own, null, mark.mark()),
                 List.of(new LossReport.Journals(other, null, mark.mark())),
+                List.of(),
                 new Discarded(),
                 NOW_MS);
     }
