@@ -6,18 +6,24 @@ import static io.epona.server.site.ConfiguredSite.awaitProgress;
 import static io.epona.server.site.ConfiguredSite.factory;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.site.link.SiteAdmin;
 import io.epona.demo.LedgerLoad;
 import io.epona.harness.Ports;
+import io.epona.journal.segment.SegmentHeader;
 import io.epona.server.cli.CliRun;
 import io.epona.testing.Full;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Queue;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +41,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(480)
 @Full
 class ClusterSiteSystemTest {
+    private static final String EMPTY_EXPORT = "{\"epona\":\"messages\",\"version\":1}";
+
     private final List<ConfiguredSite> nodes = new ArrayList<>();
     private ConfiguredSite broker;
     private String addresses;
@@ -95,6 +103,84 @@ class ClusterSiteSystemTest {
                     () -> CliRun.run("", "site", "loss-report", node.data.toString()),
                     run -> run.exitCode() == 0 && run.toString().contains(" lost=2 redelivered=1 "));
         }
+    }
+
+    @Test
+    void shouldReadTheRaftLogWithEveryToolAfterAPowerLoss(@TempDir Path out) throws Exception {
+        broker.close();
+        Path data = losePowerAfterSending(out);
+        broker.start();
+        await(() -> broker.command("promote --force"), run -> run.exitCode() == 0);
+        Path copy = out.resolve("copy");
+
+        assertOutcome(0, " lost=30 ", tool("site", "loss-report", data, "--new-site", broker.data));
+        assertOutcome(0, "only in the Raft log", tool("journal", "verify", data));
+        assertOutcome(0, "unsynced", tool("journal", "stats", data));
+        assertOutcome(0, "order-29", tool("journal", "dump", data.resolve("journal")));
+        assertOutcome(0, "\"messages\":30,", tool("journal", "export", data));
+        assertOutcome(0, "", tool("journal", "repair", data, "--to", copy));
+        assertOutcome(0, "\"messages\":30,", tool("journal", "export", copy));
+        CliRun doctor = tool("doctor", "--data", data, "--json");
+        assertTrue(doctor.toString().contains("\"journalMessages\":30"), doctor::toString);
+        assertOutcome(1, "cluster node", CliRun.run(EMPTY_EXPORT, "journal", "import", data.toString()));
+
+        damage(data.resolve("journal").resolve(SegmentHeader.fileName(0)), "EPONAJNL");
+        assertOutcome(1, "\"messages\":30,", tool("journal", "export", data));
+        Files.move(data.resolve("journal"), out.resolve("damaged"));
+        copyFiles(out.resolve("synced"), data.resolve("journal"));
+        damage(data.resolve("cluster/archive/0-0.rec"), "order-01");
+        assertOutcome(4, "Raft log is damaged", tool("site", "loss-report", data, "--new-site", broker.data));
+        assertOutcome(4, "\"messages\":1,\"complete\":false", tool("journal", "export", data));
+        assertOutcome(4, "Raft log is damaged", tool("journal", "repair", data, "--to", out.resolve("partial")));
+    }
+
+    @Test
+    void shouldRestoreFromTheRaftLogOfAStandbyAfterAPowerLoss(@TempDir Path out) throws Exception {
+        switchTo(broker.address());
+        Path data = losePowerAfterSending(out);
+
+        assertOutcome(0, "", tool("restore", "--until", "latest", data, "--data", out.resolve("copy")));
+
+        assertOutcome(0, "\"messages\":30,", tool("journal", "export", out.resolve("copy")));
+    }
+
+    /** Kills the cluster, and returns a node's directory whose journal has lost all writes of 30 confirmed messages. */
+    private Path losePowerAfterSending(Path out) throws Exception {
+        Path data = nodes.get(0).data;
+        await(() -> tool("journal", "dump", data), run -> run.toString().contains("SiteMarked"));
+        copyFiles(data.resolve("journal"), out.resolve("synced"));
+        try (JMSContext context =
+                factory(nodes.get(0), nodes.get(1), nodes.get(2), broker).createContext()) {
+            Queue queue = context.createQueue("unsynced");
+            for (int i = 0; i < 30; i++) {
+                String id = "order-" + i / 10 + i % 10;
+                context.createProducer().setJMSCorrelationID(id).send(queue, "x".repeat(i < 2 ? 1 : 160_000));
+            }
+        }
+        await(() -> tool("journal", "export", data), run -> run.toString().contains("order-29"));
+        nodes.forEach(ConfiguredSite::close);
+        Files.move(data.resolve("journal"), out.resolve("cached"));
+        copyFiles(out.resolve("synced"), data.resolve("journal"));
+        return data;
+    }
+
+    private static void copyFiles(Path from, Path to) throws IOException {
+        Files.createDirectory(to);
+        try (DirectoryStream<Path> segments = Files.newDirectoryStream(from, "*.epj")) {
+            for (Path segment : segments) {
+                Files.copy(segment, to.resolve(segment.getFileName()));
+            }
+        }
+    }
+
+    private static void damage(Path file, String text) throws IOException {
+        byte[] content = Files.readAllBytes(file);
+        content[new String(content, StandardCharsets.ISO_8859_1).indexOf(text)]++;
+        Files.write(file, content);
+    }
+
+    private static CliRun tool(Object... arguments) {
+        return CliRun.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
     }
 
     /** The cluster consumes one message that the stopped broker has, and stores two more. */
