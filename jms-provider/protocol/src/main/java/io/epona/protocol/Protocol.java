@@ -120,6 +120,9 @@ public final class Protocol {
     /** The first version with {@code StartFetch}. */
     public static final int START_FETCH_VERSION = 28;
 
+    /** The first version in which an imported message can name its subscriptions, and bypass routes. */
+    public static final int IMPORT_TARGETS_VERSION = 28;
+
     /** The most messages that {@code StartFetch} lists as cached. */
     public static final int MAX_CACHED_COUNT = 1024;
 

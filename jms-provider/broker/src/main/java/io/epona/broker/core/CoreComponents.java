@@ -19,6 +19,7 @@ import io.epona.broker.admin.handover.HandoverTarget;
 import io.epona.broker.admin.handover.ScheduleHandover;
 import io.epona.broker.admin.metrics.MetricsHistoryReport;
 import io.epona.broker.admin.metrics.MetricsHistorySampler;
+import io.epona.broker.admin.report.PromotionReport;
 import io.epona.broker.admin.report.ReportRequestHandler;
 import io.epona.broker.admin.report.ShardBacklogReport;
 import io.epona.broker.admin.report.ShardDefinitionReport;
@@ -406,6 +407,7 @@ final class CoreComponents {
                         access,
                         clock)
                 .with(ReportType.SITE, siteReport)
+                .with(ReportType.PROMOTION, new PromotionReport(state::siteState))
                 .with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics));
     }
 

@@ -195,6 +195,12 @@ public final class SendDestination {
      */
     public List<MessageQueue> selected(
             StoredMessage message, SendingConnectionIdentity sender, List<MessageQueue> scratch) {
+        List<MessageQueue> accepting = accepting(message, sender, scratch);
+        return isQueue ? accepting : ImportTargets.restrict(accepting, message);
+    }
+
+    private List<MessageQueue> accepting(
+            StoredMessage message, SendingConnectionIdentity sender, List<MessageQueue> scratch) {
         if (admissions.isEmpty()) {
             return queues;
         }

@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.ImportTargets;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.delivery.SentMessageRouter;
@@ -12,6 +13,8 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardRule;
 import java.util.List;
@@ -158,8 +161,20 @@ final class SendAdmission {
         if (message.verdict().rejection() != null) {
             throw message.verdict().rejection();
         }
+        if (message.isWellFormed() && ImportTargets.areNamedBy(message.stored())) {
+            requireAdministrator(message);
+        }
         if (shardRule != null) {
             authorizer.shards().checkSend(message, shardRule, confirmer.producerId());
+        }
+    }
+
+    /** An ordinary sender must not be able to hide a message from a route or a subscription that audits it. */
+    private void requireAdministrator(SentMessage message) throws RequestRejectedException {
+        if (!authorizer.has(Permission.ADMINISTER, PermissionScope.BROKER)) {
+            String name = message.destinationName();
+            PermissionScope scope = message.isForQueue() ? PermissionScope.queue(name) : PermissionScope.topic(name);
+            authorizer.require(Permission.ADMINISTER, scope);
         }
     }
 

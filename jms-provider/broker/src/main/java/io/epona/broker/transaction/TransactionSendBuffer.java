@@ -1,5 +1,6 @@
 package io.epona.broker.transaction;
 
+import io.epona.broker.destination.ImportTargets;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.destination.delivery.SentMessageRouter;
@@ -174,6 +175,9 @@ public final class TransactionSendBuffer {
         if (!destination.duplicateDetection().equals(DuplicateDetection.DEFAULT)
                 || router.duplicates().idOf(destination, message) != null) {
             large.checkDuplicatesAtCommit();
+        }
+        if (ImportTargets.areNamedBy(message)) {
+            large.checkImportTargetsAtCommit();
         }
         largeStore.store(large, destination, message);
     }

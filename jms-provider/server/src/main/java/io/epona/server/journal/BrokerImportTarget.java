@@ -2,6 +2,7 @@ package io.epona.server.journal;
 
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.settings.Route;
+import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.jms.link.BrokerUriAndCredentials;
@@ -14,8 +15,11 @@ import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.ImportedMessageFlag;
+import io.epona.protocol.report.PromotionRow;
+import io.epona.protocol.report.ReportType;
 import io.epona.server.definition.BrokerDefinitionsClient;
 import io.epona.server.shell.BrokerLogin;
+import io.epona.server.shell.BrokerReports;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.tools.transfer.BrokerDefinitions;
 import io.epona.tools.transfer.DefinitionsPlan;
@@ -24,6 +28,7 @@ import io.epona.tools.transfer.DestinationUri;
 import io.epona.tools.transfer.DurableSubscriptionDefinition;
 import io.epona.tools.transfer.ImportedMessage;
 import io.epona.tools.transfer.InvalidImportException;
+import io.epona.tools.transfer.LossOrigin;
 import io.epona.tools.transfer.MessageImportEncoder;
 import io.epona.tools.transfer.ScheduleDefinition;
 import jakarta.jms.JMSException;
@@ -48,6 +53,7 @@ final class BrokerImportTarget implements MessageImportTarget {
     private final OnlineImportLosses losses = new OnlineImportLosses();
     private final BrokerLogin login;
     private final boolean allowsDifferences;
+    private final boolean wantsExactTargets;
     private final InstantSource clock;
     private final ShardedConnection connection;
     /** Below the JMS API, whose producers would replace the ids and times. */
@@ -59,8 +65,12 @@ final class BrokerImportTarget implements MessageImportTarget {
     /** Null if only messages are imported, which needs no administrative permission. */
     private BrokerDefinitionsClient definitions;
 
+    /** Null if the messages are sent like any others. */
+    private ExactTargets exact;
+
     private DefinitionsPlan plan;
     private ImportedMessage previous;
+    private boolean isPreviousRepeated;
     private long confirmedCount;
     private long skippedCount;
     private long repeatedCount;
@@ -71,10 +81,16 @@ final class BrokerImportTarget implements MessageImportTarget {
     private long batchLength;
 
     /** @param allowsDifferences whether to import what a client can, if the result will differ from the source */
-    BrokerImportTarget(BrokerLogin login, boolean allowsDifferences, ImportProgress progress, InstantSource clock)
+    BrokerImportTarget(
+            BrokerLogin login,
+            boolean allowsDifferences,
+            boolean wantsExactTargets,
+            ImportProgress progress,
+            InstantSource clock)
             throws JMSException {
         this.login = login;
         this.allowsDifferences = allowsDifferences;
+        this.wantsExactTargets = wantsExactTargets;
         this.clock = clock;
         this.progress = progress;
         if (progress != null) {
@@ -96,13 +112,9 @@ final class BrokerImportTarget implements MessageImportTarget {
     @Override
     public void check(ExportFileSurvey survey, PrintWriter err)
             throws InvalidImportException, IOException, JMSException {
-        ExportFileSurvey.Longest longest = survey.longest(!hasVersion(Protocol.IMPORTED_STAMP_VERSION));
-        if (longest.requiredLimit() > session.messageLimit()) {
-            throw new InvalidImportException(
-                    "a message has grown beyond what a client may send, or comes from a broker with a higher limit; raise limits.messageSize, import into the"
-                            + " directory of a stopped broker, or delete that line: line=" + longest.line()
-                            + " limit="
-                            + session.messageLimit());
+        checkLength(survey.longest(!hasVersion(Protocol.IMPORTED_STAMP_VERSION)), session.messageLimit());
+        if (survey.lossOrigin().isPresent()) {
+            checkPromotion(survey.lossOrigin().get());
         }
         BrokerDefinitions current = null;
         if (!survey.isMessagesOnly()) {
@@ -122,13 +134,52 @@ final class BrokerImportTarget implements MessageImportTarget {
             }
         }
         checkDuplicateIds(survey, current, err);
-        List<String> differences = OnlineImportDifferences.of(survey, current);
+        exact = exactTargets(survey, current);
+        List<String> differences = exact == null
+                ? OnlineImportDifferences.ofPlainSends(survey, current)
+                : OnlineImportDifferences.of(survey, exact, session.messageLimit());
         differences.forEach(difference -> err.println("difference: " + difference));
         if (!differences.isEmpty() && !allowsDifferences && !survey.isMessagesOnly()) {
             throw new InvalidImportException("a running broker cannot reproduce this export; import into the directory"
                     + " of a stopped broker, or accept the differences with --allow-differences");
         }
         err.println("a running broker gives the messages new arrival times, from which age limits and retention count");
+    }
+
+    static void checkLength(ExportFileSurvey.Longest longest, int limit) throws InvalidImportException {
+        if (longest.requiredLimit() > limit) {
+            throw new InvalidImportException(
+                    "a message has grown beyond what a client may send, or comes from a broker with a higher limit; raise limits.messageSize, import into the"
+                            + " directory of a stopped broker, or delete that line: line=" + longest.line()
+                            + " limit=" + limit);
+        }
+    }
+
+    private void checkPromotion(LossOrigin origin) throws InvalidImportException, JMSException {
+        try (EponaAdmin admin = login.connectAdmin()) {
+            for (PromotionRow site :
+                    BrokerReports.ifSupported(() -> BrokerReports.list(admin, ReportType.PROMOTION, ""))) {
+                origin.checkMark(site);
+            }
+        }
+    }
+
+    /** The files of a loss report need no option. Returns null for plain sends. */
+    private ExactTargets exactTargets(ExportFileSurvey survey, BrokerDefinitions current)
+            throws InvalidImportException, JMSException {
+        boolean isSupported = hasVersion(Protocol.IMPORT_TARGETS_VERSION);
+        boolean isImplied = isSupported && survey.lossOrigin().isPresent() && !survey.isMessagesOnly();
+        if (!wantsExactTargets && !isImplied) {
+            return null;
+        } else if (!isSupported) {
+            throw new InvalidImportException("the broker is too old for --exact-targets; upgrade it, or import into"
+                    + " its directory while it is stopped");
+        } else if (current != null) {
+            return new ExactTargets(current, survey.state().definitions());
+        }
+        try (BrokerDefinitionsClient client = new BrokerDefinitionsClient(login)) {
+            return new ExactTargets(client.read(), survey.state().definitions());
+        }
     }
 
     private boolean hasVersion(int version) throws JMSException {
@@ -191,7 +242,8 @@ final class BrokerImportTarget implements MessageImportTarget {
         ImportedMessage message = encoder.write(asSend(entry));
         EncodedMessage headers = message.headers();
         boolean isQueued = message.branch() == null && !message.history().isConsumed();
-        if (message.isCopyOf(previous)) {
+        boolean isCopy = message.isCopyOf(previous);
+        if (isCopy && exact == null) {
             return;
         }
         // With the definitions, the broker knows the expiry queue and handles an expired message as the source would.
@@ -201,11 +253,19 @@ final class BrokerImportTarget implements MessageImportTarget {
             skippedCount++;
             return;
         }
-        previous = message;
-        if (progress != null && progress.isImported(line)) {
+        if (!isCopy) {
+            // The lines of one publication share a transaction, because the progress counts whole publications.
+            confirmIfFull();
+            previous = message;
+            isPreviousRepeated = progress != null && progress.isImported(line);
+        }
+        if (isPreviousRepeated) {
             repeatedCount++;
-        } else {
+        } else if (exact == null) {
             send(message, headers);
+            confirmIfFull();
+        } else {
+            send(exact.address(entry, message), headers);
         }
     }
 
@@ -225,9 +285,12 @@ final class BrokerImportTarget implements MessageImportTarget {
             session.lock().unlock();
         }
         batchCount++;
-        batchUnsubscribedCount += losses.onSent(message) ? 0 : 1;
+        batchUnsubscribedCount += losses.onSent(message) && (exact == null || !exact.isOrphaned(message)) ? 0 : 1;
         batchLength += message.encoded().length;
-        if (batchCount == BATCH_COUNT || batchLength >= BATCH_LENGTH) {
+    }
+
+    private void confirmIfFull() throws JMSException {
+        if (batchCount >= BATCH_COUNT || batchLength >= BATCH_LENGTH) {
             confirm();
         }
     }

@@ -5,7 +5,9 @@ import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.settings.NamePattern;
 import io.epona.protocol.message.EncodedMessage;
+import io.epona.tools.transfer.BrokerDefinitions;
 import io.epona.tools.transfer.DestinationUri;
+import io.epona.tools.transfer.DurableSubscriptionDefinition;
 import io.epona.tools.transfer.ImportedMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,6 +23,15 @@ final class DurableSubscribers {
 
     /** @param selector null for all messages */
     private record Subscriber(SubscriptionKey key, NamePattern topic, MessageSelector selector) {}
+
+    /** Those that the broker has once the imported definitions are applied. */
+    static DurableSubscribers of(BrokerDefinitions current, BrokerDefinitions imported) {
+        Map<SubscriptionKey, DurableSubscriptionDefinition> all = new HashMap<>(current.subscriptions());
+        all.putAll(imported.subscriptions());
+        DurableSubscribers subscribers = new DurableSubscribers();
+        all.forEach((key, each) -> subscribers.add(key, each.topic().name(), each.selector()));
+        return subscribers;
+    }
 
     /** @param topic may be a wildcard */
     void add(SubscriptionKey key, String topic, String selector) {

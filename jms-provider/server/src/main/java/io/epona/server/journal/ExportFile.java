@@ -5,6 +5,7 @@ import static io.epona.protocol.row.Column.Omit.IF_NULL;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
 import io.epona.protocol.text.TextLineReader;
+import io.epona.tools.transfer.LossOrigin;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -68,11 +69,14 @@ final class ExportFile implements Closeable {
      * The fields of the record {@link #END}.
      *
      * @param siteRole null unless the journal is that of a site that is not the primary
+     * @param origin null unless the file belongs to a loss report
      */
     record End(
             long messages,
             @Column("complete") boolean isComplete,
-            @Column(omit = IF_NULL) String siteRole) implements Row {}
+            @Column(omit = IF_NULL) String siteRole,
+            @Column(value = LossOrigin.FIELD, omit = IF_NULL) LossOrigin origin)
+            implements Row {}
 
     /**
      * @param file null for standard input

@@ -5,12 +5,14 @@ import io.epona.tools.transfer.ExportedBrokerState;
 import io.epona.tools.transfer.ImportedFields;
 import io.epona.tools.transfer.ImportedMessage;
 import io.epona.tools.transfer.InvalidImportException;
+import io.epona.tools.transfer.LossOrigin;
 import io.epona.tools.transfer.MessageImportEncoder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -22,6 +24,7 @@ final class ExportFileSurvey {
     private final MessageImportEncoder encoder = new MessageImportEncoder();
     private final Set<String> unknownFields = new TreeSet<>();
     private final Set<BranchXid> sendingBranches = new HashSet<>();
+    private Optional<LossOrigin> lossOrigin = Optional.empty();
     private long firstNumber;
     private Longest longest = new Longest(0, 0);
     private Longest longestWithStamp = longest;
@@ -49,6 +52,7 @@ final class ExportFileSurvey {
                 throw e;
             }
         }
+        lossOrigin = LossOrigin.in(reader.end());
         unknownFields.addAll(encoder.unknownFields());
         for (BranchXid xid : sendingBranches) {
             if (!state.branches().containsKey(xid)) {
@@ -104,6 +108,11 @@ final class ExportFileSurvey {
             warnings.add("the file was edited or has lost lines: exported=" + exported + " found=" + messageCount);
         }
         return warnings;
+    }
+
+    /** Present for a file of a loss report. */
+    Optional<LossOrigin> lossOrigin() {
+        return lossOrigin;
     }
 
     ExportFile file() {

@@ -78,7 +78,7 @@ final class JournalExport {
             isDone = scanAndPrint(isFirst);
         }
         if (!filter.isMessagesOnly()) {
-            ExportFile.End end = new ExportFile.End(progress.count(), isIntact && !hasOmissions, siteRole);
+            ExportFile.End end = new ExportFile.End(progress.count(), isIntact && !hasOmissions, siteRole, null);
             printLine(new ExportedBrokerState.Entry(ExportFile.END, end));
         }
         progress.finish();

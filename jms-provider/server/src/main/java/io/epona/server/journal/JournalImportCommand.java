@@ -106,6 +106,12 @@ final class JournalImportCommand implements Callable<Integer> {
                 names = "--allow-differences",
                 description = "Import even if the result will differ from the source, as listed on standard error.")
         private boolean allowsDifferences;
+
+        @Option(
+                names = "--exact-targets",
+                description = "Give a topic message only to the subscriptions that had it, and apply no routes"
+                        + " (default for the files of a loss report).")
+        private boolean wantsExactTargets;
     }
 
     @Override
@@ -146,6 +152,7 @@ final class JournalImportCommand implements Callable<Integer> {
         return source -> new BrokerImportTarget(
                 login,
                 broker.allowsDifferences,
+                broker.wantsExactTargets,
                 isOnce ? new ImportProgress(login, source.digest()) : null,
                 InstantSource.system());
     }

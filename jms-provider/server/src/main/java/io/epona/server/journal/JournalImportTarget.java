@@ -91,6 +91,9 @@ final class JournalImportTarget implements MessageImportTarget {
     @Override
     public void check(ExportFileSurvey survey, PrintWriter err) throws InvalidImportException {
         state = survey.state();
+        if (survey.lossOrigin().isPresent()) {
+            importer.check(survey.lossOrigin().get());
+        }
         if (survey.file().skipsLines() && !state.branches().isEmpty()) {
             throw new InvalidImportException("--from-line could separate prepared XA branches from their messages;"
                     + " import the whole file into a new directory, or use --messages-only");

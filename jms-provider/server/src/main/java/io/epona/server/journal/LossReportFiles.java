@@ -8,6 +8,7 @@ import io.epona.protocol.row.Row;
 import io.epona.server.text.JsonWriter;
 import io.epona.tools.site.LossReport;
 import io.epona.tools.transfer.ExportedBrokerState;
+import io.epona.tools.transfer.LossOrigin;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.Writer;
@@ -50,8 +51,9 @@ final class LossReportFiles implements LossReport.Output, Closeable {
     }
 
     @Override
-    public void endExport(String file, long messageCount) throws IOException {
-        write(file, new ExportedBrokerState.Entry(ExportFile.END, new ExportFile.End(messageCount, true, null)));
+    public void endExport(String file, long messageCount, LossOrigin origin) throws IOException {
+        ExportFile.End end = new ExportFile.End(messageCount, true, null, origin);
+        write(file, new ExportedBrokerState.Entry(ExportFile.END, end));
     }
 
     @Override

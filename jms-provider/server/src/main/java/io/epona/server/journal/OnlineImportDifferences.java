@@ -4,7 +4,6 @@ import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.settings.Route;
 import io.epona.tools.transfer.BrokerDefinitions;
-import io.epona.tools.transfer.DurableSubscriptionDefinition;
 import io.epona.tools.transfer.ExportedBrokerState;
 import io.epona.tools.transfer.ExportedXaOutcome;
 import io.epona.tools.transfer.ImportedMessage;
@@ -12,7 +11,6 @@ import io.epona.tools.transfer.InvalidImportException;
 import io.epona.tools.transfer.MessageImportEncoder;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,17 +21,21 @@ import java.util.stream.Stream;
 /** Finds what a client cannot reproduce of an export, before an import into a running broker changes anything. */
 final class OnlineImportDifferences {
     private final List<String> differences = new ArrayList<>();
-    private final DurableSubscribers subscribers = new DurableSubscribers();
 
     private OnlineImportDifferences() {}
 
-    /**
-     * Describes the differences, one kind per line.
-     *
-     * @param current the broker's definitions; null if they are unknown
-     */
-    static List<String> of(ExportFileSurvey survey, BrokerDefinitions current)
+    /** Describes the differences that remain with exact targets, one kind per line. */
+    static List<String> of(ExportFileSurvey survey, ExactTargets exact, int messageLimit)
             throws IOException, InvalidImportException {
+        OnlineImportDifferences found = ofState(survey);
+        found.add(
+                "messages miss a subscription that is deleted, changed or hidden from this user, or have malformed"
+                        + " properties and are published to all: messages=",
+                exact.countInexact(survey.file().newReader(), messageLimit));
+        return found.differences;
+    }
+
+    private static OnlineImportDifferences ofState(ExportFileSurvey survey) {
         OnlineImportDifferences found = new OnlineImportDifferences();
         ExportedBrokerState state = survey.state();
         found.add(
@@ -62,22 +64,38 @@ final class OnlineImportDifferences {
         found.add(
                 "delivery counts, and redelivery delays in subscriptions, are reset: messages=",
                 survey.redeliveredCount());
+        return found;
+    }
+
+    static long countRoutes(BrokerDefinitions definitions) {
+        return definitions.destinations().values().stream()
+                .flatMap(each -> each.properties().keySet().stream())
+                .filter(Route::isKey)
+                .count();
+    }
+
+    /**
+     * Describes the differences if the messages are sent like any others, one kind per line.
+     *
+     * @param current the broker's definitions; null if they are unknown
+     */
+    static List<String> ofPlainSends(ExportFileSurvey survey, BrokerDefinitions current)
+            throws IOException, InvalidImportException {
+        OnlineImportDifferences found = ofState(survey);
         if (current != null) {
             found.add(
                     "the broker's routes apply to the imported messages, and may copy them again: routes=",
-                    current.destinations().values().stream()
-                            .flatMap(each -> each.properties().keySet().stream())
-                            .filter(Route::isKey)
-                            .count());
+                    countRoutes(current));
         }
         if (current == null) {
             found.add("topic messages are published to all current subscribers: messages=", survey.topicCount());
         } else if (survey.topicCount() > 0) {
-            found.addSubscribers(current, state.definitions());
+            DurableSubscribers subscribers =
+                    DurableSubscribers.of(current, survey.state().definitions());
             found.add(
                     "topic messages are published, and so reach other durable subscriptions than those that had them:"
                             + " messages=",
-                    found.countMisrouted(survey.file().newReader()));
+                    countMisrouted(survey.file().newReader(), subscribers));
         }
         return found.differences;
     }
@@ -111,13 +129,8 @@ final class OnlineImportDifferences {
         }
     }
 
-    private void addSubscribers(BrokerDefinitions current, BrokerDefinitions imported) {
-        Map<SubscriptionKey, DurableSubscriptionDefinition> all = new HashMap<>(current.subscriptions());
-        all.putAll(imported.subscriptions());
-        all.forEach((key, each) -> subscribers.add(key, each.topic().name(), each.selector()));
-    }
-
-    private long countMisrouted(ExportFileReader reader) throws IOException, InvalidImportException {
+    private static long countMisrouted(ExportFileReader reader, DurableSubscribers subscribers)
+            throws IOException, InvalidImportException {
         MessageImportEncoder encoder = new MessageImportEncoder();
         long count = 0;
         ImportedMessage published = null;

@@ -1,5 +1,6 @@
 package io.epona.tools.inspect;
 
+import io.epona.broker.destination.ImportTargets;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
 import io.epona.protocol.message.EncodedMessage;
@@ -77,7 +78,11 @@ final class MessageExportDecoder {
         String envelope = values.length < encoded.length
                 ? base64(Arrays.copyOfRange(encoded, values.length, encoded.length))
                 : null;
-        return new ExportedMessage.Properties(properties, null, envelope);
+        // The property was an instruction for one import, and is no part of the message.
+        boolean wasOnlyTargets = properties.remove(ImportTargets.PROPERTY) != null && properties.isEmpty();
+        return wasOnlyTargets && envelope == null
+                ? ExportedMessage.Properties.NONE
+                : new ExportedMessage.Properties(properties, null, envelope);
     }
 
     private static ExportedMessage.Body body(EncodedMessage message) {

@@ -36,6 +36,7 @@ import io.epona.tools.transfer.DestinationUri;
 import io.epona.tools.transfer.ExportedBrokerState;
 import io.epona.tools.transfer.ImportedMessage;
 import io.epona.tools.transfer.InvalidImportException;
+import io.epona.tools.transfer.LossOrigin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -136,6 +137,14 @@ public final class OfflineMessageImporter implements AutoCloseable {
                     + " unknownRecords=" + opened.unknownCount);
         }
         return opened;
+    }
+
+    /** Rejects a loss report that was not made for this journal. */
+    public void check(LossOrigin origin) throws InvalidImportException {
+        origin.checkMark(state.siteState().promotionRow());
+        if (state.shards().map() != null) {
+            origin.checkShard(state.shards().shard());
+        }
     }
 
     /**

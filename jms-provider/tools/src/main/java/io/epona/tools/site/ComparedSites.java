@@ -2,8 +2,10 @@ package io.epona.tools.site;
 
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.SiteMark;
 import io.epona.journal.JournalOpenException;
 import io.epona.tools.transfer.JournalExportSource;
+import io.epona.tools.transfer.LossOrigin;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
@@ -61,6 +63,14 @@ final class ComparedSites implements Closeable {
 
     MarkId mark() {
         return mark;
+    }
+
+    LossOrigin origin() {
+        return new LossOrigin(
+                oldSite.state().deploymentId(),
+                oldSite.servedEpoch().number(),
+                mark.sequence(),
+                atEnd.shard().orElse(SiteMark.NO_SHARD));
     }
 
     /** 0 without shards. */

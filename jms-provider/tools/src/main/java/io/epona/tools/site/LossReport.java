@@ -5,6 +5,7 @@ import io.epona.journal.JournalOpenException;
 import io.epona.protocol.row.Row;
 import io.epona.tools.transfer.DestinationUri;
 import io.epona.tools.transfer.JournalExportSource;
+import io.epona.tools.transfer.LossOrigin;
 import io.epona.tools.transfer.QueueReference;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,7 +50,7 @@ public final class LossReport {
 
         void write(String file, Row line) throws IOException;
 
-        void endExport(String file, long messageCount) throws IOException;
+        void endExport(String file, long messageCount, LossOrigin origin) throws IOException;
     }
 
     /**

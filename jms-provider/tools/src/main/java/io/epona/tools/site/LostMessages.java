@@ -96,7 +96,7 @@ final class LostMessages {
         writePreparedSends();
         writeDefinitions();
         for (Map.Entry<String, Long> file : counts.entrySet()) {
-            output.endExport(file.getKey(), file.getValue());
+            output.endExport(file.getKey(), file.getValue(), own.origin());
         }
     }
 

@@ -45,7 +45,7 @@ final class PromotionMark {
         boolean knowsMark = newSite != null && newSite.state().epoch().supersedes(oldSite.servedEpoch());
         MarkId mark = state.role() == SiteRole.FENCED
                 ? recorded(oldSite, state.epoch())
-                : knowsMark ? recorded(oldSite, newSite.state().epoch()) : given(oldSite, sequence);
+                : knowsMark ? recorded(oldSite, newSite.state().epoch()) : given(oldSite, newSite, sequence);
         if (sequence != 0 && sequence != mark.sequence()) {
             throw oldSite.failure("the promotion was at another mark, omit --mark", " mark=" + mark.sequence());
         } else if (mark.sequence() > oldSite.lastMark().sequence()) {
@@ -67,7 +67,7 @@ final class PromotionMark {
         return later.forced().mark();
     }
 
-    private static MarkId given(SiteLog oldSite, long sequence) throws IOException {
+    private static MarkId given(SiteLog oldSite, SiteLog newSite, long sequence) throws IOException {
         if (sequence == 0) {
             throw oldSite.failure(
                     "this site has not met the new primary; give --mark with the forcedMark of epona site status there, or DIR=N for --other-shard",
@@ -76,6 +76,15 @@ final class PromotionMark {
             throw oldSite.failure(
                     "this site has served since that promotion; name the former primary's directory",
                     " mark=" + sequence);
+        }
+        // A copy of the standby is better evidence than its acknowledgements, since it may run on an older snapshot.
+        long reached = newSite == null
+                ? oldSite.lastMark().acknowledgedSequence()
+                : newSite.lastMark().sequence();
+        if (sequence < reached) {
+            throw oldSite.failure(
+                    "the standby had got beyond this mark; give this shard's forcedMark, or --new-site",
+                    " mark=" + sequence + " standbyMark=" + reached);
         }
         return new MarkId(sequence, ANY_RUN);
     }

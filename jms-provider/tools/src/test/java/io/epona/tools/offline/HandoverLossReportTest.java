@@ -24,6 +24,7 @@ import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import io.epona.testing.Extended;
 import io.epona.tools.site.LossReport;
+import io.epona.tools.transfer.LossOrigin;
 import io.epona.tools.transfer.MessageImportEncoder;
 import java.nio.file.Path;
 import java.util.List;
@@ -79,7 +80,7 @@ class HandoverLossReportTest {
         }
 
         @Override
-        public void endExport(String file, long messageCount) {
+        public void endExport(String file, long messageCount, LossOrigin origin) {
             // Only the summary is checked.
         }
     }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -92,7 +93,30 @@ class LossReportRandomTest {
             if (dropped == Dropped.BEFORE_MARK) {
                 checkWithoutKeptFiles(sites, promoted, last, directory);
             }
+            checkOnlineImport(sites, promoted, both);
         }
+    }
+
+    /** Each lost message arrives once in each queue and subscription that lacked it, and in no other. */
+    private static void checkOnlineImport(TwoSites sites, List<Entry> promoted, Path report) throws IOException {
+        sites.promote();
+        String uri = sites.standby.uri();
+        TwoSites.expect(0, "", "journal", "import", "--once", "--url", uri, "--file", report.resolve("lost.jsonl"));
+        CliRun export = TwoSites.expect(0, "", "journal", "export", sites.standby.data);
+        List<Entry> lost = read(report, "lost.jsonl");
+        assertEquals(
+                placesOf(lost, Stream.concat(promoted.stream(), lost.stream())),
+                placesOf(lost, entries(export.out()).stream()));
+    }
+
+    /** A subscription that seeks reads the topic's history, so it is left out. */
+    private static List<String> placesOf(List<Entry> lost, Stream<Entry> entries) {
+        Set<Object> ids = lost.stream().map(Entry::messageId).collect(Collectors.toSet());
+        return entries.filter(entry -> ids.contains(entry.messageId()))
+                .filter(entry -> !entry.queue().equals(SiteWorkload.SEEKING_SUBSCRIPTION))
+                .map(entry -> entry.queue() + " " + entry.messageId())
+                .sorted()
+                .toList();
     }
 
     /** Removes the dropped segments, as a nearly full disk does. The old site alone then lacks redeliveries, but lists no wrong one. */

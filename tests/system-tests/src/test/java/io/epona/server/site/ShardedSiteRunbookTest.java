@@ -193,6 +193,9 @@ class ShardedSiteRunbookTest {
         }
         assertEquals(consumedIds, redelivered.stream().sorted().toList());
         assertOutcome(1, "given twice", reportLoss(0, otherShard(0)));
+        String lost = directory.resolve("loss1/lost.jsonl").toString();
+        String other = nodes.get("west0").data.toString();
+        assertOutcome(1, "of another shard", CliRun.run("", "journal", "import", other, "--file", lost));
         for (String file : List.of("loss0/lost", "loss1/lost", "loss1/lost")) {
             assertOutcome(
                     0, "", run("app", "epona journal import --once --file " + directory.resolve(file + ".jsonl")));

@@ -1,5 +1,6 @@
 package io.epona.broker.destination.delivery;
 
+import io.epona.broker.destination.ImportTargets;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.storage.archive.HistoryGaps;
@@ -76,6 +77,7 @@ final class PendingBatch {
         if (destination == null
                 || !message.isPersistent()
                 || stored.externalBody() != null
+                || !destination.isQueue() && ImportTargets.areNamedBy(stored)
                 || stored.length() > MessageBatchRecordBuilder.MAX_MESSAGES_LENGTH / 2
                 || !MessageAppender.isKept(destination, queues)) {
             return false;

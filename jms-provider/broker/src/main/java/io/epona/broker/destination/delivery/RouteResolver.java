@@ -2,6 +2,7 @@ package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.ExpandedRoute;
+import io.epona.broker.destination.ImportTargets;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.policy.RouteTable;
@@ -57,7 +58,7 @@ public final class RouteResolver {
      */
     public List<SendDestination> resolve(SendDestination source, StoredMessage message, HeapBudget heap)
             throws RequestRejectedException {
-        if (!hasRoutes(source)) {
+        if (!hasRoutes(source) || ImportTargets.areNamedBy(message)) {
             return source.alone();
         }
         Set<QueueName> seen = new HashSet<>();

@@ -5,6 +5,7 @@ import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.SiteStateSetDecoder;
 import io.epona.broker.effects.SiteStateSetEncoder;
 import io.epona.buffer.NioBuffer;
+import io.epona.protocol.report.PromotionRow;
 import io.epona.protocol.shard.ShardCut;
 import org.agrona.DirectBuffer;
 
@@ -32,6 +33,11 @@ public record SiteState(long deploymentId, long siteId, SiteRole role, SiteEpoch
 
     public SiteState restorableFrom(long sequence) {
         return new SiteState(deploymentId, siteId, role, epoch, Math.max(restorableSequence, sequence));
+    }
+
+    public PromotionRow promotionRow() {
+        return new PromotionRow(
+                deploymentId, epoch.number(), epoch.forced().mark().sequence());
     }
 
     /** This site's part of a cut at a mark. */

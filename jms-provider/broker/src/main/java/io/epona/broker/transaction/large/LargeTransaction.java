@@ -22,6 +22,7 @@ public final class LargeTransaction {
 
     private long lastOrdinal;
     private boolean isCheckedForDuplicates;
+    private boolean hasImportTargets;
 
     /** @param number identifies the transaction in the journal */
     LargeTransaction(long number, QueueMemory memory) {
@@ -54,6 +55,17 @@ public final class LargeTransaction {
                 && (isCheckedForDuplicates
                         || sends.sendDestination() == null
                         || !detection.equals(DuplicateDetection.DEFAULT));
+    }
+
+    /** Called for a message that names its subscriptions. */
+    public void checkImportTargetsAtCommit() {
+        hasImportTargets = true;
+    }
+
+    /** Whether the commit must read a part's messages to find their queues. Nothing is known of a recovered part. */
+    boolean needsSelection(DestinationSends sends, SendDestination destination) {
+        return destination.isSelective()
+                || !destination.isQueue() && (hasImportTargets || sends.sendDestination() == null);
     }
 
     public List<DestinationSends> parts() {

@@ -102,7 +102,7 @@ public final class LargeTransactionCommitter {
                 queues = List.of();
                 exclude(route.queues(), queues, number, excluded);
             } else if (route.sendDestination() != null
-                    && route.sendDestination().isSelective()) {
+                    && transaction.needsSelection(iterator.sends(), route.sendDestination())) {
                 StoredMessage message = reader.pending(iterator.chunk(), iterator.index());
                 // Selectors cannot evaluate a corrupt message, so every queue receives and quarantines it.
                 queues = message == null ? queues : route.sendDestination().selected(message, sender, scratch);
