@@ -109,12 +109,12 @@ class LossReportRandomTest {
                 placesOf(lost, entries(export.out()).stream()));
     }
 
-    /** A subscription that seeks reads the topic's history, so it is left out. */
+    /** A subscription that seeks reads the topic's history, so it is left out. A failing message may expire. */
     private static List<String> placesOf(List<Entry> lost, Stream<Entry> entries) {
         Set<Object> ids = lost.stream().map(Entry::messageId).collect(Collectors.toSet());
         return entries.filter(entry -> ids.contains(entry.messageId()))
                 .filter(entry -> !entry.queue().equals(SiteWorkload.SEEKING_SUBSCRIPTION))
-                .map(entry -> entry.queue() + " " + entry.messageId())
+                .map(entry -> entry.queue().replace("failing", "dead") + " " + entry.messageId())
                 .sorted()
                 .toList();
     }
