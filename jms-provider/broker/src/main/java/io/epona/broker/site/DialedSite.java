@@ -35,6 +35,11 @@ final class DialedSite {
         respondedNs = nanoTime.getAsLong();
     }
 
+    /** As last reported; 0 if it is unknown. */
+    long logLength() {
+        return last.logLength();
+    }
+
     void onRequest(SiteStatus status) {
         if (status.state().siteId() == last.state().siteId()) {
             mutualSiteId = status.state().siteId();

@@ -3,6 +3,7 @@ package io.epona.broker.site;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
+import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
 
 /** The preconditions of an operator's commands to a {@link SiteAgent}. Confined to the journal's owner. */
@@ -65,5 +66,17 @@ final class RoleChangeChecks {
         return new RequestRejectedException(
                 ErrorCode.ILLEGAL_STATE,
                 reason + " (role=" + store.role().label() + " epoch=" + store.epoch().number() + ")");
+    }
+
+    /** The old journal stays on the disk, with its spares and the rest of its last segment. Queries the file system. */
+    void requireRoomForSeed(Journal journal) throws RequestRejectedException {
+        long seedLength = dialed.logLength() > 0 ? dialed.logLength() : journal.logLength();
+        long needed = seedLength + journal.reserveLength() + journal.segmentLength();
+        if (!journal.hasRoomFor(needed)) {
+            // The journal counts free space in whole segments after a margin, so the operator is asked for more.
+            throw rejection("the disk has no room for a seed beside the old journal; free space, or stop this site,"
+                    + " move its data directory to another disk, and start it empty with site.standby=true:"
+                    + " neededBytes=" + (needed + 2L * journal.segmentLength()));
+        }
     }
 }

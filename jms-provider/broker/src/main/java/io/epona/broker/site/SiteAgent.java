@@ -539,6 +539,7 @@ public final class SiteAgent {
             throw checks.rejection(
                     "a cluster cannot be seeded; stop its nodes, and start one as a single broker with an empty data directory");
         }
+        checks.requireRoomForSeed(journal);
         transitionTo(SitePhase.RESEED);
     }
 
@@ -556,6 +557,7 @@ public final class SiteAgent {
                 partner.silentMs(),
                 diagnosis.problem(phase),
                 shard.status(),
-                diagnosis.configuration());
+                diagnosis.configuration(),
+                journal.logLength());
     }
 }

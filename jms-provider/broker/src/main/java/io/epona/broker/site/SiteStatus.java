@@ -15,6 +15,7 @@ import io.epona.protocol.shard.ShardCut;
  * @param effectsVersion of a primary the active version, otherwise the highest that the site can store
  * @param lag as the primary has last measured it
  * @param silentMs the time since the other site was last heard, or since this one started
+ * @param logLength the size of the log, which a seed copies; 0 from a release that does not report it
  */
 public record SiteStatus(
         SiteState state,
@@ -26,7 +27,8 @@ public record SiteStatus(
         long silentMs,
         SiteProblem problem,
         ShardSiteStatus shard,
-        SiteConfiguration configuration) {
+        SiteConfiguration configuration,
+        long logLength) {
     /** The status of a cluster's follower, and of a broker in recovery. They cannot speak for their site. */
     public static final SiteStatus UNKNOWN = new SiteStatus(
             SiteState.NONE,
@@ -38,7 +40,8 @@ public record SiteStatus(
             0,
             SiteProblem.NONE,
             ShardSiteStatus.NONE,
-            SiteConfiguration.UNKNOWN);
+            SiteConfiguration.UNKNOWN,
+            0);
 
     /**
      * How far the standby is behind.

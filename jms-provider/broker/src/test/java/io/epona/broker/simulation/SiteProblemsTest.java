@@ -264,4 +264,24 @@ class SiteProblemsTest {
         assertTrue(SimulatedSites.reseed(standby));
         scenario.assertSwitchesOver(primary);
     }
+
+    @Test
+    void shouldReseedOnlyOnceTheSeedFitsBesideTheOldJournal() {
+        standby.stop(RestartKind.KILL);
+        scenario.store(8);
+        for (int i = 0; i < 3 * LAG_SEGMENTS; i++) {
+            scenario.write(1);
+        }
+        standby.start();
+        awaitProblem(Kind.CUT_OFF, standby);
+        long seedLength = primary.journal().logLength();
+
+        standby.limitDisks(seedLength + 4L * SiteScenario.SEGMENT_LENGTH);
+        assertRejected(standby, SiteAgent::reseed, "no room for a seed");
+        assertStandbyStoresNothing(Kind.CUT_OFF);
+
+        standby.limitDisks(seedLength + 14L * SiteScenario.SEGMENT_LENGTH);
+        assertTrue(SimulatedSites.reseed(standby));
+        scenario.assertSwitchesOver(primary);
+    }
 }

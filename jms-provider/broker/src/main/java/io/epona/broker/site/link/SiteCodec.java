@@ -67,7 +67,8 @@ final class SiteCodec {
                         .filter(ShardSiteStatus::exists)
                         .map(SiteCodec::encode))
                 .list(List.copyOf(status.configuration().access().entrySet()), SiteCodec::encodeHash)
-                .list(List.copyOf(status.configuration().settings().entrySet()), SiteCodec::encodeHash);
+                .list(List.copyOf(status.configuration().settings().entrySet()), SiteCodec::encodeHash)
+                .number(status.logLength());
     }
 
     static SiteStatus status(BlockReader in) throws ProtocolException {
@@ -81,7 +82,8 @@ final class SiteCodec {
                 in.number(),
                 problem(in.block()),
                 in.optional(SiteCodec::shard).orElse(ShardSiteStatus.NONE),
-                new SiteConfiguration(hashes(in), hashes(in)));
+                new SiteConfiguration(hashes(in), hashes(in)),
+                in.number());
     }
 
     private static BlockWriter encodeHash(Map.Entry<String, Integer> hash) {

@@ -34,7 +34,8 @@ class SiteDialerTest {
                 0,
                 new SiteProblem(problem, ""),
                 ShardSiteStatus.NONE,
-                SiteConfiguration.UNKNOWN);
+                SiteConfiguration.UNKNOWN,
+                0);
         SiteRequest.Fetch fetch = new SiteRequest.Fetch(MarkId.NONE, LogOffset.NONE);
         LogChunk chunk = new LogChunk(fetch, LogOffset.NONE, 0, ByteBuffer.allocate(1), 0, true);
         SiteResponse response = new SiteResponse(SiteStatus.UNKNOWN, Optional.of(chunk), SiteProblem.NONE);
