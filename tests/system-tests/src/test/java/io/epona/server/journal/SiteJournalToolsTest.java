@@ -66,8 +66,8 @@ class SiteJournalToolsTest {
                 .toList();
     }
 
-    private void follow(String heading, Map<String, Object> replacements) throws IOException {
-        ManualBlock block = ManualBlock.readAll("standby.md").stream()
+    private void follow(String page, String heading, Map<String, Object> replacements) throws IOException {
+        ManualBlock block = ManualBlock.readAll(page).stream()
                 .filter(each -> each.section().endsWith("#" + heading))
                 .findFirst()
                 .orElseThrow();
@@ -115,6 +115,7 @@ class SiteJournalToolsTest {
             sites.promote();
 
             follow(
+                    "loss-report.md",
                     "The loss report",
                     Map.of(
                             "/mnt/old-site/epona-data",
@@ -301,13 +302,16 @@ class SiteJournalToolsTest {
             sites.awaitShipped();
 
             follow(
-                    "Restoring a point in time",
+                    "site-drills.md",
+                    "Undoing a purge",
                     Map.of(
                             "2026-12-19T10:00:00Z",
                             before,
                             "/var/lib/epona/epona-data",
                             sites.standby.data,
-                            "epona://primary",
+                            "--user",
+                            "--url",
+                            "ops",
                             sites.primary.uri()));
 
             expect(

@@ -9,9 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.harness.CommandResult;
 import io.epona.harness.Jdk;
+import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.journal.segment.SegmentHeader;
 import io.epona.server.BuildVersion;
 import io.epona.server.certificate.HostCertificates;
+import io.epona.server.cli.CliProcess;
+import io.epona.server.cli.CliRun;
 import io.epona.server.cli.EponaCli;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.system.jvm.QuickJvm;
@@ -22,6 +26,8 @@ import jakarta.jms.JMSContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -37,8 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(480)
 @Full
 class StandbyRunbooksSystemTest {
-    private static final Set<String> SECTIONS =
-            Set.of("standby.md#Setting up", "standby.md#Switchover", "standby.md#Forced promotion");
+    private static final Set<String> SECTIONS = Set.of("standby.md#Setting up", "standby.md#Switchover");
 
     @TempDir
     private Path directory;
@@ -57,8 +62,11 @@ class StandbyRunbooksSystemTest {
         certificates = new HostCertificates(Files.createDirectory(directory.resolve("certificates")));
         HttpBrokerFixture.addUser(directory.resolve("users.txt"), "ops", "ops");
         HttpBrokerFixture.addUser(directory.resolve("users.txt"), "shop", "shop");
-        Files.writeString(
-                directory.resolve("rights.txt"), "allow ops administer broker\nallow shop all queue://orders\n");
+        List<ManualBlock> emergency = ManualBlock.readAll("site-emergency.md");
+        String rule = emergency.remove(emergency.size() - 1).text();
+        blocks.addAll(ManualBlock.readAll("site-drills.md"));
+        blocks.addAll(emergency);
+        Files.writeString(directory.resolve("rights.txt"), rule + "\nallow shop all queue://orders\n");
         Files.writeString(directory.resolve("site-password.txt"), "a password for the link");
         east = secured("east");
         west = secured("west");
@@ -98,25 +106,85 @@ class StandbyRunbooksSystemTest {
         west.process().awaitLog("switchover requested: user=ops", 1);
         east.process().awaitLog("switchover started: user=site", 1);
 
-        east.close();
-        awaitSuccess(nextBlock(), "markTime=");
-        west.process().awaitLog("promotion forced: user=ops", 1);
-        send("after the promotion");
-        east.startProcess();
-        east.process().awaitLog("site is fenced", 1);
-        awaitSuccess(nextBlock(), "formerRole=fenced");
-        east.process().awaitLog("reseed started: user=ops", 1);
+        drill();
+        undoPurge();
+        loseThePrimary();
         awaitSuccess(toEast, "outcome=switched");
 
-        assertOrders("before the standby", "at the other site", "after the promotion");
+        assertOrders("before the standby", "at the other site", "after the promotion", "not shipped");
         assertEquals(List.of(), List.copyOf(blocks));
         assertEquals(0, west.process().terminate());
         assertEquals(0, east.process().terminate());
     }
 
+    private void drill() throws Exception {
+        String port = Integer.toString(Ports.next());
+        String certificate = certificates.localhost().toString();
+        Files.writeString(
+                directory.resolve("drill.properties"),
+                nextBlock()
+                        .replace("7767", port)
+                        .replace("certificates/broker.pem", certificate)
+                        .replaceAll("\\w+\\.txt", directory + "/$0"));
+        shell(nextBlock()).requireSuccess();
+        String run = nextBlock().replace("drill.properties", directory + "/drill.properties");
+        String[] arguments = run.substring("epona ".length()).split(" ");
+        try (CliProcess copy = CliProcess.startJvm(QuickJvm.options(), EponaCli.class.getName(), arguments)) {
+            awaitSuccess(nextBlock().replace("7767", port), "before the standby");
+            assertEquals(0, copy.terminate());
+        }
+        awaitSuccess("epona site status --user ops --site " + east.address(), "role=primary serving=true");
+    }
+
+    /** Other traffic first makes the primary drop the segment that has the purged messages. */
+    private void undoPurge() throws Exception {
+        exports = exports.replace("localhost", "localhost:" + east.clientPort);
+        Instant before = InstantSource.system().instant();
+        shell("epona messages purge queue://orders --user ops").requireSuccess();
+        Path first = east.data.resolve("journal").resolve(SegmentHeader.fileName(0));
+        try (JMSContext context = connect()) {
+            JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
+            await(
+                    () -> {
+                        context.createProducer().send(context.createQueue("orders"), new byte[400_000]);
+                        return consumer.receiveBody(byte[].class, 60_000);
+                    },
+                    body -> Files.notExists(first));
+        }
+        shell(nextBlock().replace("2026-12-19T10:00:00Z", before.toString())).requireSuccess();
+    }
+
+    private void loseThePrimary() throws Exception {
+        await(
+                () -> CliRun.run("", "journal", "export", west.data.toString()),
+                run -> run.toString().contains("at the other site"));
+        west.close();
+        send("not shipped");
+        east.close();
+        west.startProcess();
+        exports = nextBlock();
+        String status = nextBlock();
+        await(() -> shell(status), run -> run.exitCode() == 4 && run.output().contains("problem=unreachable"));
+        awaitSuccess(nextBlock(), "markTime=");
+        west.process().awaitLog("promotion forced: user=ops", 1);
+        send("after the promotion");
+        shell(nextBlock()).requireSuccess();
+        String importLost = nextBlock();
+        shell(importLost + "\n" + importLost).requireSuccess();
+        east.startProcess();
+        east.process().awaitLog("site is fenced", 1);
+        awaitSuccess(nextBlock(), "formerRole=fenced");
+        east.process().awaitLog("reseed started: user=ops", 1);
+        awaitSuccess(nextBlock(), "role=standby");
+    }
+
     private String nextBlock() {
         String text = blocks.remove()
                 .text()
+                .replace("/mnt/old-site/epona-data", east.data.toString())
+                .replace("/var/lib/epona/epona-data", west.data.toString())
+                .replace("/var/lib/epona", directory.toString())
+                .replace("west.example.com:7667", "localhost:" + west.clientPort)
                 .replace("east.example.com:7666", east.address())
                 .replace("west.example.com:7666", west.address());
         assertFalse(text.contains("example.com"), text);
