@@ -96,6 +96,10 @@
             <version>4.0.1</version>
             <scope>test</scope>
         </dependency>
+        <dependency>
+            <groupId>org.postgresql</groupId>
+            <artifactId>postgresql</artifactId>
+        </dependency>
         <!-- Runs tests inside a server. -->
         <dependency>
             <groupId>org.jboss.arquillian.junit5</groupId>
