@@ -1,8 +1,5 @@
-package io.epona.testing.production;
+package io.epona.harness;
 
-import io.epona.harness.ChildProcess;
-import io.epona.harness.CommandResult;
-import io.epona.harness.Ports;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -17,11 +14,12 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
  * A temporary PostgreSQL server on a free loopback port, with prepared transactions enabled. It uses the programs of
- * Debian's package {@code postgresql}, or else those on the {@code PATH}. The test's module supplies the JDBC driver.
+ * Debian's package {@code postgresql}, or else those on the {@code PATH}. The caller's module supplies the JDBC driver.
  */
 public final class PostgresServer implements Closeable {
     public static final String DATABASE = "postgres";
@@ -38,6 +36,13 @@ public final class PostgresServer implements Closeable {
     private final Path directory;
     private ChildProcess process;
 
+    /** Prepares the environment of the server's process. */
+    @FunctionalInterface
+    public interface Environment {
+        /** Returns further variables. The server's user gets the files that this method creates in the directory. */
+        Map<String, String> prepare(Path directory) throws IOException;
+    }
+
     private PostgresServer() throws IOException {
         // The build's temporary directory may be out of another user's reach.
         directory = Files.createTempDirectory(
@@ -50,10 +55,17 @@ public final class PostgresServer implements Closeable {
      * @param settings further settings, such as {@code fsync=off}
      */
     public static PostgresServer start(String... settings) throws IOException, InterruptedException {
+        return start(directory -> Map.of(), settings);
+    }
+
+    /** As {@link #start(String...)}, with further environment variables. */
+    public static PostgresServer start(Environment environment, String... settings)
+            throws IOException, InterruptedException {
         PostgresServer server = new PostgresServer();
         try {
+            Map<String, String> variables = environment.prepare(server.directory);
             server.initialize(settings);
-            server.run();
+            server.run(variables);
             return server;
         } catch (IOException | InterruptedException e) {
             server.close();
@@ -66,8 +78,8 @@ public final class PostgresServer implements Closeable {
         if (IS_ROOT) {
             CommandResult.run("chown", "-R", "nobody", directory.toString()).requireSuccess();
         }
-        CommandResult.run(command("initdb", "-D data -N -E UTF8 --no-locale -A md5 --pwfile password -U " + USER))
-                .requireSuccess();
+        String arguments = "-D data -N -E UTF8 --no-locale -A md5 --pwfile password -U " + USER;
+        CommandResult.run(command(Map.of(), "initdb", arguments)).requireSuccess();
         List<String> lines = new ArrayList<>(List.of(
                 "listen_addresses='127.0.0.1'",
                 "port=" + port,
@@ -77,8 +89,8 @@ public final class PostgresServer implements Closeable {
         Files.write(directory.resolve("data/postgresql.auto.conf"), lines);
     }
 
-    private void run() throws IOException, InterruptedException {
-        process = ChildProcess.start(command("postgres", "-D data"), directory.resolve("postgres.log"));
+    private void run(Map<String, String> variables) throws IOException, InterruptedException {
+        process = ChildProcess.start(command(variables, "postgres", "-D data"), directory.resolve("postgres.log"));
         if (process.out()
                 .awaitLine(line -> line.contains("ready to accept connections"), TIMEOUT_MS)
                 .isEmpty()) {
@@ -86,11 +98,14 @@ public final class PostgresServer implements Closeable {
         }
     }
 
-    private ProcessBuilder command(String program, String arguments) throws IOException {
+    private ProcessBuilder command(Map<String, String> variables, String program, String arguments) throws IOException {
         List<String> command = new ArrayList<>();
         if (IS_ROOT) {
             command.addAll(List.of("setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups"));
         }
+        // The variables take effect only after root's privileges are dropped.
+        command.add("env");
+        variables.forEach((name, value) -> command.add(name + "=" + value));
         command.add(find(program));
         command.addAll(List.of(arguments.split(" ")));
         return new ProcessBuilder(command).directory(directory.toFile());
@@ -107,6 +122,10 @@ public final class PostgresServer implements Closeable {
                     .max(Comparator.naturalOrder())
                     .orElse(program);
         }
+    }
+
+    public long pid() {
+        return process.pid();
     }
 
     public int port() {
