@@ -60,18 +60,29 @@ public final class BenchmarkTarget implements AutoCloseable {
      */
     public static BenchmarkTarget start(ProviderPreset preset, Path parent, long fsyncDelayUs)
             throws ProviderException, IOException {
+        return start(preset, parent, fsyncDelayUs > 0 ? new FsyncDelay() : null, fsyncDelayUs);
+    }
+
+    /**
+     * As {@link #start(ProviderPreset, Path, long)}, for a caller that counts the fsyncs or changes their delay.
+     *
+     * @param fsyncs is prepared by this method; null leaves the broker's fsyncs alone
+     */
+    public static BenchmarkTarget start(ProviderPreset preset, Path parent, FsyncDelay fsyncs, long fsyncDelayUs)
+            throws ProviderException, IOException {
+        if (fsyncs != null && preset.usesAsyncIo()) {
+            throw new ProviderException("an fsync delay does not apply to libaio: provider=" + preset.name());
+        }
         Files.createDirectories(parent);
         Path directory = Files.createTempDirectory(parent.toAbsolutePath(), "perf-" + preset.name() + "-");
         BrokerProcess broker = null;
         BenchmarkTarget target = null;
         try {
-            broker = BrokerProcess.start(
-                    preset,
-                    directory,
-                    fsyncDelayUs > 0 ? FsyncDelay.prepare(preset, directory, fsyncDelayUs) : Map.of());
+            broker = BrokerProcess.start(preset, directory, fsyncs == null ? Map.of() : fsyncs.prepare(directory));
             Map<String, Object> description = broker.describe();
-            if (fsyncDelayUs > 0) {
-                FsyncDelay.requireLoaded(preset, broker.pid());
+            if (fsyncs != null) {
+                FsyncDelay.requireLoaded(preset.name(), broker.pid());
+                fsyncs.setDelayUs(fsyncDelayUs);
                 description.put("addedFsyncUs", fsyncDelayUs);
             }
             target = new BenchmarkTarget(preset.name(), broker.factory(), preset, description, broker, directory);
@@ -243,7 +254,8 @@ public final class BenchmarkTarget implements AutoCloseable {
         }
     }
 
-    static void delete(Path directory) {
+    /** Deletes a directory tree, without following symbolic links. */
+    public static void delete(Path directory) {
         try (Stream<Path> walk = Files.walk(directory)) {
             for (Path path : walk.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);

@@ -69,7 +69,7 @@ public record ConnectionFactorySpec(
      *
      * @param purpose what needs the address, for the error message
      */
-    InetSocketAddress address(String purpose) throws ProviderException {
+    public InetSocketAddress address(String purpose) throws ProviderException {
         Matcher matcher = ADDRESS.matcher(url == null ? "" : url);
         if (!matcher.find()) {
             throw new ProviderException(purpose + " requires a URL with a host and a port: url=" + url);

@@ -10,6 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
 
 /** Delays one direction of a connection without limiting its rate, as a long cable does. One thread reads, and another writes. */
 final class DelayLine {
@@ -25,12 +26,12 @@ final class DelayLine {
 
     private final Semaphore free = new Semaphore(CAPACITY);
     private final BlockingQueue<Packet> inFlight = new LinkedBlockingQueue<>();
-    private final long delayNs;
+    private final LongSupplier delayNs;
 
     /** @param length -1 at the end of the stream */
     private record Packet(byte[] block, int offset, int length, long dueNs) {}
 
-    DelayLine(long delayNs) {
+    DelayLine(LongSupplier delayNs) {
         this.delayNs = delayNs;
     }
 
@@ -45,7 +46,7 @@ final class DelayLine {
                     if (length < 0) {
                         return;
                     }
-                    inFlight.add(new Packet(block, offset, length, System.nanoTime() + delayNs));
+                    inFlight.add(new Packet(block, offset, length, System.nanoTime() + delayNs.getAsLong()));
                     offset += length;
                 }
             }

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
 /** An in-process TCP proxy between one client and the broker that simulates an outage, or a slow or long link. Thread-safe. */
-final class LoopbackProxy implements AutoCloseable {
+public final class LoopbackProxy implements AutoCloseable {
     /** A proxy thread that is late by less than this catches up, so that its own overhead does not lower the rate. */
     private static final long CATCH_UP_NS = 1_000_000;
 
@@ -30,7 +30,7 @@ final class LoopbackProxy implements AutoCloseable {
     private final InetSocketAddress broker;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesToClient = new AtomicLong();
-    private final long delayNs;
+    private volatile long delayNs;
     private volatile boolean isCut;
     private volatile LinkSpeed speed;
 
@@ -39,7 +39,7 @@ final class LoopbackProxy implements AutoCloseable {
     }
 
     /** A link without a rate limit, which delays each direction by half of the round trip. */
-    static LoopbackProxy delaying(InetSocketAddress broker, long roundTripNs) throws IOException {
+    public static LoopbackProxy delaying(InetSocketAddress broker, long roundTripNs) throws IOException {
         return new LoopbackProxy(broker, LinkSpeed.UNLIMITED, roundTripNs / 2);
     }
 
@@ -56,7 +56,12 @@ final class LoopbackProxy implements AutoCloseable {
         start(this::accept);
     }
 
-    int port() {
+    /** Changes the delay of a proxy that was created with one, also for its open connections. */
+    public void setRoundTripNs(long roundTripNs) {
+        delayNs = roundTripNs / 2;
+    }
+
+    public int port() {
         return server.getLocalPort();
     }
 
@@ -133,7 +138,7 @@ final class LoopbackProxy implements AutoCloseable {
             start(() -> pump(from, to, onForwarded));
             return;
         }
-        DelayLine line = new DelayLine(delayNs);
+        DelayLine line = new DelayLine(() -> delayNs);
         start(() -> {
             try {
                 line.fill(from.getInputStream());

@@ -17,14 +17,17 @@ import java.util.zip.ZipInputStream;
  * the system property {@code epona.perf.cache}).
  *
  * @param name directory name; includes the version, so that a new version is downloaded again
- * @param coordinates {@code group:artifact:version} or {@code group:artifact:version:type}
+ * @param coordinates {@code group:artifact:version} or {@code group:artifact:version:type}; the latter is an
+ *     archive, whose dependencies are left out
  */
-record MavenArtifactDownloader(String name, List<String> coordinates) {
+public record MavenArtifactDownloader(String name, List<String> coordinates) {
     private static final String PLUGIN = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
     private static final long FETCH_LIMIT_MINUTES = 10;
+    private static final String NO_DEPENDENCIES =
+            "<exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>";
 
     /** Returns the files, downloading them if necessary. */
-    List<Path> files() throws ProviderException {
+    public List<Path> files() throws ProviderException {
         Path directory = cache().resolve(name);
         Path files = directory.resolve("lib");
         Path complete = directory.resolve("complete");
@@ -40,7 +43,7 @@ record MavenArtifactDownloader(String name, List<String> coordinates) {
     }
 
     /** Returns the directory with the contents of the only file, a zip archive, unpacking it if necessary. */
-    Path unpacked() throws ProviderException {
+    public Path unpacked() throws ProviderException {
         Path archive = files().get(0);
         Path target = cache().resolve(name).resolve("unpacked");
         Path complete = cache().resolve(name).resolve("complete-unpacked");
@@ -100,7 +103,8 @@ record MavenArtifactDownloader(String name, List<String> coordinates) {
                     String[] part = coordinate.split(":");
                     return "<dependency><groupId>" + part[0] + "</groupId><artifactId>" + part[1]
                             + "</artifactId><version>" + part[2] + "</version>"
-                            + (part.length == 3 ? "" : "<type>" + part[3] + "</type>") + "</dependency>";
+                            + (part.length == 3 ? "" : "<type>" + part[3] + "</type>" + NO_DEPENDENCIES)
+                            + "</dependency>";
                 })
                 .collect(Collectors.joining("\n"));
         return "<project xmlns=\"http://maven.apache.org/POM/4.0.0\"><modelVersion>4.0.0</modelVersion>"

@@ -17,7 +17,7 @@ class DelayLineTest {
             sent[i] = (byte) (i % 251);
         }
         ByteArrayOutputStream received = new ByteArrayOutputStream(sent.length);
-        DelayLine line = new DelayLine(1_000_000);
+        DelayLine line = new DelayLine(() -> 1_000_000);
         FutureTask<Void> draining = new FutureTask<>(() -> {
             line.drain(received, length -> {});
             return null;
