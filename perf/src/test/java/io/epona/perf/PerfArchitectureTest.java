@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 /** The harness sees Epona only through {@code jakarta.jms}, and a native client only in that client's driver. */
 @Extended
 class PerfArchitectureTest {
+    private static final String APPLICATION = "..appserver.application";
+
     private final JavaClasses perf = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("io.epona.perf");
@@ -23,7 +25,7 @@ class PerfArchitectureTest {
     void shouldDependOnNoProvider() {
         classes()
                 .that()
-                .resideOutsideOfPackages("..driver.kafka", "..driver.rabbitmq", "..driver.rocketmq")
+                .resideOutsideOfPackages("..driver.kafka", "..driver.rabbitmq", "..driver.rocketmq", APPLICATION)
                 .should()
                 .onlyDependOnClassesThat(resideInAPackage("io.epona.perf..")
                         .or(resideInAPackage("io.epona.harness.."))
@@ -47,6 +49,20 @@ class PerfArchitectureTest {
                 .should()
                 .onlyHaveDependentClassesThat()
                 .resideInAnyPackage("..driver.kafka", "..driver.rabbitmq", "..driver.rocketmq")
+                .check(perf);
+    }
+
+    @Test
+    void shouldKeepTheDeployedApplicationPortableAndApart() {
+        classes()
+                .that()
+                .resideInAPackage(APPLICATION)
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage(APPLICATION, "jakarta..", "java..", "javax.sql", "javax.transaction.xa", "")
+                .andShould()
+                .onlyHaveDependentClassesThat()
+                .resideInAPackage(APPLICATION)
                 .check(perf);
     }
 

@@ -20,6 +20,7 @@ import picocli.CommandLine.Spec;
             SeriesCommand.class,
             TableCommand.class,
             IdiomsBenchmarkCommand.class,
+            AppServerBenchmarkCommand.class,
             LatencyBenchmarkCommand.class,
             CompareBenchmarkResultsCommand.class,
             FindMaxRateCommand.class,

@@ -13,8 +13,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 
 /**
- * Counts the fsyncs of a server and its child processes, and makes each take longer, as on a network disk, by preloading
- * a small C library. Not thread-safe.
+ * Counts the fsyncs of a server and its child processes, and makes each take longer, as on a network disk, by
+ * preloading a small C library. Not thread-safe.
  */
 public final class FsyncDelay {
     private static final String SOURCE = "fsync-delay.c";

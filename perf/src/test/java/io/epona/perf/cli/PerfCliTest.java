@@ -285,6 +285,10 @@ class PerfCliTest {
                 "idioms --rounds=0",
                 "idioms --duration=-1",
                 "idioms --rtt-us=-1",
+                "appserver --rows=nothing",
+                "appserver --sessions=16",
+                "appserver --rounds=0",
+                "appserver --duration=-1",
                 "latency --rate=0",
                 "latency --duration=0"
             })
