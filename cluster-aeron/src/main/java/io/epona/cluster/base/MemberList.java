@@ -78,9 +78,12 @@ public record MemberList(List<MemberEndpoints> addresses) {
 
     /** The form that Aeron reads. */
     public String describe() {
-        return IntStream.range(0, size())
-                .mapToObj(node -> address(node).describe(node))
-                .collect(Collectors.joining("|"));
+        return describe(IntStream.range(0, size()).boxed().toList());
+    }
+
+    /** Like {@link #describe()}, for the members with these numbers. */
+    public String describe(List<Integer> nodes) {
+        return nodes.stream().map(node -> address(node).describe(node)).collect(Collectors.joining("|"));
     }
 
     /** As it is configured. */

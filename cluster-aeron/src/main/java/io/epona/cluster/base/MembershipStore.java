@@ -86,10 +86,11 @@ public final class MembershipStore {
     private void publish(Membership next) {
         current = next;
         LOGGER.info(
-                "membership is in force: version={} members={} target={}",
+                "membership is in force: version={} members={} target={} stage={}",
                 next.version(),
                 next.members(),
-                next.isChanging() ? next.target() : "none");
+                next.isChanging() ? next.target() : "none",
+                next.stage());
         onChange.run();
     }
 

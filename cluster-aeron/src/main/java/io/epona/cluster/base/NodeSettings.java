@@ -6,7 +6,9 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * A node's {@code ClusterSettings} after their validation, and the values that follow from them.
@@ -77,17 +79,49 @@ public record NodeSettings(
 
     /** False before this node has joined by a change of the members, and after it has left by one. */
     public boolean isVoter() {
-        return membership.current().members().has(node, own());
+        return membership.current().isVoter(node, own());
     }
 
-    /** See {@link #memberList}. */
+    /** Whether this node runs Aeron, as a voter or as a learner. */
+    public boolean isReplica() {
+        Membership current = membership.current();
+        return current.isVoter(node, own()) || current.isLearner(node, own());
+    }
+
+    /** The learners that this node serves beside its {@link #memberList()}. A member and its successor ignore each other. */
+    public List<Integer> learners(Membership current) {
+        return current.learners().stream()
+                .filter(learner -> learner != node && current.isVoter(node, own()))
+                .toList();
+    }
+
+    /** The other nodes of the {@link #memberList()} and the {@link #learners}, by their {@link Membership#id}. */
+    public Map<Integer, MemberEndpoints> peers(Membership current) {
+        Map<Integer, MemberEndpoints> peers = new TreeMap<>();
+        MemberList list = memberList(current);
+        for (int other = 0; other < list.size(); other++) {
+            peers.put(current.id(other, list.address(other)), list.address(other));
+        }
+        for (int learner : learners(current)) {
+            MemberEndpoints address = current.target().address(learner);
+            peers.put(current.id(learner, address), address);
+        }
+        peers.remove(current.id(node, own()));
+        return peers;
+    }
+
+    /** See {@link #memberList()}. */
     public List<MemberEndpoints> members() {
         return memberList().addresses();
     }
 
     /** The members at this moment. It always has this node: one that is to join sees the target, and one that has left its setting. */
     public MemberList memberList() {
-        Membership current = membership.current();
+        return memberList(membership.current());
+    }
+
+    /** Like {@link #memberList()}, in this version. */
+    public MemberList memberList(Membership current) {
         if (current.members().has(node, own())) {
             return current.members();
         }

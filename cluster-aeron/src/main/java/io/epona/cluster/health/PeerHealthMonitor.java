@@ -137,10 +137,12 @@ public final class PeerHealthMonitor implements AutoCloseable {
                 Math.max(lastTerm, lastCommitted.batchId().term()), disk.isSuspended()));
         NodeStatusReport own = node.report(NodeStatusReport.Query.NONE);
         ClusterView view = node.view().orElseThrow();
-        if (!members.equals(settings.membership().current()) || !settings.isVoter()) {
+        if (!members.equals(settings.membership().current()) || !settings.isReplica()) {
             return;
         }
-        warnings.run(view, own, reports, peers.missing());
+        if (settings.isVoter()) {
+            warnings.run(view, own, reports, peers.missing());
+        }
         if (current.isEmpty() || !current.equals(node.membership()) || isClosed) {
             return;
         }

@@ -270,7 +270,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
     private void runAeron() throws IOException {
         isRestartDue = false;
         unfitLength = member.hasRoomFor(unfitLength) ? 0 : unfitLength;
-        if (isSuspended || !settings.isVoter() || !startAeron()) {
+        if (isSuspended || !settings.isReplica() || !startAeron()) {
             LockSupport.parkNanos(RESTART_PAUSE_NS);
             return;
         }
@@ -280,7 +280,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
                 step(current);
             }
         } finally {
-            boolean isUnexpected = current.hasEnded() && settings.isVoter();
+            boolean isUnexpected = current.hasEnded() && !current.hasLeft();
             lastLog = current.status().log();
             node = null;
             stopLeading();
@@ -487,7 +487,7 @@ public final class ClusterMembershipRunner implements AutoCloseable {
         boolean isLastHealthy = settings.node() == last
                 || others.stream()
                         .anyMatch(peer -> peer.node() == last && peer.role().isHealthy());
-        awaitsNewMember = membership.isGrowing() || awaitsNewMember && !isLastHealthy;
+        awaitsNewMember = membership.isGrowing() || !membership.learners().isEmpty() || awaitsNewMember && !isLastHealthy;
         return awaitsNewMember
                 || others.stream()
                         .anyMatch(peer ->

@@ -12,9 +12,9 @@ import java.util.Map;
 
 /** A node's next action under a committed {@link Membership}. The decisions have no effects. */
 public enum MemberAdmission {
-    /** It resyncs if its files need that, and then votes if it is a member. */
+    /** It resyncs if its files need that, and then replicates if it is a member or a learner. */
     PROCEED,
-    /** It is in the target, and waits for the leader to make it a member. */
+    /** It waits for the leader to make it a member, or to complete its replacement. */
     AWAIT_STEP,
     /** It is to be added, but could not catch up from its copy. It copies again while it does not count towards the quorum. */
     COPY_AGAIN,
@@ -37,12 +37,12 @@ public enum MemberAdmission {
             long copyEnd,
             Map<MemberEndpoints, MembershipReport> others) {
         MembershipReports known = new MembershipReports(current, others);
-        boolean isVoter = current.members().has(node, own);
-        if (!isVoter && !current.target().has(node, own)) {
+        boolean isReplica = current.isVoter(node, own) || current.isLearner(node, own);
+        if (!current.members().has(node, own) && !current.target().has(node, own)) {
             return known.hasQuorum() ? EXIT : LINGER;
-        } else if (!isVoter && node < current.members().size()) {
+        } else if (!isReplica && node < current.members().size()) {
             return AWAIT_STEP;
-        } else if (!isVoter && state == RaftState.INTACT) {
+        } else if (!isReplica && state == RaftState.INTACT) {
             return known.hasQuorum() && known.hasLeader() && !known.canCatchUp(copyEnd) ? COPY_AGAIN : AWAIT_STEP;
         }
         boolean needsLeader = state == RaftState.EMPTY || state == RaftState.LOST;

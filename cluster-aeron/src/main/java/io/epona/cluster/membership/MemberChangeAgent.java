@@ -12,6 +12,7 @@ import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.peer.MembershipReport;
 import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.progress.ReplicationStatus;
 import io.epona.cluster.raft.RaftStatus;
 import java.io.IOException;
 import java.util.HashMap;
@@ -98,7 +99,7 @@ public final class MemberChangeAgent implements AutoCloseable {
         if (rejection.isPresent()) {
             throw new IllegalStateException(rejection.get());
         }
-        requested = current.withTarget(wanted, runner.member().head().clusterId());
+        requested = rule.begin(wanted, runner.member().head().clusterId());
         wake();
         return true;
     }
@@ -176,10 +177,17 @@ public final class MemberChangeAgent implements AutoCloseable {
         if (request == null && !current.isChanging()) {
             return;
         }
-        MemberChangeRule.Step step = rule(current, views.get()).next(request, reports);
+        Map<MemberEndpoints, ReplicationStatus> replication = peers.replication();
+        runner.status()
+                .map(own -> own.replication(settings.node(), peers::echoesProbes))
+                .ifPresent(own -> replication.put(settings.own(), own));
+        MemberChangeRule.Step step = rule(current, views.get()).next(request, reports, replication);
         waitReason = step instanceof MemberChangeRule.Wait wait ? wait.reason() : "";
         if (step instanceof MemberChangeRule.Propose propose) {
             runner.propose(propose.next());
+        } else if (step instanceof MemberChangeRule.StepDown) {
+            LOGGER.info("leader steps down, since it is to be replaced: node={}", settings.node());
+            runner.stepDown();
         } else if (conditions.isDue(waitReason)) {
             LOGGER.info("change of the members waits: {}", waitReason);
         }

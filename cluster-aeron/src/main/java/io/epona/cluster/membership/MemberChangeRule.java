@@ -7,6 +7,7 @@ import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.peer.MemberListReport.RaftState;
 import io.epona.cluster.peer.MembershipReport;
+import io.epona.cluster.progress.ReplicationStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -14,17 +15,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * The leader's decisions in a change of the members: which targets it accepts, and the next step towards one. A step adds, removes or
- * replaces one member, so that quorums of consecutive versions overlap. It waits until a quorum is in the current version, which leaves
- * no quorum to the one before. The cluster serves in every version, so a change that waits is no outage.
+ * The leader's decisions in a change of the members: which targets it accepts, and the next step towards one. A step adds or
+ * removes one voter, so that quorums of consecutive versions overlap. It waits until a quorum is in the current version, which leaves
+ * no quorum to the one before. The cluster serves in every version, so a change that waits is no outage. A new machine is a learner
+ * until it has caught up.
  *
  * <p>Immutable, and without effects.
  */
 public final class MemberChangeRule {
     /** Releases with an earlier effects version ignore memberships, and cannot join once this one is active. */
     private static final int MIN_EFFECTS_VERSION = 21;
+
+    /** Releases with an earlier effects version cannot read a membership with learners. */
+    private static final int LEARNER_EFFECTS_VERSION = 22;
 
     private final Membership current;
     private final MemberList members;
@@ -36,6 +42,9 @@ public final class MemberChangeRule {
 
     /** The leader proposes this version. */
     public record Propose(Membership next) implements Step {}
+
+    /** The leader steps down, because it is to be replaced, and its successor can follow only another member. */
+    public record StepDown() implements Step {}
 
     /** @param reason what the change waits for, and what an operator can do */
     public record Wait(String reason) implements Step {}
@@ -64,7 +73,28 @@ public final class MemberChangeRule {
                     "a change replaces one member, or adds or removes members at the end of the list: members="
                             + members + " target=" + target);
         }
-        return lackOfQuorum(target, healthy::contains);
+        return lackOfLearners(target).or(() -> lackOfQuorum(target, healthy::contains));
+    }
+
+    /** Without learners, a new machine may only take the place of a member that does not count anyway. */
+    private Optional<String> lackOfLearners(MemberList target) {
+        boolean needsLearners = newNodes(target).anyMatch(node -> node >= members.size() || healthy.contains(node));
+        return needsLearners && effectsVersion < LEARNER_EFFECTS_VERSION
+                ? Optional.of("only a failed member can get a new machine while a node may run an older release;"
+                        + " finish the upgrade: effectsVersion=" + effectsVersion + " needed="
+                        + LEARNER_EFFECTS_VERSION)
+                : Optional.empty();
+    }
+
+    /** The version that begins a change to an accepted target, or a cancellation. */
+    public Membership begin(MemberList target, long clusterId) {
+        return newNodes(target).findAny().isPresent() && effectsVersion >= LEARNER_EFFECTS_VERSION
+                ? current.withLearners(target, clusterId)
+                : current.withTarget(target, clusterId);
+    }
+
+    private IntStream newNodes(MemberList target) {
+        return IntStream.range(0, target.size()).filter(node -> !stays(node, target));
     }
 
     /** Why the members' releases allow no change, if they do not. */
@@ -92,21 +122,32 @@ public final class MemberChangeRule {
      *
      * @param requested the next version with the target that an operator has asked for; null if there is none
      * @param reports by address, with the leader's own
+     * @param replication likewise
      */
-    public Step next(Membership requested, Map<MemberEndpoints, MembershipReport> reports) {
+    public Step next(
+            Membership requested,
+            Map<MemberEndpoints, MembershipReport> reports,
+            Map<MemberEndpoints, ReplicationStatus> replication) {
         MembershipReports known = new MembershipReports(current, reports);
         if (!known.hasQuorum()) {
             return new Wait("no quorum has confirmed the last step yet: version=" + current.version());
         } else if (requested != null) {
             return new Propose(requested);
+        } else if (current.stage() == Membership.Stage.HANDOVER) {
+            // The quorum keeps its size, so the successor's vote can only help, even if it has failed meanwhile.
+            return new Propose(current.withMembers(current.target()));
         }
         MemberList target = current.target();
         IntPredicate isHealthy = node -> healthy.contains(node)
                 && known.of(members, node)
                         .filter(report -> report.role().isHealthy())
                         .isPresent();
-        return IntStream.range(0, target.size())
-                .filter(node -> !stays(node, target))
+        List<Integer> staying = IntStream.range(0, target.size())
+                .filter(node -> stays(node, target) && isHealthy.test(node))
+                .boxed()
+                .toList();
+        ReplicationEvidence evidence = new ReplicationEvidence(known, replication);
+        return newNodes(target)
                 .mapToObj(node -> unreadiness(known.of(target, node), known.copyLength())
                         .map(reason -> reason + ": node=" + node + " address="
                                 + target.address(node).text()))
@@ -115,8 +156,33 @@ public final class MemberChangeRule {
                 .or(() -> staleSetting(known))
                 .or(() -> lackOfQuorum(target, isHealthy))
                 .or(() -> lag(known))
+                .or(() -> evidence.brokenLink(staying))
                 .<Step>map(Wait::new)
-                .orElseGet(() -> new Propose(current.withMembers(stepTowards(target))));
+                .orElseGet(() -> stepOnceCaughtUp(known, evidence, staying));
+    }
+
+    /**
+     * All learners catch up before the first votes, so that a growth does not stop at an even number. A successor cannot get its vote
+     * in the step in which the member loses its own: each would make a quorum with another half of the rest.
+     */
+    private Step stepOnceCaughtUp(MembershipReports known, ReplicationEvidence evidence, List<Integer> staying) {
+        List<Integer> learners = current.learners();
+        if (known.hasLeader() && known.leaders().allMatch(leader -> learners.contains(leader.node()))) {
+            return new StepDown();
+        }
+        Membership next = learners.isEmpty() || current.isGrowing()
+                ? current.withMembers(stepTowards(current.target()))
+                : current.withHandover();
+        return learners.stream()
+                .filter(node -> known.of(current.target(), node).orElseThrow().raftState() != RaftState.INTACT)
+                .findFirst()
+                .map(node -> "new node is copying the data: node=" + node + " address="
+                        + current.target().address(node).text())
+                .or(evidence::laggingLearner)
+                .or(() -> evidence.brokenLink(
+                        Stream.concat(staying.stream(), learners.stream()).toList()))
+                .<Step>map(Wait::new)
+                .orElse(new Propose(next));
     }
 
     private MemberList stepTowards(MemberList target) {
@@ -147,8 +213,8 @@ public final class MemberChangeRule {
     }
 
     /**
-     * An added node has its copy first: an empty one cannot vote, so one more failure would leave no leader for it to copy from. A
-     * replacement has none, since it must get all that its predecessor has acknowledged.
+     * In a change without learners, an added node has its copy first: an empty one cannot vote, so one more failure would leave no
+     * leader for it to copy from. A replacement then has none, since it must get all that its predecessor has acknowledged.
      */
     private Optional<String> unreadiness(Optional<MembershipReport> report, long copyLength) {
         if (report.isEmpty()) {
@@ -160,6 +226,8 @@ public final class MemberChangeRule {
 
             return Optional.of(
                     "new node has too little disk space; it needs room for the leader's files and the reserve");
+        } else if (current.stage() != Membership.Stage.NONE) {
+            return Optional.empty();
         } else if (current.target().size() == members.size()) {
             return report.filter(node -> node.raftState() != RaftState.EMPTY)
                     .map(node -> "new node has data; start it with an empty directory");
@@ -167,9 +235,9 @@ public final class MemberChangeRule {
         return report.filter(node -> node.raftState() != RaftState.INTACT).map(node -> "new node is copying the data");
     }
 
-    /** Members are added one at a time, each to catch up from the Raft log, so that at most one counts without acknowledging. */
+    /** In a growth that an earlier release has begun, members catch up after they were added, and so one at a time. */
     private Optional<String> lag(MembershipReports known) {
-        if (!current.isGrowing()) {
+        if (!current.isGrowing() || current.stage() != Membership.Stage.NONE) {
             return Optional.empty();
         }
         return known.of(members, members.size() - 1)

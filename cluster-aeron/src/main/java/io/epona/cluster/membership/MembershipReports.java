@@ -32,7 +32,12 @@ record MembershipReports(Membership membership, Map<MemberEndpoints, MembershipR
     }
 
     boolean hasLeader() {
-        return members().anyMatch(report -> report.role() == Role.LEADER);
+        return leaders().findAny().isPresent();
+    }
+
+    /** A deposed leader may not know of its successor yet. */
+    Stream<MembershipReport> leaders() {
+        return members().filter(report -> report.role() == Role.LEADER);
     }
 
     /** Whether a Raft log that ends here can be continued from that of each healthy member, any of which may become the leader. */
@@ -44,11 +49,7 @@ record MembershipReports(Membership membership, Map<MemberEndpoints, MembershipR
 
     /** The size of the leader's files. */
     long copyLength() {
-        return members()
-                .filter(report -> report.role() == Role.LEADER)
-                .mapToLong(report -> report.storage().usage())
-                .max()
-                .orElse(0);
+        return leaders().mapToLong(report -> report.storage().usage()).max().orElse(0);
     }
 
     /** Whether each member in a list has that list as its {@code cluster.members}, as far as they respond. */
@@ -60,6 +61,7 @@ record MembershipReports(Membership membership, Map<MemberEndpoints, MembershipR
 
     Stream<MembershipReport> members() {
         return IntStream.range(0, membership.members().size())
+                .filter(node -> membership.isVoter(node, membership.members().address(node)))
                 .mapToObj(node -> of(membership.members(), node))
                 .flatMap(Optional::stream);
     }

@@ -42,6 +42,9 @@ public final class ClusterDatagramCipher {
     private static final int SECRET_LENGTH = 32;
     private static final int MAX_DATAGRAM = 1 << 16;
 
+    /** Added to the sender's number while it shares that with the member that it is to replace. */
+    private static final int SUCCESSOR_OFFSET = 64;
+
     private final int node;
     private final boolean isRequired;
     private final byte[] secret = new byte[SECRET_LENGTH];
@@ -53,6 +56,7 @@ public final class ClusterDatagramCipher {
     private final ByteBuffer output = ByteBuffer.allocate(MAX_DATAGRAM);
     private final ByteBuffer sealed = ByteBuffer.allocateDirect(MAX_DATAGRAM);
     private volatile boolean isSealing;
+    private volatile int senderOffset;
 
     private record Sender(DatagramEncryptionKeys keys, DatagramAntiReplayWindow window) {}
 
@@ -74,6 +78,11 @@ public final class ClusterDatagramCipher {
         return isSealing;
     }
 
+    /** Sets whether this node sends as the successor of the member with its number. */
+    public void setSuccessor(boolean isSuccessor) {
+        senderOffset = isSuccessor ? SUCCESSOR_OFFSET : 0;
+    }
+
     /** Writes this node's secret. Only to a member that TLS has authenticated. */
     public void writeKey(DataOutput out) throws IOException {
         out.writeByte(node);
@@ -83,7 +92,12 @@ public final class ClusterDatagramCipher {
 
     /** Reads another node's secret. Only from a member that TLS has authenticated. */
     public void readKey(DataInput in) throws IOException {
-        int sender = in.readByte();
+        readKey(in, false);
+    }
+
+    /** Like {@link #readKey(DataInput)}. A successor's secret is kept beside that of the member with its number. */
+    public void readKey(DataInput in, boolean isSuccessor) throws IOException {
+        int sender = in.readByte() + (isSuccessor ? SUCCESSOR_OFFSET : 0);
         byte[] theirs = new byte[SECRET_LENGTH];
         in.readFully(theirs);
         long next = in.readLong();
@@ -113,7 +127,7 @@ public final class ClusterDatagramCipher {
         int length = plain.remaining();
         plain.get(plain.position(), input.array(), 0, length);
         output.putLong(0, 0)
-                .put(0, (byte) node)
+                .put(0, (byte) (node + senderOffset))
                 .put(1, (byte) receiver)
                 .put(MARKER_OFFSET, MARKER)
                 .putLong(SEQUENCE_OFFSET, number);

@@ -112,7 +112,8 @@ public final class PeerConnection implements PeerClockPoller.Connection {
     }
 
     /** Empty from an earlier release, which has closed the connection. */
-    Optional<NodeStatusReport> report(NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection)
+    Optional<NodeStatusReport> report(
+            NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection, boolean isSuccessor)
             throws IOException {
         begin(PeerRequestServer.ASK_REPORT);
         out.writeLong(query.term());
@@ -126,7 +127,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         }
         NodeStatusReport report = NodeStatusReport.read(in, hasReplication);
         if (isEncrypted()) {
-            protection.orElseThrow().readKey(in);
+            protection.orElseThrow().readKey(in, isSuccessor);
         }
         return Optional.of(report);
     }

@@ -5,15 +5,18 @@ import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.progress.ReplicationStatus;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -63,14 +66,14 @@ public final class PeerStatusPoller implements AutoCloseable {
             this.member = member;
         }
 
-        Optional<NodeStatusReport> ask(NodeStatusReport.Query query) {
+        Optional<NodeStatusReport> ask(NodeStatusReport.Query query, boolean isSuccessor) {
             boolean wasConnected = connection != null;
             try {
                 if (!wasConnected) {
                     reconnect();
                 }
                 boolean isEncrypted = connection.isEncrypted();
-                Optional<NodeStatusReport> current = connection.report(query, sockets.protection());
+                Optional<NodeStatusReport> current = connection.report(query, sockets.protection(), isSuccessor);
                 if (current.isEmpty() && wasConnected) {
                     throw new EOFException("connection was reset");
                 }
@@ -86,7 +89,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                 disconnect();
                 if (wasConnected && !(e instanceof SocketTimeoutException)) {
                     // It may have restarted.
-                    return ask(query);
+                    return ask(query, isSuccessor);
                 } else if (e instanceof SSLException && rejection.isDue(String.valueOf(e.getMessage()))) {
                     LOGGER.warn("TLS handshake with a node fails: member={} cause={}", member.text(), e.getMessage());
                 }
@@ -140,21 +143,32 @@ public final class PeerStatusPoller implements AutoCloseable {
                 .toList();
     }
 
-    /** Asks all at once, and returns the reports of those that respond. Blocks for about a second if one does not. */
+    /**
+     * Asks all at once, and returns the reports of the members that respond. Learners are asked for their keys and their {@link
+     * #replication} only. Blocks for about a second if a node does not respond.
+     */
     public synchronized List<NodeStatusReport> poll(NodeStatusReport.Query query) {
         if (isClosed) {
             return List.of();
         }
-        List<Peer> peers = peers(settings.members());
+        Membership current = settings.membership().current();
+        Map<Integer, MemberEndpoints> byId = settings.peers(current);
+        List<Peer> peers = peers(List.copyOf(byId.values()));
         for (Peer known : byAddress.values()) {
             if (!peers.contains(known)) {
                 byAddress.remove(known.member).disconnect();
             }
         }
-        List<CompletableFuture<Optional<NodeStatusReport>>> calls = peers.stream()
-                .map(peer -> CompletableFuture.supplyAsync(() -> peer.ask(query), callers))
+        Map<MemberEndpoints, CompletableFuture<Optional<NodeStatusReport>>> calls = new HashMap<>();
+        for (Peer peer : peers) {
+            boolean isSuccessor = current.isSuccessor(peer.member);
+            calls.put(peer.member, CompletableFuture.supplyAsync(() -> peer.ask(query, isSuccessor), callers));
+        }
+        calls.values().forEach(CompletableFuture::join);
+        latest = byId.keySet().stream()
+                .filter(id -> !Membership.isLearnerId(id))
+                .flatMap(id -> calls.get(byId.get(id)).join().stream())
                 .toList();
-        latest = calls.stream().flatMap(call -> call.join().stream()).toList();
         // The log is sent to all followers alike, so one that cannot decrypt it keeps it unencrypted.
         sockets.protection()
                 .ifPresent(cipher -> cipher.setSealing(
@@ -207,6 +221,18 @@ public final class PeerStatusPoller implements AutoCloseable {
         return latest;
     }
 
+    /** The figures of the members and learners that have responded to the last {@link #poll}, by address. */
+    public Map<MemberEndpoints, ReplicationStatus> replication() {
+        Map<MemberEndpoints, ReplicationStatus> figures = new HashMap<>();
+        for (Peer peer : byAddress.values()) {
+            Contact contact = peer.contact;
+            if (contact.isCurrent()) {
+                figures.put(peer.member, contact.report().replication());
+            }
+        }
+        return figures;
+    }
+
     /** The report of the latest term's leader. */
     public static Optional<NodeStatusReport> leader(List<NodeStatusReport> reports) {
         return reports.stream()
@@ -250,13 +276,14 @@ public final class PeerStatusPoller implements AutoCloseable {
                 .filter(contact -> contact.report() != null && contact.report().role() == Role.LEADER)
                 .max(Comparator.comparing(contact -> contact.report().state().term()));
         return IntStream.range(0, contacts.size())
-                .mapToObj(node -> member(node, members.get(node).text(), contacts.get(node), leader, isSealing))
+                .mapToObj(node -> member(node, members.get(node), contacts.get(node), leader, isSealing))
                 .toList();
     }
 
     /** @param leader the last that is known. Only it sees acknowledgements, so its lags apply, plus the time that it is silent. */
     private ClusterView.Member member(
-            int node, String address, Contact contact, Optional<Contact> leader, boolean isSealing) {
+            int node, MemberEndpoints member, Contact contact, Optional<Contact> leader, boolean isSealing) {
+        String address = member.text();
         boolean isSelf = node == settings.node();
         long silentMs = isSelf ? 0 : contact.silentMs();
         boolean isEncrypted = isSealing && contact.isEncrypted();
@@ -271,7 +298,9 @@ public final class PeerStatusPoller implements AutoCloseable {
         }
         Role role = contact.isCurrent() ? report.role() : Role.UNREACHABLE;
         long term = report.state().term();
-        if (role == Role.FOLLOWER
+        if (role == Role.FOLLOWER && settings.membership().current().isLearner(node, member)) {
+            role = Role.STARTING;
+        } else if (role == Role.FOLLOWER
                 && isSelf
                 && leader.filter(known -> known.report().state().term() == term).isEmpty()) {
             role = Role.ELECTING;
@@ -290,7 +319,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                 isEncrypted,
                 report.alarm(),
                 lagMs,
-                report.replication().echoAgesMs(),
+                report.replication().memberEchoAgesMs(),
                 contact.isCurrent() ? report.health().reloadError() : "");
     }
 

@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
  * When the Raft thread last had evidence of another member, by {@link System#nanoTime}. These are times instead of ages, so that
  * the evidence keeps ageing if that thread hangs.
  *
+ * @param node its number, or the id of a learner
  * @param caughtUpNs when it had acknowledged all of this node's log; meaningful on the leader only
  * @param echoNs when it answered a full-size datagram
  */

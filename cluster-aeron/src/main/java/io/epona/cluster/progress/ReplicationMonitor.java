@@ -5,12 +5,16 @@ import io.aeron.Subscription;
 import io.aeron.logbuffer.FragmentHandler;
 import io.aeron.logbuffer.Header;
 import io.epona.cluster.base.MemberEndpoints;
-import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.Membership;
+import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.net.AeronUdpSocketSelector;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
+import io.epona.shaded.io.aeron.cluster.ConsensusModuleAgent;
 import io.epona.shaded.io.aeron.cluster.codecs.AppendPositionDecoder;
 import io.epona.shaded.io.aeron.cluster.codecs.MessageHeaderDecoder;
+import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
@@ -24,8 +28,7 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class ReplicationMonitor {
     private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
-
-    private final int node;
+    private static final int CATCH_UP_FLAG = ConsensusModuleAgent.APPEND_POSITION_FLAG_CATCHUP;
 
     private final AeronUdpSocketSelector sockets;
     private final int datagramLength;
@@ -39,8 +42,11 @@ public final class ReplicationMonitor {
     private final NanoClock clock;
     private long probeDueNs;
     private long membershipVersion;
-    private List<String> endpoints = List.of();
-    private List<FollowerProgress> followers = List.of();
+    
+    /** By {@link Membership#id}. */
+    private Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
+
+    private record Peer(String endpoint, FollowerProgress progress) {}
 
     /**
      * Subscribes; the subscription ends with the client.
@@ -50,32 +56,34 @@ public final class ReplicationMonitor {
     public ReplicationMonitor(
             Aeron client,
             ConsensusModule.Context module,
-            MemberList members,
+            NodeSettings settings,
             AeronUdpSocketSelector sockets,
             int datagramLength,
             IntPredicate echoesProbes) {
         clock = client.context().nanoClock();
         unconfirmedNs = PeerProgress.unconfirmed(clock.nanoTime());
         probeDueNs = clock.nanoTime();
-        node = module.clusterMemberId();
         this.sockets = sockets;
         this.datagramLength = datagramLength;
         this.echoesProbes = echoesProbes;
-        changeMembers(0, members);
+        changeMembers(0, settings.peers(settings.membership().current()));
         consensus = client.addSubscription(
-                module.consensusChannel() + "|endpoint=" + endpoints.get(node), module.consensusStreamId());
+                module.consensusChannel() + "|endpoint=" + settings.own().consensus(), module.consensusStreamId());
     }
 
     /** Keeps the evidence of the members that stay. */
-    public void changeMembers(long nextVersion, MemberList members) {
-        List<String> next =
-                members.addresses().stream().map(MemberEndpoints::consensus).toList();
-        followers = next.stream()
-                .map(endpoints::indexOf)
-                .map(index -> index < 0 ? new FollowerProgress() : followers.get(index))
-                .toList();
-        endpoints = next;
+    public void changeMembers(long nextVersion, Map<Integer, MemberEndpoints> byId) {
+        Int2ObjectHashMap<Peer> next = new Int2ObjectHashMap<>();
+        byId.forEach((id, address) -> next.put(id, knownOrNew(address.consensus())));
+        peers = next;
         membershipVersion = nextVersion;
+    }
+
+    private Peer knownOrNew(String endpoint) {
+        return peers.values().stream()
+                .filter(peer -> peer.endpoint().equals(endpoint))
+                .findFirst()
+                .orElseGet(() -> new Peer(endpoint, new FollowerProgress()));
     }
 
     /** Must be called in each duty cycle, or flow control would stall the consensus stream. */
@@ -89,8 +97,11 @@ public final class ReplicationMonitor {
                 && header.schemaId() == AppendPositionDecoder.SCHEMA_ID
                 && header.templateId() == AppendPositionDecoder.TEMPLATE_ID) {
             int follower = ack.wrapAndApplyHeader(buffer, offset, header).followerMemberId();
-            if (follower >= 0 && follower < followers.size()) {
-                followers.get(follower).onAck(ack.leadershipTermId(), ack.logPosition(), clock.nanoTime());
+            Peer peer = peers.get(follower);
+            if (peer != null && Membership.isLearnerId(follower) && (ack.flags() & CATCH_UP_FLAG) != 0) {
+                peer.progress().beginProbation(clock.nanoTime());
+            } else if (peer != null) {
+                peer.progress().onAck(ack.leadershipTermId(), ack.logPosition(), clock.nanoTime());
             }
         }
     }
@@ -100,16 +111,16 @@ public final class ReplicationMonitor {
         long nowNs = clock.nanoTime();
         if (nowNs - probeDueNs >= 0) {
             probeDueNs = nowNs + PROBE_INTERVAL_NS;
-            peers().filter(echoesProbes).forEach(peer -> sockets.probe(endpoints.get(peer), datagramLength));
+            peers().filter(echoesProbes).forEach(peer -> sockets.probe(peers.get(peer).endpoint(), datagramLength));
         }
         return peers().mapToObj(peer -> new PeerProgress(
                         peer,
-                        followers.get(peer).update(term, logEnd, nowNs),
-                        sockets.echoNs(endpoints.get(peer)).orElse(unconfirmedNs)))
+                        peers.get(peer).progress().update(term, logEnd, nowNs),
+                        sockets.echoNs(peers.get(peer).endpoint()).orElse(unconfirmedNs)))
                 .toList();
     }
 
     private IntStream peers() {
-        return IntStream.range(0, endpoints.size()).filter(member -> member != node);
+        return peers.keySet().stream().mapToInt(Integer::intValue).sorted();
     }
 }

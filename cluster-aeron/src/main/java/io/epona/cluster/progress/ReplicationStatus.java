@@ -1,6 +1,7 @@
 package io.epona.cluster.progress;
 
 import io.epona.broker.replica.ClusterView;
+import io.epona.cluster.base.Membership;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -12,7 +13,7 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * The status that a node derives from its {@link PeerProgress}, and reports to the others.
+ * The status that a node derives from its {@link PeerProgress}, and reports to the others. The keys are {@link Membership#id}s.
  *
  * @param lagsMs the {@link ClusterView.Member#lagMs} of each member; empty unless the node leads
  * @param echoAgesMs see {@link ClusterView.Member#echoAgesMs}
@@ -39,9 +40,21 @@ public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> ec
             lagsMs.put(
                     peer.node(), Math.max(ageMs(peer.caughtUpNs(), nowNs), echoAgesMs.getOrDefault(peer.node(), 0L)));
         }
-        long quorumLagMs = lagsMs.values().stream().sorted().toList().get((peers.size() - 1) / 2);
+        List<Long> ranked = withoutLearners(lagsMs).values().stream().sorted().toList();
+        long quorumLagMs = ranked.get((ranked.size() - 1) / 2);
         lagsMs.put(node, Math.min(quorumLagMs, ageMs(electedNs, nowNs)));
         return new ReplicationStatus(lagsMs, echoAgesMs);
+    }
+
+    /** The {@link #echoAgesMs} for a {@link ClusterView}, which has no learners. */
+    public Map<Integer, Long> memberEchoAgesMs() {
+        return withoutLearners(echoAgesMs);
+    }
+
+    private static Map<Integer, Long> withoutLearners(Map<Integer, Long> byId) {
+        Map<Integer, Long> members = new HashMap<>(byId);
+        members.keySet().removeIf(Membership::isLearnerId);
+        return members;
     }
 
     private static long ageMs(long thenNs, long nowNs) {

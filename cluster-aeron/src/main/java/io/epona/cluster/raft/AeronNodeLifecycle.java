@@ -71,7 +71,9 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private final RaftLogTruncations truncations;
     private Aeron client;
     private RaftCommitReceiver receiver;
-    private boolean hasLeft;
+    private boolean wasVoter;
+    private boolean awaitsLearnerAddress;
+    private long addressRetryNs;
     private ReplicationMonitor replication;
     private long electedNs;
     private RaftLogArchive archive;
@@ -83,6 +85,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private volatile long leaderTerm = NOT_LEADER;
     private volatile Throwable fault;
     private volatile boolean isStopping;
+    private volatile boolean hasLeft;
 
     /**
      * Opens the sockets' selector.
@@ -202,6 +205,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     }
 
     void launch() throws IOException {
+        wasVoter = settings.isVoter();
         MediaDriver.Context driver =
                 sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
         receiver = new RaftCommitReceiver(
@@ -210,8 +214,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         client = agents.connect();
         archive = new RaftLogArchive(settings, agents, client, status.log());
 
-        replication =
-                new ReplicationMonitor(client, module, settings.memberList(), sockets, datagramLength, echoesProbes);
+        replication = new ReplicationMonitor(client, module, settings, sockets, datagramLength, echoesProbes);
         IntSupplier consensus = agents.consensusCycle();
         loop.consensus.set(() -> {
             followMembership();
@@ -223,17 +226,34 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         });
     }
 
-    /** Ends this run if the node is no longer a member. */
+    /** Ends this run if the node has lost its vote, or is no longer a learner. */
     private void followMembership() {
         Membership current = settings.membership().current();
-        if (current.version() == module.membershipVersion()) {
+        boolean isRetryDue = awaitsLearnerAddress && clock.nanoTime() - addressRetryNs >= 0;
+        if (current.version() == module.membershipVersion() && !isRetryDue) {
             return;
         }
-        hasLeft |= !current.members().has(settings.node(), settings.own());
-        if (!hasLeft) {
-            module.changeMembers(current.version(), current.members().describe());
-            replication.changeMembers(current.version(), current.members());
+        boolean isLearner = current.isLearner(settings.node(), settings.own());
+        if (hasLeft || (isLearner ? wasVoter : !current.isVoter(settings.node(), settings.own()))) {
+            hasLeft = true;
+            return;
         }
+        wasVoter = !isLearner;
+        // A lookup would block this thread, so a learner is left out until a poll has resolved its name.
+        List<Integer> learners = settings.learners(current).stream()
+                .filter(node -> clusterSocketFactory
+                        .dnsCache()
+                        .isResolved(current.target().address(node).host()))
+                .toList();
+        awaitsLearnerAddress = learners.size() < settings.learners(current).size();
+        addressRetryNs = clock.nanoTime() + STATUS_INTERVAL_NS;
+        module.changeMembers(
+                current.version(),
+                settings.memberList(current).describe(),
+                current.target().describe(learners),
+                isLearner);
+        replication.changeMembers(current.version(), settings.peers(current));
+        clusterSocketFactory.protection().ifPresent(cipher -> cipher.setSuccessor(current.isSuccessor(settings.own())));
     }
 
     /** One duty cycle. Returns how many milliseconds the next may wait for a datagram or a wake-up. */
@@ -318,6 +338,11 @@ public final class AeronNodeLifecycle implements AutoCloseable {
 
     public boolean hasEnded() {
         return isStopping;
+    }
+
+    /** Whether a change of the members has ended this run. */
+    public boolean hasLeft() {
+        return hasLeft;
     }
 
     /** A failure of the service or a divergence, which a restart cannot fix; or null. */

@@ -1,6 +1,7 @@
 package io.epona.cluster.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,10 +13,12 @@ import io.epona.cluster.base.Membership;
 import io.epona.cluster.peer.MemberListReport.RaftState;
 import io.epona.cluster.peer.MembershipReport;
 import io.epona.cluster.peer.StorageReport;
+import io.epona.cluster.progress.ReplicationStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -24,11 +27,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The decisions of the {@link MemberChangeRule} and of {@link MemberAdmission}. Each letter of a list is a machine. */
 class MemberChangeRuleTest {
-    private static final int VERSION = 21;
+    private static final int VERSION = 22;
     private static final long CLUSTER_ID = 7;
     private static final StorageReport STORAGE = new StorageReport(100, 100, 500, 500);
 
     private final Map<MemberEndpoints, MembershipReport> reports = new HashMap<>();
+    private final Map<MemberEndpoints, ReplicationStatus> figures = new HashMap<>();
     private Membership current;
 
     private static MemberList list(String machines) {
@@ -46,6 +50,26 @@ class MemberChangeRuleTest {
         for (int node = 0; node < members.length(); node++) {
             report(members.charAt(node), node, node == 0 ? Role.LEADER : Role.FOLLOWER, RaftState.INTACT);
         }
+    }
+
+    /** All machines are in this version and have caught up, and the first leads. */
+    private void enter(Membership next) {
+        current = next;
+        Map<Integer, Long> ages = new HashMap<>();
+        for (MemberList list : List.of(next.members(), next.target())) {
+            for (int node = 0; node < list.size(); node++) {
+                char machine = list.address(node).host().charAt(0);
+                report(machine, node, machine == 'a' ? Role.LEADER : Role.FOLLOWER, RaftState.INTACT);
+                ages.put(next.id(node, address(machine)), ClusterView.MAX_LAG_MS);
+            }
+        }
+        next.addresses()
+                .forEach(each -> figures.put(each, new ReplicationStatus(new HashMap<>(ages), new HashMap<>(ages))));
+    }
+
+    private void beginWithLearners(String members, String target) {
+        begin(members, members);
+        enter(rule().begin(list(target), CLUSTER_ID));
     }
 
     private void report(char machine, int node, Role role, RaftState state) {
@@ -72,13 +96,13 @@ class MemberChangeRuleTest {
     }
 
     private void assertWaits(String reason) {
-        String found = assertInstanceOf(MemberChangeRule.Wait.class, rule().next(null, reports))
+        String found = assertInstanceOf(MemberChangeRule.Wait.class, rule().next(null, reports, figures))
                 .reason();
         assertTrue(found.contains(reason), found);
     }
 
     private void assertStepsTo(String members) {
-        assertEquals(new MemberChangeRule.Propose(current.withMembers(list(members))), rule().next(null, reports));
+        assertEquals(new MemberChangeRule.Propose(current.withMembers(list(members))), rule().next(null, reports, figures));
     }
 
     private MemberAdmission admission(char machine, int node, RaftState state) {
@@ -253,5 +277,64 @@ class MemberChangeRuleTest {
 
         assertEquals(own, MemberAdmission.latest(own, CLUSTER_ID + 1, reports.values()));
         assertEquals(current, MemberAdmission.latest(own, CLUSTER_ID, reports.values()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abc,abx,2", "abc,abcdx,4", "abcd,abcdx,4"})
+    void shouldWaitUntilALearnerFollowsAndReachesEveryMember(String members, String target, int node) {
+        beginWithLearners(members, target);
+        int id = current.id(node, address('x'));
+        assertInstanceOf(MemberChangeRule.Propose.class, rule().next(null, reports, figures));
+
+        figures.get(address('b')).echoAgesMs().remove(id);
+        assertWaits("from=b:7670 to=x:7670");
+        figures.get(address('a')).lagsMs().put(id, ClusterView.MAX_LAG_MS + 1);
+        assertWaits("has not caught up");
+        report('x', node, Role.RESYNCING, RaftState.EMPTY);
+        assertWaits("is copying");
+        assertEquals(MemberAdmission.PROCEED, admission('x', node, RaftState.EMPTY));
+    }
+
+    @Test
+    void shouldLetASuccessorVoteOnlyWhenAQuorumOfTheOthersHasDroppedTheMember() {
+        beginWithLearners("abc", "abx");
+        assertEquals(new MemberChangeRule.Propose(current.withHandover()), rule().next(null, reports, figures));
+
+        enter(Membership.parse(current.withHandover().text()));
+        assertFalse(current.isVoter(2, address('c')) || current.isVoter(2, address('x')));
+        assertEquals(MemberAdmission.AWAIT_STEP, admission('c', 2, RaftState.INTACT));
+        assertEquals(list("abc"), rule().cancellation());
+        assertStepsTo("abx");
+
+        reports.remove(address('b'));
+        assertWaits("no quorum has confirmed");
+    }
+
+    @Test
+    void shouldStepDownForItsSuccessorOnlyIfTheOthersReachEachOther() {
+        beginWithLearners("abc", "xbc");
+        assertEquals(new MemberChangeRule.StepDown(), rule().next(null, reports, figures));
+
+        figures.get(address('b')).echoAgesMs().put(2, ClusterView.MAX_LAG_MS + 1);
+        assertWaits("datagrams do not pass");
+    }
+
+    @Test
+    void shouldNotShrinkToMembersThatDoNotReachEachOther() {
+        beginWithLearners("abcde", "abc");
+        assertStepsTo("abcd");
+
+        figures.get(address('c')).echoAgesMs().put(1, ClusterView.MAX_LAG_MS + 1);
+        assertWaits("datagrams do not pass");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abcdx,false", "abc,false", "abcxe,true", "abcdefg,true"})
+    void shouldOnlyShrinkOrReplaceAFailedMemberDuringAnUpgrade(String target, boolean isRejected) {
+        begin("abcde", "abcde");
+        MemberChangeRule rule = new MemberChangeRule(current, Set.of(0, 1, 2, 3), 21);
+
+        assertEquals(isRejected, rule.rejection(list(target)).isPresent());
+        assertFalse(rule.begin(list(target), CLUSTER_ID).text().contains("stage"));
     }
 }

@@ -97,7 +97,7 @@ final class SimulatedMachine {
     MemberAdmission act(Map<MemberEndpoints, MembershipReport> others) throws Exception {
         MembershipReport own = report();
         // As a real node does, one with files starts before it asks.
-        if (node.isDown() && !isEmpty() && own.membership().members().has(own.node(), address)) {
+        if (node.isDown() && !isEmpty() && node.settings().isReplica()) {
             node.start();
             return MemberAdmission.PROCEED;
         }

@@ -10,8 +10,10 @@ import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.membership.MemberChangeRule;
 import io.epona.cluster.peer.MembershipReport;
+import io.epona.cluster.progress.ReplicationStatus;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,9 +22,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** An operator who replaces, resizes and cancels at random, and leaders that follow the {@link MemberChangeRule}. */
 final class SimulatedMembers {
@@ -31,7 +35,8 @@ final class SimulatedMembers {
 
     private static final int NUMBERS = 7;
     private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int CALM_ROUNDS = 40;
+    private static final int CALM_ROUNDS = 80;
+    private static final int FIREWALL_ROUNDS = 120;
     private static final int SETTLE_ROUNDS = 300;
 
     private final SimulatedCluster cluster;
@@ -39,10 +44,17 @@ final class SimulatedMembers {
     private final Set<String> coverage;
     private final List<SimulatedMachine> machines;
     private final Map<Long, Membership> byVersion = new HashMap<>();
+    private final SimulatedFirewall firewall;
     private Membership latest;
     private long dueNs;
     private boolean hasProposed;
     private boolean isSettling;
+
+    /** The former leader that stays down until another leads, or null. */
+    private SimulatedNode steppedDown;
+
+    private long stepDownEndNs;
+
     private String waitReason = "";
 
     /** The machine that has failed for good, or null. */
@@ -53,6 +65,7 @@ final class SimulatedMembers {
         this.cluster = cluster;
         this.random = random;
         this.coverage = coverage;
+        firewall = new SimulatedFirewall(cluster);
         machines = cluster.nodes().stream()
                 .map(node -> new SimulatedMachine(cluster, node))
                 .toList();
@@ -67,6 +80,12 @@ final class SimulatedMembers {
                 .toList());
     }
 
+    private MemberList replaced(MemberList list, int node) {
+        List<MemberEndpoints> replaced = new ArrayList<>(list.addresses());
+        replaced.set(node, cluster.address(replaced.contains(cluster.address(node)) ? node + NUMBERS : node));
+        return new MemberList(replaced);
+    }
+
     private List<SimulatedMachine> at(MemberList list) {
         return machines.stream()
                 .filter(machine -> list.addresses().contains(machine.address))
@@ -78,12 +97,14 @@ final class SimulatedMembers {
                 .setVoters(
                         at(latest.members()).stream()
                                 .filter(machine -> !machine.isEmpty())
+                                .filter(machine -> latest.isVoter(
+                                        latest.members().addresses().indexOf(machine.address), machine.address))
                                 .map(machine -> machine.node.id)
                                 .toList(),
                         latest.members().quorum());
     }
 
-    /** A replacement takes one member's data away, so no other loss may overlap with it. */
+    /** A replacement takes one member's vote away for a moment, so no other loss may overlap with it. */
     private boolean toleratesLoss() {
         return !(latest.isChanging()
                         && latest.target().size() == latest.members().size())
@@ -109,7 +130,8 @@ final class SimulatedMembers {
         }
         Map<SimulatedMachine, MembershipReport> reports = new LinkedHashMap<>();
         for (SimulatedMachine machine : machines) {
-            if (machine.isOn() && !machine.node.isPaused() && (machine.node.isUp() || mayRun.test(machine.node.id))) {
+            boolean mayStart = mayRun.test(machine.node.id) && !awaitsSuccessor(machine.node);
+            if (machine.isOn() && !machine.node.isPaused() && (machine.node.isUp() || mayStart)) {
                 reports.put(machine, machine.report());
             }
         }
@@ -119,6 +141,12 @@ final class SimulatedMembers {
                 countVoters();
             }
         }
+    }
+
+    private boolean awaitsSuccessor(SimulatedNode node) {
+        return node == steppedDown
+                && cluster.nowNs() < stepDownEndNs
+                && cluster.nodes().stream().noneMatch(SimulatedNode::isServing);
     }
 
     private void act(SimulatedMachine machine, Map<SimulatedMachine, MembershipReport> reports) throws Exception {
@@ -152,7 +180,11 @@ final class SimulatedMembers {
         latest = seen;
         cluster.trace(
                 0, "version=" + seen.version() + " members=" + ids(seen.members()) + " target=" + ids(seen.target()));
-        if (!seen.members().equals(former.members())) {
+        firewall.check(seen);
+        firewall.open();
+        if (seen.stage() == Membership.Stage.HANDOVER) {
+            coverage.add("handover");
+        } else if (!seen.members().equals(former.members())) {
             assertNoSecondCluster();
             coverage.add(
                     seen.members().size() == former.members().size()
@@ -162,6 +194,7 @@ final class SimulatedMembers {
             coverage.add(seen.isChanging() ? "cancel halfway" : "cancel");
         } else {
             provide();
+            closeFirewallAtRandom();
         }
         countVoters();
     }
@@ -200,39 +233,110 @@ final class SimulatedMembers {
         }
     }
 
-    private void lead(SimulatedNode leader, Membership current, Map<MemberEndpoints, MembershipReport> reports) {
-        Set<Integer> healthy = reports.values().stream()
+    /** Only before the machine has replicated. The operator cancels such a change sooner or later. */
+    private void closeFirewallAtRandom() {
+        if (isSettling || latest.learners().isEmpty() || random.nextInt(3) > 0) {
+            return;
+        }
+        SimulatedMachine learner = at(latest.target()).stream()
+                .filter(machine -> !at(latest.members()).contains(machine))
+                .findFirst()
+                .orElseThrow();
+        if (!learner.node.isUp()) {
+            coverage.add("firewall");
+            // Among more than three, a step may be taken while any one member is down.
+            SimulatedFirewall.Rule rule = SimulatedFirewall.Rule.values()[
+                    random.nextInt(latest.members().size() == 3 ? 3 : 2)];
+            firewall.close(learner.node.id, rule, stayingFollower(latest.target()));
+        }
+    }
+
+    private int stayingFollower(MemberList target) {
+        return at(latest.members()).stream()
+                .filter(at(target)::contains)
+                .min(Comparator.comparing(machine -> machine.node.isServing()))
+                .orElseThrow()
+                .node
+                .id;
+    }
+
+    /** Without other faults, a change must wait while its new machine is behind a firewall, and complete once that opens. */
+    void changeBehindFirewall(SimulatedFirewall.Rule rule, boolean isGrowth) throws Exception {
+        isSettling = true;
+        runUntil(() -> isSettled() && cluster.nodes().stream().anyMatch(SimulatedNode::hasAllConfirmed));
+        int size = latest.members().size();
+        MemberList target = isGrowth ? resized(latest.members(), size + 2) : replaced(latest.members(), 0);
+        Membership begun = latest.withLearners(target, SimulatedMachine.CLUSTER_ID);
+        cluster.nodes().stream().filter(SimulatedNode::isServing).forEach(leader -> leader.propose(begun));
+        runUntil(() -> latest.equals(begun));
+
+        firewall.close(isGrowth ? size + 1 : NUMBERS, rule, stayingFollower(target));
+        for (int round = 0; round < FIREWALL_ROUNDS; round++) {
+            runRound();
+        }
+        assertEquals(begun, latest);
+
+        firewall.open();
+        runUntil(this::isSettled);
+        assertEquals(target, latest.members());
+    }
+
+    private void runUntil(BooleanSupplier isDone) throws Exception {
+        for (int round = 0; !isDone.getAsBoolean(); round++) {
+            assertTrue(round < SETTLE_ROUNDS, () -> "change is stuck: " + waitReason);
+            runRound();
+        }
+    }
+
+    /** The figures of the nodes that the leader hears. */
+    private Map<MemberEndpoints, ReplicationStatus> replication(Map<MemberEndpoints, MembershipReport> reports) {
+        Map<MemberEndpoints, ReplicationStatus> figures = new HashMap<>();
+        for (SimulatedMachine machine : machines) {
+            if (machine.node.isUp() && reports.containsKey(machine.address)) {
+                int node = reports.get(machine.address).node();
+                figures.put(machine.address, machine.node.status().replication(node, peer -> true, cluster.nowNs()));
+            }
+        }
+        return figures;
+    }
+
+    private void lead(SimulatedNode leader, Membership current, Map<MemberEndpoints, MembershipReport> reports)
+            throws Exception {
+        Set<Integer> healthy = current.members().addresses().stream()
+                .flatMap(address -> Stream.ofNullable(reports.get(address)))
                 .filter(report -> report.role().isHealthy())
                 .map(MembershipReport::node)
                 .collect(Collectors.toSet());
         MemberChangeRule rule = new MemberChangeRule(current, healthy, SimulatedMachine.EFFECTS_VERSION);
         Membership requested = wish(current, rule)
                 .filter(target -> !target.equals(current.target()))
-                .map(target -> current.withTarget(target, SimulatedMachine.CLUSTER_ID))
+                .map(target -> rule.begin(target, SimulatedMachine.CLUSTER_ID))
                 .orElse(null);
         if (requested != null || current.isChanging()) {
-            MemberChangeRule.Step step = rule.next(requested, reports);
+            MemberChangeRule.Step step = rule.next(requested, reports, replication(reports));
             waitReason = step.toString();
             if (step instanceof MemberChangeRule.Propose propose) {
                 leader.propose(propose.next());
                 hasProposed = true;
+            } else if (step instanceof MemberChangeRule.StepDown) {
+                coverage.add("step-down");
+                steppedDown = leader;
+                stepDownEndNs = cluster.nowNs() + TimeUnit.SECONDS.toNanos(10);
+                leader.shutDown();
             }
         }
     }
 
     private Optional<MemberList> wish(Membership current, MemberChangeRule rule) {
         if (current.isChanging()) {
-            boolean isHalfway = current.members().size() % 2 == 0;
-            boolean cancels = isSettling ? lost != null : random.nextInt(isHalfway ? 6 : 80) == 0;
+            boolean isHalfway = current.members().size() % 2 == 0 || current.stage() == Membership.Stage.HANDOVER;
+            boolean cancels = isSettling ? lost != null : random.nextInt(isHalfway ? 4 : 120) == 0;
             return cancels ? Optional.of(rule.cancellation()) : Optional.empty();
         } else if (isSettling) {
             return Optional.empty();
         }
-        List<MemberEndpoints> replaced = new ArrayList<>(current.members().addresses());
-        int node = random.nextInt(MACHINES - NUMBERS);
-        replaced.set(node, cluster.address(replaced.contains(cluster.address(node)) ? node + NUMBERS : node));
         MemberList target = random.nextInt(3) == 0
-                ? new MemberList(replaced)
+                ? replaced(current.members(), random.nextInt(MACHINES - NUMBERS))
                 : resized(current.members(), 3 + 2 * random.nextInt(3));
         return Optional.of(target).filter(list -> rule.rejection(list).isEmpty());
     }
@@ -253,6 +357,7 @@ final class SimulatedMembers {
 
     /** The change must complete by itself; or, if a machine is lost for good, its cancellation must. */
     void settle() throws Exception {
+        firewall.open();
         isSettling = true;
         runRound();
         if (random.nextBoolean() && toleratesLoss()) {

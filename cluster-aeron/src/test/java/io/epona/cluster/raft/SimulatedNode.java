@@ -82,7 +82,7 @@ final class SimulatedNode {
     boolean hasLeft() {
         return process != null
                 && !process.isRunning()
-                && !settings.isVoter()
+                && process.lifecycle().hasLeft()
                 && process.lifecycle().fault() == null;
     }
 

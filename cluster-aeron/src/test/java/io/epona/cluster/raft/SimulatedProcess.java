@@ -50,7 +50,7 @@ final class SimulatedProcess {
                     new ClusterSocketFactory(settings),
                     new AeronErrorLogger(() -> {}, cluster::nowNs, cause -> cluster.trace(node, "error " + cause)),
                     new ClusterNodeCounters(),
-                    peer -> false,
+                    peer -> settings.membership().current().isChanging(),
                     log,
                     () -> {},
                     batchId -> {},

@@ -34,6 +34,7 @@ public final class SimulatedNetwork {
     private final List<LinkFault> faults = new ArrayList<>();
     private final Map<Integer, Integer> bufferLengths = new HashMap<>();
     private int overflowCount;
+    private final List<LinkFault> firewalls = new ArrayList<>();
     private long flightCount;
     private int bindCount;
 
@@ -164,6 +165,18 @@ public final class SimulatedNetwork {
         }
     }
 
+    /** Drops the datagrams of one channel in both directions, until {@link #openFirewalls}. TCP passes. */
+    public void block(int one, int other, int channel) {
+        firewalls.add(new LinkFault(one, other, channel, Effect.DROP));
+        firewalls.add(new LinkFault(other, one, channel, Effect.DROP));
+        cut(one, other, channel, Effect.DROP);
+    }
+
+    public void openFirewalls() {
+        faults.removeAll(firewalls);
+        firewalls.clear();
+    }
+
     /** Whether a TCP connection between two nodes would work. */
     public boolean isConnected(int one, int other) {
         return faults.stream()
@@ -174,6 +187,7 @@ public final class SimulatedNetwork {
 
     public void heal() {
         faults.clear();
+        faults.addAll(firewalls);
         held.forEach(this::launch);
         held.clear();
     }

@@ -9,7 +9,8 @@ import io.epona.shaded.io.aeron.cluster.client.ClusterEvent;
 import io.epona.shaded.io.aeron.cluster.codecs.ClusterAction;
 import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import java.io.IOException;
-import java.util.Arrays;
+import java.util.IdentityHashMap;
+import java.util.Map;
 
 /** Checks consensus messages before Aeron handles them, and guards its truncations. Confined to the module's thread. */
 public final class CorrectedAgent extends ConsensusModuleAgent {
@@ -18,7 +19,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
     private final MemberListSwitch members;
 
     /** By member, the last term in which it has asked this node for a catch-up. */
-    private long[] catchUpTerms;
+    private final Map<ClusterMember, Long> catchUpTerms = new IdentityHashMap<>();
 
     private boolean hasJoinFailed;
 
@@ -28,8 +29,6 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         this.context = (CorrectedContext) context;
         fence = new TermFence(this, this.context);
         members = new MemberListSwitch(this, this.context);
-        catchUpTerms = new long[activeMembers.length];
-        Arrays.fill(catchUpTerms, Aeron.NULL_VALUE);
     }
 
     /** The term of the leader that this node is or follows, or else of its last one. */
@@ -43,10 +42,26 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         return super.doWork();
     }
 
-    /** This number is new, or has another machine. */
-    void forgetCatchUp(int member) {
-        catchUpTerms = Arrays.copyOf(catchUpTerms, activeMembers.length);
-        catchUpTerms[member] = Aeron.NULL_VALUE;
+    /** Stops the replay to a node that has left, or whose leader this node no longer is. */
+    void endCatchUp(ClusterMember member) {
+        catchUpTerms.remove(member);
+        stopExistingCatchupReplay(member);
+    }
+
+    @Override
+    public void stopAllCatchups() {
+        super.stopAllCatchups();
+        for (ClusterMember learner : members.learners()) {
+            endCatchUp(learner);
+        }
+    }
+
+    @Override
+    public void publishCommitPosition(long position, long term) {
+        super.publishCommitPosition(position, term);
+        for (ClusterMember learner : members.learners()) {
+            consensusPublisher.commitPosition(learner.publication(), term, position, memberId);
+        }
     }
 
     /** Aeron checks the quorum only while it accepts proposals. */
@@ -124,7 +139,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
     @Override
     public void onCatchupPosition(long term, long logPosition, int followerId, String endpoint) {
         if (term == leaderTerm() && clusterMemberByIdMap.containsKey(followerId)) {
-            catchUpTerms[followerId] = term;
+            catchUpTerms.put(clusterMemberByIdMap.get(followerId), term);
         } else if (context.has(Correction.OWN_TERM_ACKNOWLEDGEMENTS)) {
             return;
         }
@@ -141,7 +156,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         ClusterMember follower = clusterMemberByIdMap.get(followerId);
         if (role == Cluster.Role.LEADER
                 && follower != null
-                && (isCatchupAppendPosition(flags) ? catchUpTerms[followerId] : term) == leaderTerm()) {
+                && (isCatchupAppendPosition(flags) ? catchUpTerms.getOrDefault(follower, -1L) : term) == leaderTerm()) {
             super.updateMemberLogPosition(follower, leaderTerm(), logPosition);
             trackCatchupCompletion(follower, term, flags);
         }
@@ -153,7 +168,11 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         if (recoveryPlan.log() == null && logRecordingId != Aeron.NULL_VALUE) {
             recoveryPlan = recordingLog.createRecoveryPlan(archive, serviceCount, logRecordingId);
         }
-        return super.addLogPublication(logEnd);
+        int sessionId = super.addLogPublication(logEnd);
+        for (ClusterMember learner : members.learners()) {
+            logPublisher.addDestination(learner.logEndpoint());
+        }
+        return sessionId;
     }
 
     /** Only a leader opens a session, and a new one for each term. Aeron closes all only in a leader that has just started. */

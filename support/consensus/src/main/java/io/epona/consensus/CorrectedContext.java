@@ -1,17 +1,25 @@
 package io.epona.consensus;
 
+import io.aeron.Aeron;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import java.util.OptionalLong;
 import java.util.Set;
 
 /** The configuration of a consensus module with the corrections. For one launch, on the thread that then invokes the module. */
 public final class CorrectedContext extends ConsensusModule.Context {
+    /** A learner's messages carry its number plus this offset, so that none can count as a member's. */
+    public static final int LEARNER_ID_OFFSET = 64;
+
+    /** In Aeron, only the appointed leader stands for election. No member has this id. */
+    private static final int NO_CANDIDATE = Integer.MAX_VALUE;
+
     private final Set<Correction> corrections;
     private final long committedPosition;
     private final TruncationListener truncations;
     private Set<Integer> preferredLeaders = Set.of();
     private CorrectedAgent agent;
     private long membershipVersion;
+    private String learners = "";
 
     /** @param committedPosition how far the node knows from earlier runs that its log is committed */
     public CorrectedContext(Set<Correction> corrections, long committedPosition, TruncationListener truncations) {
@@ -58,10 +66,22 @@ public final class CorrectedContext extends ConsensusModule.Context {
      * Sets the members, from the module's next duty cycle on. It then hears only nodes in the same version.
      *
      * @param members in Aeron's form, with this node among them
+     * @param nextLearners in the same form; they get the log from this node while it leads, and count towards no quorum
+     * @param isLearner whether this node only follows a leader; a module that has been a member's cannot become a learner's
      */
-    public void changeMembers(long nextVersion, String members) {
+    public void changeMembers(long nextVersion, String members, String nextLearners, boolean isLearner) {
         membershipVersion = nextVersion;
+        learners = nextLearners;
         clusterMembers(members);
+        appointedLeaderId(isLearner ? NO_CANDIDATE : Aeron.NULL_VALUE);
+    }
+
+    String learners() {
+        return learners;
+    }
+
+    boolean isLearner() {
+        return appointedLeaderId() == NO_CANDIDATE;
     }
 
     /** The version of the last {@link #changeMembers}, or 0. */

@@ -1,6 +1,5 @@
 package io.epona.consensus;
 
-import io.aeron.Aeron;
 import io.aeron.ChannelUri;
 import io.aeron.ExclusivePublication;
 import io.epona.shaded.io.aeron.cluster.ClusterMember;
@@ -16,6 +15,8 @@ final class MemberListSwitch {
     private final CorrectedAgent agent;
     private final CorrectedContext context;
     private final VersionedPublisher publisher;
+    private ClusterMember[] learners = {};
+    private String learnerDescription = "";
 
     MemberListSwitch(CorrectedAgent agent, CorrectedContext context) {
         this.agent = agent;
@@ -23,38 +24,57 @@ final class MemberListSwitch {
         publisher = (VersionedPublisher) agent.consensusPublisher;
     }
 
-    /** Installs the context's list if that is of another version. Only between duty cycles. */
+    /** Installs the context's list if that has changed. Only between duty cycles. */
     void poll() {
-        if (publisher.version() != context.membershipVersion()) {
+        if (publisher.version() != context.membershipVersion() || !learnerDescription.equals(context.learners())) {
             install();
         }
     }
 
+    /** Aeron finds them by their ids, but they are not among the active members, from which it computes every quorum. */
+    ClusterMember[] learners() {
+        return learners;
+    }
+
     private void install() {
-        List<ClusterMember> former = List.of(agent.activeMembers);
-        List<ClusterMember> next = Stream.of(ClusterMember.parse(context.clusterMembers()))
-                .map(this::knownOrNew)
-                .toList();
-        publisher.setVersion(context.membershipVersion());
+        List<ClusterMember> former = all();
+        List<ClusterMember> next = parse(context.clusterMembers(), former);
+        learnerDescription = context.learners();
+        learners = parse(learnerDescription, former).toArray(ClusterMember[]::new);
+        publisher.setVersion(context.membershipVersion(), context.isLearner());
         agent.activeMembers = next.toArray(ClusterMember[]::new);
         agent.rankedPositions = new long[ClusterMember.quorumThreshold(next.size())];
         agent.clusterMemberByIdMap.clear();
         ClusterMember.addClusterMemberIds(agent.activeMembers, agent.clusterMemberByIdMap);
+        for (ClusterMember learner : learners) {
+            agent.clusterMemberByIdMap.put(learner.id() + CorrectedContext.LEARNER_ID_OFFSET, learner);
+        }
         if (agent.election != null) {
             agent.election.clusterMembers = agent.activeMembers;
         }
         renewAcknowledgements();
         try {
-            former.stream().filter(member -> !next.contains(member)).forEach(this::disconnect);
-            next.stream().filter(member -> !former.contains(member)).forEach(this::connect);
+            former.stream().filter(member -> !all().contains(member)).forEach(this::disconnect);
+            all().stream().filter(member -> !former.contains(member)).forEach(this::connect);
         } finally {
             restartElectionIfVoid(next);
         }
     }
 
-    private ClusterMember knownOrNew(ClusterMember parsed) {
-        ClusterMember known = agent.clusterMemberByIdMap.get(parsed.id());
-        return known != null && known.consensusEndpoint().equals(parsed.consensusEndpoint()) ? known : parsed;
+    private List<ClusterMember> all() {
+        return Stream.concat(Stream.of(agent.activeMembers), Stream.of(learners))
+                .toList();
+    }
+
+    /** A known node keeps its streams, also when it changes from a learner to a member. */
+    private static List<ClusterMember> parse(String description, List<ClusterMember> known) {
+        return Stream.of(ClusterMember.parse(description))
+                .map(parsed -> known.stream()
+                        .filter(member -> member.id() == parsed.id())
+                        .filter(member -> member.consensusEndpoint().equals(parsed.consensusEndpoint()))
+                        .findFirst()
+                        .orElse(parsed))
+                .toList();
     }
 
     /** A deposed leader could otherwise commit by old acknowledgements that were no quorum of the longer list. */
@@ -75,20 +95,13 @@ final class MemberListSwitch {
             log.asyncRemoveDestination(
                     ChannelUri.createDestinationUri(agent.logPublisher.destinationChannel, member.logEndpoint()));
         }
-        if (member.catchupReplaySessionId() != Aeron.NULL_VALUE) {
-            agent.archive
-                    .archiveProxy()
-                    .stopReplay(
-                            member.catchupReplaySessionId(),
-                            context.aeron().nextCorrelationId(),
-                            agent.archive.controlSessionId());
-        }
+        agent.endCatchUp(member);
     }
 
     private void connect(ClusterMember member) {
-        agent.forgetCatchUp(member.id());
+        int idOffset = List.of(learners).contains(member) ? CorrectedContext.LEARNER_ID_OFFSET : 0;
         agent.logPublisher.addDestination(member.logEndpoint());
-        agent.checkFollowerForConsensusPublication(member.id());
+        agent.checkFollowerForConsensusPublication(member.id() + idOffset);
     }
 
     /** A leader that has left is followed no longer, and votes of the former list do not count towards a quorum of this one. */
