@@ -50,6 +50,11 @@ public record MemberEndpoints(String host, int port) {
         return endpoint(CONSENSUS);
     }
 
+    /** The port on which a follower receives the live log. */
+    public int logPort() {
+        return port + LOG;
+    }
+
     public String archive() {
         return endpoint(ARCHIVE);
     }

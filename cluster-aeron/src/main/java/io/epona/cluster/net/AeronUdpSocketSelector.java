@@ -57,6 +57,8 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private final ClusterDatagramCipher cipher;
 
     private int nextPort;
+    private int logPort;
+    private boolean hasLiveLog;
     private volatile boolean isWoken;
 
     /** Spares the system call for a socket that the selector has not reported. */
@@ -125,6 +127,16 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         if (socket != null) {
             socket.probe(length);
         }
+    }
+
+    /** Sets the port for {@link #hasLiveLog}. */
+    public void watchLogPort(int port) {
+        logPort = port;
+    }
+
+    /** Whether a frame or heartbeat of the leader's log has arrived since Aeron last opened the log port. */
+    public boolean hasLiveLog() {
+        return hasLiveLog;
     }
 
     /** When the last echo of a {@link #probe} arrived. */
@@ -342,6 +354,8 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         /** Of the datagram that is being dispatched. */
         private int plainLength;
 
+        private int logPortIndex = -1;
+
         Inbound(UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter status, MediaDriver.Context driver) {
             super(channel, dispatcher, status, driver);
         }
@@ -356,7 +370,14 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         @Override
         public int addDestination(ReceiveDestinationTransport transport) {
             register(transport, readiness);
-            return super.addDestination(transport);
+            int index = super.addDestination(transport);
+            if (transport.udpChannel().remoteData().getPort() == logPort) {
+                logPortIndex = index;
+                hasLiveLog = false;
+            } else if (index == logPortIndex) {
+                logPortIndex = -1;
+            }
+            return index;
         }
 
         @Override
@@ -385,6 +406,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         @Override
         public int onDataPacket(
                 DataHeaderFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress from, int index) {
+            hasLiveLog |= index == logPortIndex;
             return super.onDataPacket(header, buffer, plainLength, from, index);
         }
 

@@ -1,15 +1,10 @@
 package io.epona.cluster.progress;
 
-import java.util.concurrent.TimeUnit;
-
 /**
  * Compares one follower's acknowledgements with the end of the leader's log. Lag is a time, as for Kafka's in-sync replicas: a
  * busy follower is always some bytes behind, and a dead one of an idle cluster is none. Not thread-safe.
  */
 final class FollowerProgress {
-    /** Longer than Aeron takes to give up a stream on which nothing arrives. */
-    private static final long PROBATION_NS = TimeUnit.SECONDS.toNanos(3);
-
     private long ackTerm = -1;
     private long ackPosition;
     private long ackNs;
@@ -18,24 +13,10 @@ final class FollowerProgress {
     private long targetPosition;
     private long targetNs;
     private long caughtUpNs;
-    private boolean isOnProbation;
-    private long probationEndNs;
-
-    /**
-     * Discards the evidence of a learner that replays the log, and ignores its next acknowledgements. The replay has a port of its
-     * own, so only a learner that goes on following afterwards shows that the live log reaches it.
-     */
-    void beginProbation(long nowNs) {
-        isOnProbation = true;
-        probationEndNs = nowNs + PROBATION_NS;
-        ackTerm = -1;
-        caughtUpNs = PeerProgress.unconfirmed(nowNs);
-    }
 
     /** A follower repeats its acknowledgement with each heartbeat. */
     void onAck(long leadershipTerm, long position, long nowNs) {
-        isOnProbation &= nowNs - probationEndNs < 0;
-        ackTerm = isOnProbation ? -1 : leadershipTerm;
+        ackTerm = leadershipTerm;
         ackPosition = position;
         ackNs = nowNs;
     }

@@ -9,7 +9,6 @@ import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.net.AeronUdpSocketSelector;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
-import io.epona.shaded.io.aeron.cluster.ConsensusModuleAgent;
 import io.epona.shaded.io.aeron.cluster.codecs.AppendPositionDecoder;
 import io.epona.shaded.io.aeron.cluster.codecs.MessageHeaderDecoder;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
@@ -28,7 +27,6 @@ import org.agrona.concurrent.NanoClock;
  */
 public final class ReplicationMonitor {
     private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
-    private static final int CATCH_UP_FLAG = ConsensusModuleAgent.APPEND_POSITION_FLAG_CATCHUP;
 
     private final AeronUdpSocketSelector sockets;
     private final int datagramLength;
@@ -98,9 +96,7 @@ public final class ReplicationMonitor {
                 && header.templateId() == AppendPositionDecoder.TEMPLATE_ID) {
             int follower = ack.wrapAndApplyHeader(buffer, offset, header).followerMemberId();
             Peer peer = peers.get(follower);
-            if (peer != null && Membership.isLearnerId(follower) && (ack.flags() & CATCH_UP_FLAG) != 0) {
-                peer.progress().beginProbation(clock.nanoTime());
-            } else if (peer != null) {
+            if (peer != null) {
                 peer.progress().onAck(ack.leadershipTermId(), ack.logPosition(), clock.nanoTime());
             }
         }

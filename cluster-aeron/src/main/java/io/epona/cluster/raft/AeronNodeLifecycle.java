@@ -206,6 +206,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
 
     void launch() throws IOException {
         wasVoter = settings.isVoter();
+        sockets.watchLogPort(settings.own().logPort());
         MediaDriver.Context driver =
                 sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
         receiver = new RaftCommitReceiver(
@@ -296,7 +297,9 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     }
 
     private void publishStatus() {
-        Role role = election != ElectionState.CLOSED
+        // A replay has a port of its own, so Aeron completes a catch-up even if the live log cannot arrive.
+        boolean isLearnerDeaf = !wasVoter && !sockets.hasLiveLog();
+        Role role = election != ElectionState.CLOSED || isLearnerDeaf
                 ? Role.ELECTING
                 : leaderTerm == NOT_LEADER ? Role.FOLLOWER : Role.LEADER;
         RaftLogExtent log = archive.extent();

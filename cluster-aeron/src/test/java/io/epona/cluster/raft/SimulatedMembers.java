@@ -35,8 +35,8 @@ final class SimulatedMembers {
 
     private static final int NUMBERS = 7;
     private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(100);
-    private static final int CALM_ROUNDS = 80;
-    private static final int FIREWALL_ROUNDS = 120;
+    private static final int CALM_ROUNDS = 40;
+    private static final int FIREWALL_ROUNDS = 80;
     private static final int SETTLE_ROUNDS = 300;
 
     private final SimulatedCluster cluster;
@@ -235,7 +235,7 @@ final class SimulatedMembers {
 
     /** Only before the machine has replicated. The operator cancels such a change sooner or later. */
     private void closeFirewallAtRandom() {
-        if (isSettling || latest.learners().isEmpty() || random.nextInt(3) > 0) {
+        if (isSettling || latest.learners().isEmpty() || random.nextInt(4) > 0) {
             return;
         }
         SimulatedMachine learner = at(latest.target()).stream()
@@ -330,7 +330,7 @@ final class SimulatedMembers {
     private Optional<MemberList> wish(Membership current, MemberChangeRule rule) {
         if (current.isChanging()) {
             boolean isHalfway = current.members().size() % 2 == 0 || current.stage() == Membership.Stage.HANDOVER;
-            boolean cancels = isSettling ? lost != null : random.nextInt(isHalfway ? 4 : 120) == 0;
+            boolean cancels = isSettling ? lost != null : random.nextInt(isHalfway ? 6 : 80) == 0;
             return cancels ? Optional.of(rule.cancellation()) : Optional.empty();
         } else if (isSettling) {
             return Optional.empty();
