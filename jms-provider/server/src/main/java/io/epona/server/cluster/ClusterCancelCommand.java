@@ -5,6 +5,7 @@ import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,7 +33,7 @@ final class ClusterCancelCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
-        try (MemberChangeSession session = new MemberChangeSession(options, waiting)) {
+        try (MemberChangeSession session = new MemberChangeSession(options, waiting, List.of())) {
             session.cancel();
         }
         return CliExitCode.OK;

@@ -45,7 +45,7 @@ final class ClusterReplaceCommand implements Callable<Integer> {
         if (given.size() != 1) {
             throw new CommandFailedException(CliExitCode.USAGE, "a node has one address: address=" + address, null);
         }
-        try (MemberChangeSession session = new MemberChangeSession(options, waiting)) {
+        try (MemberChangeSession session = new MemberChangeSession(options, waiting, given)) {
             MembershipRow base = session.read();
             List<String> target = new ArrayList<>(MemberChangeSession.addresses(base.members()));
             if (node < 0 || node >= target.size()) {

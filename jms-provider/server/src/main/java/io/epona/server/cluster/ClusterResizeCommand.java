@@ -38,7 +38,7 @@ final class ClusterResizeCommand implements Callable<Integer> {
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         List<String> target = MemberChangeSession.addresses(members);
-        try (MemberChangeSession session = new MemberChangeSession(options, waiting)) {
+        try (MemberChangeSession session = new MemberChangeSession(options, waiting, target)) {
             MembershipRow base = session.read();
             List<String> present = MemberChangeSession.addresses(base.members());
             if (present.size() == target.size() && !present.equals(target)) {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -52,6 +53,9 @@ final class ClusterStatusCommand implements Callable<Integer> {
     @Mixin
     private ClusterSiteOption site;
 
+    @Mixin
+    private ClusterChoice choice;
+
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         ParseResult given = spec.commandLine().getParseResult();
@@ -61,17 +65,19 @@ final class ClusterStatusCommand implements Callable<Integer> {
         boolean isRemote = site.isGiven()
                 || given.hasMatchedOption("--url")
                 || given.hasMatchedOption("--user")
+                || given.hasMatchedOption("--config")
                 || !given.hasMatchedOption("--data")
                         && BrokerLoginOptions.environmentUrl().isPresent();
         if (!isRemote) {
             return queryLocalNode();
         } else if (given.hasMatchedOption("--data")) {
-            throw new CommandFailedException(CliExitCode.USAGE, "--data cannot be combined with --url or --user", null);
+            throw new CommandFailedException(
+                    CliExitCode.USAGE, "--data cannot be combined with --url or --user, or with --config", null);
         }
         ClusterView view;
         Optional<MembershipRow> change;
-        try (LeaderConnection leader = LeaderConnection.open(options, site)) {
-            view = leader.view();
+        try (LeaderConnection leader = choice.open(options, site, List.of())) {
+            view = choice.requireChosen(leader.view());
             change = leader.membership().filter(MembershipRow::isChanging);
         }
         PrintWriter out = spec.commandLine().getOut();

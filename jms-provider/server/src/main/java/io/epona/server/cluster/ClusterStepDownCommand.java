@@ -11,6 +11,7 @@ import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.slf4j.Logger;
@@ -44,6 +45,9 @@ final class ClusterStepDownCommand implements Callable<Integer> {
     @Mixin
     private AdminCommandOptions options;
 
+    @Mixin
+    private ClusterChoice choice;
+
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         if (timeoutMs < 0) {
@@ -52,9 +56,12 @@ final class ClusterStepDownCommand implements Callable<Integer> {
         }
         String password = options.broker().password();
         ClusterView.Member former;
-        try (EponaAdmin admin = options.connectWithoutRouting()) {
-            former = ClusterStatusQuery.read(admin).self();
-            admin.stepDown(former.term());
+        try (LeaderConnection.ClientPort leader = LeaderConnection.ClientPort.open(options)) {
+            choice.confirm(leader, List.of());
+            former = choice.requireChosen(leader.view()).self();
+            // The leader judges the request by its view, which must no longer count a follower that has just failed.
+            FreshClusterView.without(former.node(), leader, choice, 0);
+            leader.admin().stepDown(former.term());
         }
         LeadershipTransferResult succession = LeadershipTransferResult.await(
                         former, () -> poll(password), Duration.ofMillis(timeoutMs))
@@ -86,7 +93,9 @@ final class ClusterStepDownCommand implements Callable<Integer> {
         String url = options.broker().url().replaceFirst("&+$", "");
         url += (url.contains("?") ? "&" : "?") + "resumeTimeoutMs=1000&shardRouting=0";
         try (EponaAdmin admin = EponaAdmin.connect(url, options.broker().user(), password)) {
-            return ClusterReportReader.read(admin).filter(view -> view.self().role() == ClusterView.Role.LEADER);
+            return ClusterReportReader.read(admin)
+                    .filter(choice::isChosen)
+                    .filter(view -> view.self().role() == ClusterView.Role.LEADER);
         } catch (JMSException e) {
             LOGGER.debug("no leader responds yet: cause={}", e.getMessage());
             return Optional.empty();

@@ -24,6 +24,13 @@ final class MemberChangeOptions {
     @Mixin
     private ClusterSiteOption site;
 
+    @Mixin
+    private ClusterChoice choice;
+
+    ClusterChoice choice() {
+        return choice;
+    }
+
     ClusterSiteOption site() {
         return site;
     }

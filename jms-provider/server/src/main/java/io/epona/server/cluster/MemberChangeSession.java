@@ -23,16 +23,19 @@ final class MemberChangeSession implements AutoCloseable {
     private final AdminCommandOptions options;
     private final boolean isNoWait;
     private final long timeoutMs;
+    private final ClusterChoice choice;
     private final LeaderConnection leader;
     private final long startNs = System.nanoTime();
     private String printed = "";
 
-    MemberChangeSession(AdminCommandOptions options, MemberChangeOptions waiting)
+    /** @param named see {@link ClusterChoice#open} */
+    MemberChangeSession(AdminCommandOptions options, MemberChangeOptions waiting, List<String> named)
             throws CommandFailedException, JMSException, IOException {
         this.options = options;
         isNoWait = waiting.isNoWait();
         timeoutMs = waiting.timeoutMs();
-        leader = LeaderConnection.open(options, waiting.site());
+        choice = waiting.choice();
+        leader = choice.open(options, waiting.site(), named);
     }
 
     /** Splits a list of members, and writes each as the leader does. */
@@ -55,11 +58,13 @@ final class MemberChangeSession implements AutoCloseable {
     }
 
     MembershipRow read() throws CommandFailedException, JMSException, IOException {
-        return leader.membership()
+        MembershipRow state = leader.membership()
                 .orElseThrow(() -> new CommandFailedException(
                         CliExitCode.FAILED,
                         "broker is not part of a cluster, or its release is too old to change the members",
                         null));
+        choice.requireChosen(addresses(state.members()));
+        return state;
     }
 
     /**
@@ -92,7 +97,7 @@ final class MemberChangeSession implements AutoCloseable {
 
     private Optional<String> joining(Predicate<ClusterView.Member> isJoining)
             throws CommandFailedException, JMSException, IOException {
-        return leader.view().members().stream()
+        return choice.requireChosen(leader.view()).members().stream()
                 .filter(isJoining)
                 .findFirst()
                 .map(member -> "node " + member.node() + " is " + member.role().label());

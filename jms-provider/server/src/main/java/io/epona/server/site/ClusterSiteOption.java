@@ -2,18 +2,27 @@ package io.epona.server.site;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.site.link.SiteAdmin;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.report.ClusterMemberRow;
 import io.epona.protocol.report.MembershipRow;
 import io.epona.server.monitor.ClusterReportReader;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Option;
 
 /** Lets a cluster command reach the leader of a standby, which has no client port. */
 public final class ClusterSiteOption {
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
     @Option(
             names = "--site",
             paramLabel = "HOST:PORT[,...]",
@@ -47,6 +56,34 @@ public final class ClusterSiteOption {
             admin.changeMembers(version, target);
             return null;
         });
+    }
+
+    /** Only after a request. */
+    public List<EponaUri.Host> hosts() {
+        return site.endpoint().addresses();
+    }
+
+    /** Asks each address by itself whether it speaks for a site. Only after a request. Blocks for about two seconds. */
+    public boolean reachesSeveralSites() {
+        List<CompletableFuture<Optional<List<String>>>> calls = hosts().stream()
+                .map(host -> CompletableFuture.supplyAsync(
+                        () -> membersAt(host), task -> new Thread(task, "epona-site-probe").start()))
+                .toList();
+        List<List<String>> found =
+                calls.stream().flatMap(call -> call.join().stream()).toList();
+        return found.stream().anyMatch(members -> Collections.disjoint(members, found.get(0)));
+    }
+
+    /** Empty for a follower, and for a node that is down. A single broker has no members. */
+    private Optional<List<String>> membersAt(EponaUri.Host host) {
+        SiteEndpoint all = site.endpoint();
+        SiteEndpoint one = new SiteEndpoint(List.of(host), all.tls(), all.mechanism(), all.user(), all.password());
+        try {
+            List<ClusterMemberRow> rows = new SiteAdmin(one, PROBE_TIMEOUT).cluster();
+            return Optional.of(rows.stream().map(ClusterMemberRow::address).toList());
+        } catch (IOException | RequestRejectedException e) {
+            return Optional.empty();
+        }
     }
 
     private interface Request<R> {

@@ -9,7 +9,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.users.SecurityAuditLog;
+import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.cli.CliRun;
@@ -17,6 +19,7 @@ import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.monitor.ClusterReportReader;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSException;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -29,6 +32,13 @@ import org.slf4j.LoggerFactory;
 @Extended
 class ClusterCommandsTest {
     private static final String STEP_DOWN = "/api/cluster/step-down";
+    private static final List<String> COMMANDS = List.of(
+            "status",
+            "can-stop 1",
+            "step-down",
+            "cancel",
+            "replace 1 127.0.0.1:7670",
+            "resize 127.0.0.1:7670,127.0.0.1:7680,127.0.0.1:7690");
 
     @TempDir
     private Path directory;
@@ -62,6 +72,37 @@ class ClusterCommandsTest {
                             .equals(nodes.get(0, "/api/cluster").body().lines().toList()),
                     "the command and the route have the same JSON");
         }
+    }
+
+    @Test
+    void shouldAnswerOnlyForTheClusterAndNodeOfAConfigurationFile() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            assertRun(cluster(nodes.uri(), "status" + config("10.0.0")), 0, "node 0 leads");
+            assertRun(cluster(nodes.uri(), "can-stop 2" + config("10.0.0")), 2, "that of another node");
+            for (String command : COMMANDS) {
+                assertRun(cluster(nodes.uri(), command + config("10.1.0")), 2, "another cluster responds");
+            }
+        }
+    }
+
+    @Test
+    void shouldNotChooseBetweenTheSitesOfAUrl() throws Exception {
+        SiteEndpoint partner = SiteEndpoint.of("127.0.0.1:" + Ports.next());
+        try (MonitoredNodes nodes =
+                new MonitoredNodes(directory, null, builder -> builder.siteLink(Ports.next(), partner))) {
+            String bothSites = nodes.uri() + ",127.0.0.1:" + Ports.next();
+            for (String command : COMMANDS) {
+                assertRun(cluster(bothSites, command), 2, "may be those of several clusters");
+            }
+            assertRun(cluster(bothSites, "status" + config("10.0.0")), 0, "node 0 leads");
+            assertRun(cluster(nodes.uri(0), "status"), 0, "node 0 leads");
+        }
+    }
+
+    /** The addresses are only compared. */
+    private String config(String network) throws IOException {
+        String settings = "cluster.node=1\ncluster.members=%1$s.1:7670,%1$s.2:7670,%1$s.3:7670\n".formatted(network);
+        return " --config " + Files.writeString(directory.resolve("node.properties"), settings);
     }
 
     @Test
