@@ -9,14 +9,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The file with a node's {@link RecordedMembers}. Earlier releases neither write nor read it. */
-final class MemberListFile {
+public final class MemberListFile {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberListFile.class);
     private static final String FILE_NAME = "members";
 
     private MemberListFile() {}
 
     /** Empty if there is none, or if it is damaged. */
-    static Optional<RecordedMembers> read(Path directory) throws IOException {
+    public static Optional<RecordedMembers> read(Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         if (!Files.exists(file)) {
             return Optional.empty();

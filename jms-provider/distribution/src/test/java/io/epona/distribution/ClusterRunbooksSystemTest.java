@@ -169,13 +169,14 @@ class ClusterRunbooksSystemTest {
         }
 
         cluster.runOnAll("sudo systemctl stop epona");
-        String files = cluster.node(2).run(manual.block(LOST_MAJORITY, 1)).toString();
-        assertTrue(files.matches(".*committed=\\d+/\\d+ raftLog=.*"), files);
-        cluster.node(2).run(manual.block(LOST_MAJORITY, 2));
+        cluster.node(2).run(manual.block(LOST_MAJORITY, 1));
+        String files = cluster.node(2).run(manual.block(LOST_MAJORITY, 2)).toString();
+        assertTrue(files.matches(".*survivor: node2.json.*committed=\\d+/\\d+ raftLog=.*"), files);
+        cluster.node(2).run(manual.block(LOST_MAJORITY, 3));
         for (DebianMachine node : lost) {
-            node.run(manual.block(LOST_MAJORITY, 3));
+            node.run(manual.block(LOST_MAJORITY, 4));
         }
-        cluster.runOnAll(manual.block(LOST_MAJORITY, 4));
+        cluster.runOnAll(manual.block(LOST_MAJORITY, 5));
 
         cluster.awaitHealthy();
         cluster.assertHasOrdersAnd();

@@ -1,6 +1,7 @@
 package io.epona.server.cluster;
 
 import io.epona.cluster.NodeToStandaloneConverter;
+import io.epona.cluster.peer.RunningMembers;
 import io.epona.logging.FileErrors;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -8,6 +9,7 @@ import io.epona.server.shell.LoggingOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +38,9 @@ final class ClusterDetachCommand implements Callable<Integer> {
     @Option(names = "--data", paramLabel = "DIR", required = true, description = "Data directory of the node.")
     private Path data;
 
+    @Option(names = "--force", description = "Convert it although a quorum of the other nodes is running.")
+    private boolean isForced;
+
     @Mixin
     private LoggingOptions logging;
 
@@ -43,6 +48,7 @@ final class ClusterDetachCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException {
         NodeToStandaloneConverter.Result result;
         try {
+            requireStoppedCluster();
             result = NodeToStandaloneConverter.run(data);
         } catch (IOException | IllegalStateException e) {
             throw new CommandFailedException(CliExitCode.FAILED, FileErrors.describe(e), e);
@@ -57,5 +63,13 @@ final class ClusterDetachCommand implements Callable<Integer> {
         }
         out.flush();
         return result.problem().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+    }
+
+    private void requireStoppedCluster() throws IOException {
+        List<String> running = isForced ? List.of() : RunningMembers.quorumWithout(data);
+        if (!running.isEmpty()) {
+            throw new IOException("the other nodes still have a quorum, and would deliver the same messages; stop them"
+                    + " first, or use --force: running=" + String.join(",", running));
+        }
     }
 }

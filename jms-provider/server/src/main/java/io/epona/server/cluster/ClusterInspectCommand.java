@@ -4,6 +4,7 @@ import io.epona.broker.replica.BatchId;
 import io.epona.cluster.BatchRange;
 import io.epona.cluster.NodeInspection;
 import io.epona.logging.FileErrors;
+import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -22,12 +23,13 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Prints which batches a node's files hold. */
+/** Prints which batches a node's files hold, or names the survivor among several nodes. */
 @Command(
         name = "inspect",
         description = {
             "Show the last committed batch in a node's journal, and the batches that detach would add from its Raft log.",
-            "Use this to choose the survivor after losing the quorum. It changes nothing, and the node may be running."
+            "It changes nothing, and the node may be running.",
+            "After losing the quorum, save each node's result with --json, and let --compare name the survivor."
         },
         exitCodeList = {
             "0:inspected",
@@ -39,8 +41,15 @@ final class ClusterInspectCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Option(names = "--data", paramLabel = "DIR", required = true, description = "Data directory of the node.")
+    @Option(names = "--data", paramLabel = "DIR", description = "Data directory of the node.")
     private Path data;
+
+    @Option(
+            names = "--compare",
+            paramLabel = "FILE",
+            arity = "1..*",
+            description = "In place of --data: name the survivor among these results of --json, one for each node.")
+    private List<Path> results;
 
     @Option(names = "--json", description = "Print JSON, one object per line.")
     private boolean isJson;
@@ -50,6 +59,34 @@ final class ClusterInspectCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws CommandFailedException {
+        if ((data == null) == (results == null)) {
+            throw new CommandFailedException(CliExitCode.USAGE, "give either --data or --compare", null);
+        }
+        return data == null ? compare() : inspect();
+    }
+
+    private int compare() throws CommandFailedException {
+        SurvivorChoice.Candidate survivor;
+        try {
+            survivor = SurvivorChoice.among(results);
+        } catch (IOException e) {
+            throw new CommandFailedException(CliExitCode.FAILED, FileErrors.describe(e), e);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        if (isJson) {
+            out.println(JsonWriter.of(new SurvivorRow(survivor.file().toString(), NodeRow.of(survivor.files()))));
+        } else {
+            out.println("survivor: " + survivor.file());
+            print(survivor.files(), out);
+            if (survivor.isDiverged()) {
+                out.println("move this directory into the place of the data directory before you detach it");
+            }
+        }
+        out.flush();
+        return survivor.files().problems().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+    }
+
+    private int inspect() throws CommandFailedException {
         List<NodeInspection> found;
         try {
             found = NodeInspection.readAll(data);
@@ -78,6 +115,8 @@ final class ClusterInspectCommand implements Callable<Integer> {
     private static String clusterIdOf(NodeInspection files) {
         return files.clusterId() == 0 ? "" : HexFormat.of().toHexDigits(files.clusterId());
     }
+
+    private record SurvivorRow(String survivor, @Inline NodeRow files) implements Row {}
 
     private record NodeRow(
             BatchRow committed,

@@ -8,6 +8,7 @@ import io.epona.cluster.AeronAgreement;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.CliRun;
 import io.epona.server.cli.EponaCli;
+import io.epona.server.text.JsonWriter;
 import io.epona.system.jvm.QuickJvm;
 import io.epona.testing.Extended;
 import java.nio.file.Files;
@@ -58,5 +59,12 @@ class ClusterInspectCommandTest {
         assertTrue(
                 json.out().get(0).startsWith("{\"committed\":{\"term\":-1,\"batch\":0},\"raftLog\":[],"),
                 json::toString);
+
+        Path result = Files.write(data.resolve("node.json"), json.out());
+        CliRun compared = CliRun.run("", "cluster", "inspect", "--json", "--compare", result.toString());
+        assertEquals(
+                List.of("{\"survivor\":" + JsonWriter.quoted(result.toString()) + ","
+                        + json.out().get(0).substring(1)),
+                compared.out());
     }
 }

@@ -70,6 +70,8 @@ class MemberChangeSystemTest {
     void shouldReplaceALostFollowerAndThenTheLeader() throws Exception {
         int lost = (machines.awaitHealthy() + 1) % 3;
         machines.process(lost).close();
+        String data = machines.home(lost).resolve("data").toString();
+        assertRun(CliRun.run("", "cluster", "detach", "--data", data), 1, "the other nodes still have a quorum");
         nodes.set(lost, 3);
         assertRun(machines.run("watch", command(MOVE, 0, lost)), 1, "not allowed");
 
