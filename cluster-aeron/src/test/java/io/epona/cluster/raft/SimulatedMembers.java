@@ -310,7 +310,7 @@ final class SimulatedMembers {
         MemberChangeRule rule = new MemberChangeRule(current, healthy, SimulatedMachine.EFFECTS_VERSION);
         Membership requested = wish(current, rule)
                 .filter(target -> !target.equals(current.target()))
-                .map(target -> rule.begin(target, SimulatedMachine.CLUSTER_ID))
+                .map(target -> begin(current, rule, target))
                 .orElse(null);
         if (requested != null || current.isChanging()) {
             MemberChangeRule.Step step = rule.next(requested, reports, replication(reports));
@@ -325,6 +325,13 @@ final class SimulatedMembers {
                 leader.shutDown();
             }
         }
+    }
+
+    /** Some changes have no learners, as if an earlier release had begun them. */
+    private Membership begin(Membership current, MemberChangeRule rule, MemberList target) {
+        return random.nextInt(5) == 0
+                ? current.withTarget(target, SimulatedMachine.CLUSTER_ID)
+                : rule.begin(target, SimulatedMachine.CLUSTER_ID);
     }
 
     private Optional<MemberList> wish(Membership current, MemberChangeRule rule) {
