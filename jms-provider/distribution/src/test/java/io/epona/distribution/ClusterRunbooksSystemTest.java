@@ -218,7 +218,7 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows(PAGE + MEMBERS)
+    @Follows("cluster-offline-change.md#" + MEMBERS)
     void shouldGrowShrinkAndMoveANodeOffline() throws Exception {
         String id = HTTP + "/api/cluster | grep -o '\"clusterId\":\"[0-9a-f]\\+'";
         cluster.node(0).await(id);
