@@ -1,6 +1,7 @@
 package io.epona.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,8 +9,10 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.SiteEndpoint;
+import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.users.SecurityAuditLog;
 import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
@@ -23,7 +26,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Iterator;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -87,15 +92,31 @@ class ClusterCommandsTest {
 
     @Test
     void shouldNotChooseBetweenTheSitesOfAUrl() throws Exception {
-        SiteEndpoint partner = SiteEndpoint.of("127.0.0.1:" + Ports.next());
-        try (MonitoredNodes nodes =
-                new MonitoredNodes(directory, null, builder -> builder.siteLink(Ports.next(), partner))) {
+        List<Integer> ports = Stream.generate(Ports::next).limit(3).toList();
+        Iterator<Integer> unused = ports.iterator();
+        int standbyPort = Ports.next();
+        SiteEndpoint partner = SiteEndpoint.of("127.0.0.1:" + standbyPort);
+        BrokerNode standby = BrokerNode.start(
+                EponaBroker.builder()
+                        .dataDirectory(directory.resolve("standby"))
+                        .port(0)
+                        .journal(journal -> journal.segmentLength(1 << 20))
+                        .site(new SiteSettings(true, 1L << 30, 0))
+                        .siteLink(standbyPort, SiteEndpoint.of("127.0.0.1:" + ports.get(0))),
+                broker -> {});
+        try (standby;
+                MonitoredNodes nodes =
+                        new MonitoredNodes(directory, null, builder -> builder.siteLink(unused.next(), partner))) {
             String bothSites = nodes.uri() + ",127.0.0.1:" + Ports.next();
             for (String command : COMMANDS) {
                 assertRun(cluster(bothSites, command), 2, "may be those of several clusters");
             }
             assertRun(cluster(bothSites, "status" + config("10.0.0")), 0, "node 0 leads");
             assertRun(cluster(nodes.uri(0), "status"), 0, "node 0 leads");
+
+            // Either site may respond first, and the standby is no cluster.
+            String sitePorts = "--site=127.0.0.1:" + ports.get(0) + "," + partner;
+            assertNotEquals(0, CliRun.exitCodeOf("cluster", "can-stop", "1", sitePorts));
         }
     }
 

@@ -46,7 +46,6 @@ final class SecuredMachines implements AutoCloseable {
     private final List<String> addresses = new ArrayList<>();
     private final Map<Integer, CliProcess> processes = new HashMap<>();
     private final Map<Integer, SmallDisk> disks = new HashMap<>();
-    private String primarySite;
 
     /** @param secrets the directory of {@link #createSecrets} */
     SecuredMachines(Path directory, Path secrets) throws IOException {
@@ -106,7 +105,6 @@ final class SecuredMachines implements AutoCloseable {
     /** Makes the last machine a primary, and the others its standby. Returns their site ports. */
     String configureSites() {
         List<Integer> ports = Stream.generate(Ports::next).limit(COUNT).toList();
-        primarySite = "127.0.0.1:" + ports.get(COUNT - 1);
         String standby =
                 ports.stream().limit(COUNT - 1).map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
         for (int machine = 0; machine < COUNT; machine++) {
@@ -115,17 +113,12 @@ final class SecuredMachines implements AutoCloseable {
                     machine,
                     List.of(
                             "site.port=" + ports.get(machine),
-                            "site.partner=" + (isStandby ? primarySite : standby),
+                            "site.partner=" + (isStandby ? "127.0.0.1:" + ports.get(COUNT - 1) : standby),
                             "site.standby=" + isStandby,
                             "site.user=ops",
                             "site.passwordFile=" + secrets.resolve("password")));
         }
         return standby;
-    }
-
-    /** After {@link #configureSites}. */
-    String primarySite() {
-        return primarySite;
     }
 
     /** Gives these machines their list, and starts those that are not started. One alone is a single broker. */

@@ -1,7 +1,6 @@
 package io.epona.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.server.cli.CliRun;
@@ -33,8 +32,6 @@ class StandbyMemberChangeSystemTest {
             machines.stop(0);
             machines.configureAndStart(List.of(0, 1, 2));
             awaitSuccess(machines, "epona cluster can-stop 2" + site);
-            CliRun ambiguous = machines.run("ops", "epona cluster can-stop 2" + site + "," + machines.primarySite());
-            assertNotEquals(0, ambiguous.exitCode(), ambiguous::toString);
 
             String replace = "epona cluster replace 2 " + machines.members(List.of(3)) + site;
             CliRun denied = machines.run("watch", replace);
