@@ -1,44 +1,34 @@
 package io.epona.cluster;
 
 import io.epona.broker.replica.Agreement;
+import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.ClusterView;
-import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.MemberChange;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.PeerClocks;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncJournalFile;
-import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.PeerClockPoller;
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.cluster.files.ResyncPinnedFiles;
-import io.epona.cluster.health.PeerHealthMonitor;
-import io.epona.cluster.log.RaftLogExtent;
-import io.epona.cluster.log.RaftSnapshotPolicy;
-import io.epona.cluster.membership.ClusterJoinCoordinator;
-import io.epona.cluster.membership.ClusterMembershipRunner;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.membership.ClusterParticipation;
+import io.epona.cluster.membership.LifecycleRunner;
 import io.epona.cluster.membership.MemberChangeAgent;
 import io.epona.cluster.membership.SeedProgress;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
-import io.epona.cluster.peer.MemberListReport;
-import io.epona.cluster.peer.MembershipReport;
-import io.epona.cluster.peer.NodeFormatVersions;
-import io.epona.cluster.peer.NodeJoinState;
-import io.epona.cluster.peer.NodeJoinState.Phase;
+import io.epona.cluster.node.ClusterNode;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.PeerStatusPoller;
-import io.epona.cluster.peer.SeedStatus;
-import io.epona.cluster.peer.StorageReport;
-import io.epona.cluster.progress.ReplicationStatus;
 import io.epona.cluster.raft.AeronErrorLogger;
-import io.epona.cluster.raft.RaftStatus;
+import io.epona.cluster.raft.AeronNodeLifecycle;
 import io.epona.journal.JournalConfig;
 import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import java.io.Closeable;
@@ -56,8 +46,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Raft consensus by Aeron Cluster. A {@link ClusterJoinCoordinator} decides when this node may start, a {@link ClusterMembershipRunner} runs Aeron until
- * the node stops or must resync, and a {@link PeerHealthMonitor} compares the node with the others meanwhile.
+ * Raft consensus by Aeron Cluster. Gives a {@link ClusterNode} its threads, its port and the system's clocks.
  */
 public final class AeronAgreement implements Agreement {
     /** The JVM flags that a cluster node needs. */
@@ -73,8 +62,8 @@ public final class AeronAgreement implements Agreement {
     private final EpochClock clock;
     private final PeerClockPoller clocks;
     private final ClusterNodeCounters counters = new ClusterNodeCounters();
-    private final Self self = new Self();
-    private final AeronErrorLogger errors = new AeronErrorLogger(self::scrub, System::nanoTime);
+    private final LifecycleRunner runner = new LifecycleRunner();
+    private final AeronErrorLogger errors = new AeronErrorLogger(() -> node().ifPresent(ClusterNode::scrub), System::nanoTime);
 
     /** Held while the node's files are being checked or replaced. */
     private final Object admitting = new Object();
@@ -82,15 +71,10 @@ public final class AeronAgreement implements Agreement {
     // Null before the first admission
     private Closeable lock;
     private PeerRequestServer server;
-    private volatile NodeDataDirectories directory;
-    private volatile PeerHealthMonitor healthMonitor;
-    private volatile ClusterJoinCoordinator coordinator;
+    private volatile ClusterNode node;
 
-    /** Null until the node joins, and during a resync. */
-    private volatile ClusterMembershipRunner membership;
-
-    /** Of the last join; null before the first. */
-    private volatile MemberChangeAgent changes;
+    /** Runs the lifecycle after the last join; null before the first. */
+    private Thread thread;
 
     private volatile Supplier<Optional<List<ClusterMember>>> nextMembers = Optional::empty;
     private volatile Supplier<String> reloadErrors = () -> "";
@@ -141,14 +125,13 @@ public final class AeronAgreement implements Agreement {
         synchronized (admitting) {
             if (isClosed) {
                 throw new IOException("node was stopped");
-            } else if (directory == null) {
+            } else if (node == null) {
                 open(journal, budget);
             } else {
                 closeMembership();
-                directory.open();
-                coordinator = new ClusterJoinCoordinator(settings, budget, directory, peers, counters, () -> isClosed);
+                node.reopen(budget);
             }
-            coordinator.run();
+            runner.admit(node.coordinator());
         }
     }
 
@@ -176,7 +159,7 @@ public final class AeronAgreement implements Agreement {
                                 settings.logLength(),
                                 JournalConfig.builder(journal).build().segmentLength()));
             }
-            new SeedProgress(settings, journal, peers, coordinator.seedStatus().run()).await(progress);
+            new SeedProgress(settings, journal, peers, node.seedStatus().run()).await(progress);
         } finally {
             close();
         }
@@ -187,14 +170,12 @@ public final class AeronAgreement implements Agreement {
         NodeDataDirectories opened = new NodeDataDirectories(settings.node(), settings.directory(), journal);
         opened.open();
         listen(opened, budget);
-        healthMonitor.start();
+        node.healthMonitor().start();
     }
 
     private void listen(NodeDataDirectories opened, NodeDiskBudget budget) throws IOException {
-        coordinator = new ClusterJoinCoordinator(settings, budget, opened, peers, counters, () -> isClosed);
-        healthMonitor = new PeerHealthMonitor(settings, budget, opened, peers, self, commonSettings);
-        directory = opened;
-        server = PeerRequestServer.open(settings.own(), sockets, self);
+        node = new ClusterNode(settings, budget, opened, peers, counters, runner, new SystemEnvironment());
+        server = PeerRequestServer.open(settings.own(), sockets, node);
         settings.membership().listen(this::onMembership);
         if (!sockets.isTlsRequired() && !settings.isOnOneMachine()) {
             LOGGER.warn(
@@ -206,51 +187,53 @@ public final class AeronAgreement implements Agreement {
 
     private void onMembership() {
         clocks.follow(settings.memberList(), settings.node(), peers::connect);
-        healthMonitor.wake();
-        Optional.ofNullable(changes).ifPresent(MemberChangeAgent::wake);
+        node.healthMonitor().wake();
+        changes().ifPresent(MemberChangeAgent::wake);
     }
 
     @Override
     public synchronized void join(Member member, long logPosition) {
         if (!isClosed) {
-            // A new cluster should activate its effects version before clients arrive.
-            membership = new ClusterMembershipRunner(
-                    settings, directory, sockets, peers, errors, counters, member, logPosition, healthMonitor::wake);
-            changes = new MemberChangeAgent(
-                    settings, peers, membership, () -> view().orElseThrow(), self::membershipReport);
-            membership.start();
-            changes.start();
+            ClusterParticipation joined = node.join(member, logPosition);
+            thread = new Thread(() -> runner.participate(joined), "epona-agreement");
+            thread.start();
+            changes().ifPresent(MemberChangeAgent::start);
         }
+    }
+
+    private Optional<ClusterNode> node() {
+        return Optional.ofNullable(node);
+    }
+
+    private Optional<ClusterParticipation> membership() {
+        return node().flatMap(ClusterNode::membership);
+    }
+
+    private Optional<MemberChangeAgent> changes() {
+        return node().flatMap(ClusterNode::changes);
     }
 
     @Override
     public void propose(Place place, byte[] batch) {
-        ClusterMembershipRunner current = membership;
-        if (current != null) {
-            healthMonitor.disk().onProposed(batch.length);
-            current.propose(place.batchId(), batch);
+        if (node != null) {
+            node.propose(place.batchId(), batch);
         }
     }
 
     @Override
     public boolean resync(NodeResyncRequiredException cause) {
-        if (isClosed || directory == null || !directory.isMember()) {
-            return false;
-        }
-        directory.requireResync(cause);
-        self.membership().ifPresent(current -> current.resync(cause));
-        return true;
+        return !isClosed && node != null && node.resync(cause);
     }
 
     @Override
     public void stepDown() {
-        self.membership().ifPresent(ClusterMembershipRunner::stepDown);
+        membership().ifPresent(ClusterParticipation::stepDown);
     }
 
     @Override
     public boolean changeMembers(long version, String target) {
         MemberList wanted = target.isEmpty() ? null : ClusterSettings.target(target);
-        return changes != null && changes.request(version, wanted);
+        return changes().map(agent -> agent.request(version, wanted)).orElse(false);
     }
 
     @Override
@@ -260,7 +243,7 @@ public final class AeronAgreement implements Agreement {
                 current.version(),
                 current.members().toString(),
                 current.target().toString(),
-                changes == null ? "" : changes.waitReason()));
+                changes().map(MemberChangeAgent::waitReason).orElse("")));
     }
 
     /**
@@ -274,7 +257,7 @@ public final class AeronAgreement implements Agreement {
 
     @Override
     public boolean isStalled(long durationMs) {
-        return self.membership()
+        return membership()
                 .filter(current -> current.isStalled(durationMs))
                 .isPresent();
     }
@@ -301,12 +284,12 @@ public final class AeronAgreement implements Agreement {
 
     @Override
     public String shortage() {
-        return healthMonitor.disk().shortage();
+        return node.healthMonitor().disk().shortage();
     }
 
     @Override
     public long journalRoom() {
-        return healthMonitor.disk().journalRoom();
+        return node.healthMonitor().disk().journalRoom();
     }
 
     @Override
@@ -316,17 +299,17 @@ public final class AeronAgreement implements Agreement {
 
     @Override
     public long journalCapacity() {
-        return healthMonitor.disk().journalCapacity();
+        return node.healthMonitor().disk().journalCapacity();
     }
 
     @Override
     public boolean hasLogRoomForCopies() {
-        return healthMonitor.disk().hasLogRoomForCopies();
+        return node.healthMonitor().disk().hasLogRoomForCopies();
     }
 
     @Override
     public Optional<ClusterView> view() {
-        NodeStatusReport own = directory == null ? null : self.report(NodeStatusReport.Query.NONE);
+        NodeStatusReport own = node == null ? null : node.report(NodeStatusReport.Query.NONE);
         List<ClusterView.Member> members = peers.members(own);
         long dropped =
                 sockets.protection().map(ClusterDatagramCipher::droppedCount).orElse(0L);
@@ -338,112 +321,30 @@ public final class AeronAgreement implements Agreement {
                 clocks.offsetsMs(settings.node())));
     }
 
-    /** This node, as its peers and the health monitor see it. */
-    private final class Self implements PeerRequestServer.Node, PeerHealthMonitor.Node {
+    /** The system's clocks and threads, and the broker's configuration. */
+    private final class SystemEnvironment implements ClusterNode.Environment {
         @Override
-        public Optional<ClusterMembershipRunner> membership() {
-            return Optional.ofNullable(membership);
-        }
-
-        @Override
-        public NodeStatusReport report(NodeStatusReport.Query query) {
-            Optional<ClusterMembershipRunner> joined = membership();
-            Optional<RaftStatus> raft = joined.flatMap(ClusterMembershipRunner::status);
-            int active = joined.map(current -> current.member().activeEffectsVersion())
-                    .orElse(NodeFormatVersions.NOT_OPEN);
-            return new NodeStatusReport(
-                    raft.map(this::state).orElseGet(() -> stateWithoutAeron(joined)),
-                    healthMonitor.health(),
-                    new NodeFormatVersions(EffectsSchemaVersions.SUPPORTED, active),
-                    raft.map(RaftStatus::role).orElseGet(() -> roleWithoutAeron(joined)),
-                    directory.clusterId(),
-                    raft.map(RaftStatus::log).orElseGet(coordinator::log),
-                    healthMonitor.alarm(),
-                    new NodeStatusReport.Details(
-                            raft.map(status -> status.endOf(query.term())).orElse(Long.MAX_VALUE),
-                            query.wantsDiskUsage()
-                                    ? directory.diskUsage()
-                                    : healthMonitor.disk().usage()),
-                    raft.map(status -> status.replication(settings.node(), peers::echoesProbes))
-                            .orElse(ReplicationStatus.NONE));
+        public AeronNodeLifecycle start(
+                RaftLogStartupRepair.Recovered log, Runnable onChange, Consumer<BatchId> onCommitted)
+                throws IOException {
+            AeronNodeLifecycle run = new AeronNodeLifecycle(
+                    settings, sockets, errors, counters, peers::echoesProbes, log, onChange, onCommitted);
+            run.start();
+            return run;
         }
 
         @Override
-        public MemberListReport memberList() {
-            return coordinator.memberList(report(NodeStatusReport.Query.NONE));
+        public Map<String, Integer> commonSettings() {
+            return commonSettings.get();
         }
 
         @Override
-        public MembershipReport membershipReport() {
-            // Read first, so that the state of the files is never older than the version.
-            Membership current = settings.membership().current();
-            NodeStatusReport own = report(NodeStatusReport.Query.NONE);
-            Optional<List<ClusterMember>> next = current.isChanging() ? nextMembers.get() : Optional.empty();
-            return new MembershipReport(
-                    settings.node(),
-                    current,
-                    own.role(),
-                    coordinator.memberList(own).raftState(),
-                    EffectsSchemaVersions.SUPPORTED,
-                    next.map(ClusterSettings::list).orElse(settings.membership().configured()),
-                    storage(own));
-        }
-
-        private StorageReport storage(NodeStatusReport own) {
-            return new StorageReport(
-                    membership().map(joined -> joined.lastLog().end()).orElseGet(coordinator::copyEnd),
-                    own.log() == null ? 0 : RaftSnapshotPolicy.catchUpStart(own.log(), settings.logLength()),
-                    directory.diskUsage(),
-                    healthMonitor.disk().capacity());
-        }
-
-        private NodeJoinState stateWithoutAeron(Optional<ClusterMembershipRunner> joined) {
-            RaftLogExtent log = joined.map(ClusterMembershipRunner::lastLog).orElseGet(coordinator::log);
-            return coordinator
-                    .state(joined.filter(ClusterMembershipRunner::hasHistory).isPresent())
-                    .at(log == null ? RaftLogExtent.EMPTY : log);
-        }
-
-        private Role roleWithoutAeron(Optional<ClusterMembershipRunner> joined) {
-            if (coordinator.isResyncing() || directory.resyncReason().isPresent()) {
-                return Role.RESYNCING;
-            }
-            return joined.filter(ClusterMembershipRunner::isSuspended).isPresent() ? Role.DISK_FULL : Role.STARTING;
-        }
-
-        /** A node of a new cluster stays ready for the last one to start until a leader is elected. */
-        private NodeJoinState state(RaftStatus raft) {
-            Phase phase =
-                    raft.role() == Role.LEADER ? Phase.LEADS : raft.log().lastTerm() < 0 ? Phase.READY : Phase.FOLLOWS;
-            NodeJoinState state = new NodeJoinState(
-                    settings.node(),
-                    settings.describe(),
-                    phase,
-                    phase == Phase.READY ? coordinator.state(false).journalId() : ResyncJournalFile.NO_JOURNAL,
-                    raft.term(),
-                    raft.commitPosition(),
-                    raft.log().start());
-            return raft.role() == Role.ELECTING ? state.at(raft.log()) : state;
+        public Optional<MemberList> nextMembers() {
+            return nextMembers.get().map(ClusterSettings::list);
         }
 
         @Override
-        public ResyncPinnedFiles pin() throws IOException {
-            ClusterMembershipRunner current = membership;
-            return current == null ? coordinator.pinOrigin() : current.pin();
-        }
-
-        @Override
-        public SeedStatus seedStatus() {
-            return coordinator.seedStatus();
-        }
-
-        @Override
-        public Path journal() {
-            return directory.journal();
-        }
-
-        @Override
-        public String checkFiles() {
+        public String reloadError() {
             return reloadErrors.get();
         }
 
@@ -453,25 +354,25 @@ public final class AeronAgreement implements Agreement {
         }
 
         @Override
-        public void scrub() {
-            membership().ifPresent(current -> current.scanner().request());
+        public ClusterView view() {
+            return AeronAgreement.this.view().orElseThrow();
         }
 
         @Override
-        public Optional<ClusterView> view() {
-            return AeronAgreement.this.view();
+        public boolean isClosed() {
+            return isClosed;
         }
     }
 
     private void closeMembership() {
-        ClusterMembershipRunner former;
+        Thread former;
         synchronized (this) {
-            former = membership;
+            former = thread;
         }
         if (former != null) {
-            former.close();
-            changes.close();
-            membership = null;
+            membership().ifPresent(ClusterParticipation::stop);
+            ClusterNodeThreads.join(former);
+            changes().ifPresent(MemberChangeAgent::close);
         }
     }
 
@@ -479,6 +380,7 @@ public final class AeronAgreement implements Agreement {
     @Override
     public void close() {
         isClosed = true;
+        runner.wake();
         closeMembership();
         synchronized (admitting) {
             CloseHelper.closeAll(
@@ -486,7 +388,7 @@ public final class AeronAgreement implements Agreement {
                     server,
                     peers,
                     clocks,
-                    healthMonitor,
+                    node == null ? null : node.healthMonitor(),
                     lock);
         }
     }

@@ -14,6 +14,9 @@ import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.SeedFile;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
+import io.epona.cluster.membership.LifecycleRunner;
+import io.epona.cluster.membership.NodeLifecycle;
+import io.epona.cluster.membership.NodeState;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
@@ -34,7 +37,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.agrona.CloseHelper;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,16 +73,16 @@ class ClusterJoinCoordinatorTest {
                 .forNode();
     }
 
-    private ClusterJoinCoordinator admission(int node) throws IOException {
-        return admission(node, () -> false);
+    private ClusterJoinCoordinator admit(int node) throws IOException {
+        return admit(node, Integer.MAX_VALUE);
     }
 
-    private ClusterJoinCoordinator admission(int node, BooleanSupplier isClosed) throws IOException {
-        return admission(node, isClosed, new DurableFileOperations());
+    private ClusterJoinCoordinator admit(int node, int maxRounds) throws IOException {
+        return admit(node, maxRounds, new DurableFileOperations());
     }
 
-    private ClusterJoinCoordinator admission(int node, BooleanSupplier isClosed, DurableFileOperations operations)
-            throws IOException {
+    /** Stops the node if it still waits after so many rounds. */
+    private ClusterJoinCoordinator admit(int node, int maxRounds, DurableFileOperations operations) throws IOException {
         NodeSettings settings = settings(node);
         NodeDataDirectories files = new NodeDataDirectories(
                 node, settings.directory(), directory.resolve("node" + node + "/journal"), operations);
@@ -89,7 +91,14 @@ class ClusterJoinCoordinatorTest {
         PeerStatusPoller peers = new PeerStatusPoller(settings, sockets);
         pollers.add(peers);
         NodeDiskBudget budget = new NodeDiskBudget(settings.logLength(), 1 << 20);
-        return new ClusterJoinCoordinator(settings, budget, files, peers, new ClusterNodeCounters(), isClosed);
+        LifecycleRunner runner = new LifecycleRunner();
+        NodeLifecycle lifecycle = new NodeLifecycle(runner);
+        AtomicInteger rounds = new AtomicInteger();
+        lifecycle.listen(state -> rounds.addAndGet(state == NodeState.WAITING ? 1 : 0));
+        ClusterJoinCoordinator coordinator = new ClusterJoinCoordinator(
+                lifecycle, settings, budget, files, peers, new ClusterNodeCounters(), () -> rounds.get() >= maxRounds);
+        runner.admit(coordinator);
+        return coordinator;
     }
 
     /** Starts a fake peer that reports this state and has no files to serve. */
@@ -102,7 +111,7 @@ class ClusterJoinCoordinatorTest {
     }
 
     private String refusal(int node) {
-        return assertThrows(IOException.class, () -> admission(node).run()).getMessage();
+        return assertThrows(IOException.class, () -> admit(node)).getMessage();
     }
 
     @Test
@@ -110,7 +119,7 @@ class ClusterJoinCoordinatorTest {
         open(1, state(1, Phase.READY));
         open(2, state(2, Phase.READY));
 
-        admission(0).run();
+        admit(0);
 
         assertEquals("0", Files.readString(directory.resolve("node0/cluster/node")));
     }
@@ -120,11 +129,8 @@ class ClusterJoinCoordinatorTest {
         open(1, state(1, Phase.READY));
         open(2, state(2, Phase.READY));
         Files.createDirectories(directory.resolve("node0/journal.seed"));
-        AtomicInteger rounds = new AtomicInteger();
 
-        assertThrows(
-                IOException.class,
-                () -> admission(0, () -> rounds.incrementAndGet() > 3).run());
+        assertThrows(IOException.class, () -> admit(0, 3));
 
         assertFalse(Files.exists(directory.resolve("node0/cluster/node")));
     }
@@ -150,9 +156,7 @@ class ClusterJoinCoordinatorTest {
 
         int step = 0;
         for (; crashesAt(step, data); step++) {
-            AtomicInteger rounds = new AtomicInteger();
-            ClusterJoinCoordinator restarted = admission(0, () -> rounds.incrementAndGet() > 200);
-            assertDoesNotThrow(restarted::run, "step=" + step);
+            ClusterJoinCoordinator restarted = assertDoesNotThrow(() -> admit(0, 200), "step=" + step);
 
             assertEquals(SeedStatus.Stage.MEMBER, restarted.seedStatus().stage(), "step=" + step);
             assertEquals(journalId, restarted.state(false).journalId(), "step=" + step);
@@ -178,7 +182,7 @@ class ClusterJoinCoordinatorTest {
             }
         });
         try {
-            admission(0, () -> false, crashing).run();
+            admit(0, Integer.MAX_VALUE, crashing);
             return false;
         } catch (CancellationException crash) {
             return true;
@@ -190,7 +194,7 @@ class ClusterJoinCoordinatorTest {
         Path cluster = Files.createDirectories(directory.resolve("node0/cluster"));
         Files.writeString(cluster.resolve("node"), "0");
 
-        admission(0).run();
+        admit(0);
 
         Files.writeString(cluster.resolve("node"), "2");
         assertTrue(refusal(0).contains("cluster.node=0 filesOf=2"));
@@ -232,10 +236,7 @@ class ClusterJoinCoordinatorTest {
     }
 
     private void assertWaits() {
-        AtomicInteger rounds = new AtomicInteger();
-        IOException stopped = assertThrows(
-                IOException.class,
-                () -> admission(0, () -> rounds.incrementAndGet() > 1).run());
+        IOException stopped = assertThrows(IOException.class, () -> admit(0, 1));
         assertEquals("node was stopped while it waited for the others", stopped.getMessage());
     }
 

@@ -23,6 +23,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -59,6 +60,7 @@ public final class NodeDataDirectories {
     private final Path clusterDraft;
     private final Path journalDraft;
     private final DurableFileOperations operations;
+    private final ToLongFunction<Path> freeSpace;
     private final SeedDirectory seed;
     private volatile NodeIdentityFile identity;
     private volatile NodeResyncReason reason;
@@ -69,6 +71,13 @@ public final class NodeDataDirectories {
     }
 
     public NodeDataDirectories(int node, Path cluster, Path journal, DurableFileOperations operations) {
+        this(node, cluster, journal, operations, NodeDataDirectories::freeSpaceAt);
+    }
+
+    /** @param freeSpace measures the disk of a directory, which need not exist */
+    public NodeDataDirectories(
+            int node, Path cluster, Path journal, DurableFileOperations operations, ToLongFunction<Path> freeSpace) {
+        this.freeSpace = freeSpace;
         this.operations = operations;
         this.node = node;
         this.cluster = cluster.toAbsolutePath();
@@ -139,12 +148,14 @@ public final class NodeDataDirectories {
         return Optional.ofNullable(reason);
     }
 
-    /** Completes or undoes what a crash has interrupted, and finds out whether the files are this node's own. */
+    /**
+     * Completes a replacement that a crash has interrupted, and finds out whether the files are this node's own. An
+     * unfinished draft stays if the node still needs a copy.
+     */
     public synchronized void open() throws IOException {
         if (Files.exists(clusterDraft.resolve(COMPLETE))) {
             replace();
         }
-        deleteDraft();
         if (!isMember()) {
             return;
         }
@@ -163,6 +174,9 @@ public final class NodeDataDirectories {
         }
         if (reason == null && !hasJournal() && seed.completedRun().isPresent()) {
             seed.install();
+        }
+        if (reason == null) {
+            deleteDraft();
         }
     }
 
@@ -319,10 +333,10 @@ public final class NodeDataDirectories {
 
     /** The least that is free for either directory. */
     public long usableSpace() {
-        return Math.min(usableSpace(cluster), usableSpace(journal));
+        return Math.min(freeSpace.applyAsLong(cluster), freeSpace.applyAsLong(journal));
     }
 
-    private static long usableSpace(Path directory) {
+    private static long freeSpaceAt(Path directory) {
         return (Files.exists(directory) ? directory : directory.getParent())
                 .toFile()
                 .getUsableSpace();
@@ -373,8 +387,8 @@ public final class NodeDataDirectories {
         delete(journalDraft);
     }
 
+    /** Keeps the files of an earlier draft. */
     public void createDraft() throws IOException {
-        deleteDraft();
         PrivateFileModes.createDirectories(RaftLogStartupRepair.agreement(clusterDraft));
         PrivateFileModes.createDirectories(RaftLogStartupRepair.archive(clusterDraft));
         PrivateFileModes.createDirectories(journalDraft);

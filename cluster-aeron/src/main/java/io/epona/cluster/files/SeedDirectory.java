@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * An empty node's copy of the journal from which its cluster will start. It is kept apart from the node's journal, since the origin
  * may yet serve on as a single broker. An empty file marks each segment that is verified and durable. For one thread.
  */
-public final class SeedDirectory {
+public final class SeedDirectory implements CopyTarget<SeedFile> {
     private final DurableFileOperations operations;
     private final Path journal;
     private final Path root;
@@ -45,6 +45,7 @@ public final class SeedDirectory {
     }
 
     /** Deletes the copies of all other files, and the marks of other versions. */
+    @Override
     public void retain(List<SeedFile> wanted) throws IOException {
         if (!Files.exists(files) || !Files.exists(marks)) {
             operations.createPrivate(files);
@@ -67,6 +68,7 @@ public final class SeedDirectory {
         operations.sync(directory);
     }
 
+    @Override
     public boolean has(SeedFile file) {
         return Files.exists(mark(file)) && Files.exists(path(file));
     }
@@ -80,6 +82,7 @@ public final class SeedDirectory {
     }
 
     /** Where the caller writes a file that has no mark. An earlier copy is moved there. */
+    @Override
     public Path draftOf(SeedFile file) throws IOException {
         if (Files.exists(path(file))) {
             Files.move(path(file), draft(), StandardCopyOption.REPLACE_EXISTING);
@@ -92,6 +95,7 @@ public final class SeedDirectory {
     }
 
     /** Makes the draft the durable copy of a file, and verifies it if it is a finished segment. */
+    @Override
     public void add(SeedFile file) throws IOException {
         operations.replace(draft(), path(file));
         if (file.isFinished()) {

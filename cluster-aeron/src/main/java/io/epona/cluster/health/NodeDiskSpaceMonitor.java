@@ -9,7 +9,7 @@ import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogRoom;
-import io.epona.cluster.membership.ClusterMembershipRunner;
+import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,7 @@ public final class NodeDiskSpaceMonitor {
     /** How long a full node that does not respond still bounds the backlog, so that it can return from a restart. */
     private static final long RESTART_GRACE_NS = TimeUnit.SECONDS.toNanos(60);
 
+    private final NanoClock clock;
     private final NodeSettings settings;
     private final NodeDiskBudget budget;
     private final NodeDataDirectories directory;
@@ -47,12 +49,13 @@ public final class NodeDiskSpaceMonitor {
 
     private record LastFull(NodeDisk disk, long seenNs) {}
 
-    NodeDiskSpaceMonitor(NodeSettings settings, NodeDiskBudget budget, NodeDataDirectories directory) {
+    NodeDiskSpaceMonitor(NodeSettings settings, NodeDiskBudget budget, NodeDataDirectories directory, NanoClock clock) {
+        this.clock = clock;
         this.settings = settings;
         this.budget = budget;
         this.directory = directory;
         members = settings.memberList();
-        compaction = new CompactionAllowance(members.size(), System.nanoTime());
+        compaction = new CompactionAllowance(members.size(), clock.nanoTime());
     }
 
     /** This node, as the leader, has proposed a batch of this many bytes. */
@@ -80,7 +83,7 @@ public final class NodeDiskSpaceMonitor {
      * waited long enough for that member. Its copies must not use up the allowance for sends either.
      */
     public boolean hasLogRoomForCopies() {
-        return compaction.permits(proposed.get(), System.nanoTime()) && allowance.permitsCopies(proposed.get());
+        return compaction.permits(proposed.get(), clock.nanoTime()) && allowance.permitsCopies(proposed.get());
     }
 
     /** See {@link NodeDisk#usage}. */
@@ -95,14 +98,14 @@ public final class NodeDiskSpaceMonitor {
 
     /** Begins a round. */
     ClusterNodeHealth measure(
-            Optional<ClusterMembershipRunner> membership, Map<String, Integer> commonSettings, String reloadError) {
+            Optional<ClusterParticipation> membership, Map<String, Integer> commonSettings, String reloadError) {
         // A peer's report is from its own last round.
         proposedAtRoundBefore = proposedAtRound;
         proposedAtRound = proposed.get();
         long free = directory.usableSpace();
         // If the journal cannot write, report no usable space, so that the node counts as full. A resync could still
         // use the free space, so it is added to the usage below.
-        long usable = membership.filter(ClusterMembershipRunner::isOutOfSpace).isPresent() ? 0 : free;
+        long usable = membership.filter(ClusterParticipation::isOutOfSpace).isPresent() ? 0 : free;
         isFull = usable < (isFull ? budget.roomAgain() : budget.reserve());
         boolean isOut =
                 isSuspended || membership.isEmpty() || directory.resyncReason().isPresent();
@@ -116,7 +119,7 @@ public final class NodeDiskSpaceMonitor {
 
     /** @param reports of the others, with their disk usage if this node {@link #isSuspended} */
     void run(
-            ClusterMembershipRunner membership,
+            ClusterParticipation membership,
             NodeStatusReport report,
             List<NodeStatusReport> reports,
             ClusterView view) {
@@ -135,7 +138,7 @@ public final class NodeDiskSpaceMonitor {
         membership.limitLog(room);
         // Compaction may use half of the Raft log that is kept for lagging members. The other half is for the clients'
         // writes.
-        compaction.update(own, disks, room.catchUpLength() / 2, proposedAtRound, System.nanoTime());
+        compaction.update(own, disks, room.catchUpLength() / 2, proposedAtRound, clock.nanoTime());
         long leaderUsage = PeerStatusPoller.leader(reports)
                 .map(leader -> leader.details().diskUsage())
                 .orElse(0L);
@@ -154,7 +157,7 @@ public final class NodeDiskSpaceMonitor {
     private void follow(MemberList next) {
         if (!next.equals(members)) {
             lastFull.keySet().removeIf(node -> !next.has(node, members.address(node)));
-            compaction = new CompactionAllowance(next.size(), System.nanoTime());
+            compaction = new CompactionAllowance(next.size(), clock.nanoTime());
             members = next;
         }
     }
@@ -164,7 +167,7 @@ public final class NodeDiskSpaceMonitor {
     }
 
     private List<NodeDisk> absentFull(ClusterDiskRule rule) {
-        long nowNs = System.nanoTime();
+        long nowNs = clock.nanoTime();
         rule.disks().forEach(disk -> lastFull.remove(disk.node()));
         lastFull.values().removeIf(last -> nowNs - last.seenNs() > RESTART_GRACE_NS);
         List<NodeDisk> absent = lastFull.values().stream().map(LastFull::disk).toList();

@@ -11,7 +11,7 @@ import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.ClockOffsetMonitor;
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.cluster.membership.ClusterMembershipRunner;
+import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.membership.MemberListGuard;
 import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.NodeStatusReport;
@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +38,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
     private final NodeDataDirectories directory;
     private final PeerStatusPoller peers;
     private final Node node;
+    private final NanoClock clock;
     private final Supplier<Map<String, Integer>> commonSettings;
     private final Thread thread = ClusterNodeThreads.daemon("epona-cluster-watch", this::run);
     private final NodeDiskSpaceMonitor disk;
@@ -54,7 +56,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
     /** The node that is watched. Any thread. */
     public interface Node {
         /** Empty while it waits for its admission or opens its journal. */
-        Optional<ClusterMembershipRunner> membership();
+        Optional<ClusterParticipation> membership();
 
         NodeStatusReport report(NodeStatusReport.Query query) throws IOException;
 
@@ -71,15 +73,17 @@ public final class PeerHealthMonitor implements AutoCloseable {
             NodeDataDirectories directory,
             PeerStatusPoller peers,
             Node node,
-            Supplier<Map<String, Integer>> commonSettings) {
+            Supplier<Map<String, Integer>> commonSettings,
+            NanoClock clock) {
         this.settings = settings;
         this.directory = directory;
         this.peers = peers;
         this.node = node;
+        this.clock = clock;
         this.commonSettings = commonSettings;
-        disk = new NodeDiskSpaceMonitor(settings, budget, directory);
-        checks = new ReplicaConsistencyChecker(settings, directory);
-        memberList = new MemberListGuard(settings, directory, peers);
+        disk = new NodeDiskSpaceMonitor(settings, budget, directory, clock);
+        checks = new ReplicaConsistencyChecker(settings, directory, clock);
+        memberList = new MemberListGuard(settings, directory, peers, clock);
         formats = new FormatVersionNegotiator(settings);
         preference = new PreferredLeaderRule(settings.preferredLeaders(), settings.handoverDelayMs());
     }
@@ -120,11 +124,12 @@ public final class PeerHealthMonitor implements AutoCloseable {
         }
     }
 
-    private void round() throws IOException {
+    /** Polls the others, and acts. Called by its thread, or by a simulation in its place. */
+    public void round() throws IOException {
         health = disk.measure(node.membership(), preference.advertise(commonSettings.get()), node.checkFiles());
         alarm = directory.alarm();
         Membership members = settings.membership().current();
-        Optional<ClusterMembershipRunner> current = node.membership();
+        Optional<ClusterParticipation> current = node.membership();
         LastCommittedJournalBatch lastCommitted =
                 current.map(membership -> membership.member().head()).orElse(LastCommittedJournalBatch.START);
         long lastTerm = current.map(membership -> membership
@@ -146,14 +151,14 @@ public final class PeerHealthMonitor implements AutoCloseable {
         if (current.isEmpty() || !current.equals(node.membership()) || isClosed) {
             return;
         }
-        ClusterMembershipRunner membership = current.get();
+        ClusterParticipation membership = current.get();
         if (own.role() == Role.LEADER && membership.member().activeEffectsVersion() < EffectsSchemaVersions.SUPPORTED) {
             membership.member().onCommonEffectsVersion(formats.commonVersion(reports));
         }
         List<ClusterNodeHealth> healths =
                 reports.stream().map(NodeStatusReport::health).toList();
-        if (clockOffset.run(view, System.nanoTime())
-                || preference.run(view, healths, members.isChanging(), System.nanoTime())) {
+        if (clockOffset.run(view, clock.nanoTime())
+                || preference.run(view, healths, members.isChanging(), clock.nanoTime())) {
             membership.stepDown();
         }
         disk.run(membership, own, reports, view);
@@ -165,7 +170,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
     }
 
     private void checkConfiguredList(
-            ClusterMembershipRunner membership, NodeStatusReport own, List<NodeStatusReport> reports)
+            ClusterParticipation membership, NodeStatusReport own, List<NodeStatusReport> reports)
             throws IOException {
         MemberListGuard.recordOnceProven(directory, own, reports);
         if (memberList.learnLaterList(reports)) {

@@ -8,7 +8,7 @@ import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
-import io.epona.cluster.membership.ClusterMembershipRunner;
+import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.raft.RaftStatus;
@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,25 +30,29 @@ final class ReplicaConsistencyChecker {
     /** Two nodes that find damage at the same moment must not both leave. */
     private static final long TURN_NS = TimeUnit.SECONDS.toNanos(2);
 
+    private final NanoClock clock;
     private final NodeSettings settings;
     private final NodeDataDirectories directory;
     private final ProgressWatchdog watchdog;
-    private long sparedSinceNs = System.nanoTime();
-    private long steppedDownNs = System.nanoTime();
+    private long sparedSinceNs;
+    private long steppedDownNs;
     private RaftStatus lastStatus;
     private int silentRounds;
 
-    ReplicaConsistencyChecker(NodeSettings settings, NodeDataDirectories directory) {
+    ReplicaConsistencyChecker(NodeSettings settings, NodeDataDirectories directory, NanoClock clock) {
+        this.clock = clock;
         this.settings = settings;
         this.directory = directory;
+        sparedSinceNs = clock.nanoTime();
+        steppedDownNs = clock.nanoTime();
         long stallMs = Math.max(MIN_STALL_MS, (long) STALL_HEARTBEATS * settings.heartbeatTimeoutMs());
         long stallNs = TimeUnit.MILLISECONDS.toNanos(stallMs) + settings.node() * TURN_NS;
-        watchdog = new ProgressWatchdog(stallNs, System.nanoTime());
+        watchdog = new ProgressWatchdog(stallNs, clock.nanoTime());
     }
 
     /** @param lastCommitted as it was when the reports were asked for */
     void run(
-            ClusterMembershipRunner membership,
+            ClusterParticipation membership,
             LastCommittedJournalBatch lastCommitted,
             List<NodeStatusReport> reports,
             ClusterView view) {
@@ -56,7 +61,7 @@ final class ReplicaConsistencyChecker {
             ClusterJoinCoordinator.foreignMembers(settings, directory, reports);
             if (status.isPresent()) {
                 watchRaftThread(membership, status.get());
-                ClusterMembershipRunner.requireCommitted(lastCommitted, reports);
+                ClusterParticipation.requireCommitted(lastCommitted, reports);
                 requireReachableLog(status.get(), reports);
                 repairLatentDamage(membership, view);
             }
@@ -75,7 +80,7 @@ final class ReplicaConsistencyChecker {
      * Some of Aeron's waits have no deadline. A leader that hangs in one keeps its clients from the next leader. Rounds are counted
      * instead of time, which also passes while the process is paused.
      */
-    private void watchRaftThread(ClusterMembershipRunner membership, RaftStatus status) {
+    private void watchRaftThread(ClusterParticipation membership, RaftStatus status) {
         silentRounds = status == lastStatus && !membership.isApplying() ? silentRounds + 1 : 0;
         lastStatus = status;
         long limitMs = Math.max(MIN_SILENCE_MS, 2L * settings.heartbeatTimeoutMs());
@@ -108,8 +113,8 @@ final class ReplicaConsistencyChecker {
         }
     }
 
-    private void repairLatentDamage(ClusterMembershipRunner membership, ClusterView view) {
-        long nowNs = System.nanoTime();
+    private void repairLatentDamage(ClusterParticipation membership, ClusterView view) {
+        long nowNs = clock.nanoTime();
         Optional<NodeResyncRequiredException> damage = membership.scanner().damage();
         if (damage.isEmpty() || !view.canStop(view.node())) {
             sparedSinceNs = nowNs;
@@ -129,11 +134,11 @@ final class ReplicaConsistencyChecker {
     }
 
     private void watchProgress(
-            ClusterMembershipRunner membership, Optional<RaftStatus> status, List<NodeStatusReport> reports) {
+            ClusterParticipation membership, Optional<RaftStatus> status, List<NodeStatusReport> reports) {
         long position = Math.max(
                 membership.logPosition(), status.map(own -> own.log().end()).orElse(0L));
         ProgressWatchdog.Action action =
-                watchdog.check(condition(membership, status, reports), position, System.nanoTime());
+                watchdog.check(condition(membership, status, reports), position, clock.nanoTime());
         if (action == ProgressWatchdog.Action.RESYNC) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.LEFT_BEHIND, "node cannot catch up: logEnd=" + position);
@@ -147,7 +152,7 @@ final class ReplicaConsistencyChecker {
     }
 
     private ProgressWatchdog.Condition condition(
-            ClusterMembershipRunner membership, Optional<RaftStatus> status, List<NodeStatusReport> reports) {
+            ClusterParticipation membership, Optional<RaftStatus> status, List<NodeStatusReport> reports) {
         if (status.filter(own -> own.role().isHealthy()).isPresent()) {
             return ProgressWatchdog.Condition.HEALTHY;
         } else if (membership.isApplying() || membership.isSuspended()) {

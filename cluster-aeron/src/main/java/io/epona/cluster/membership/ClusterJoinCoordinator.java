@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,9 +39,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when a node may start Aeron: at once if its own files are sound, or after a {@link Resync} if they are lost
  * or unfit. If no node has participated before, the cluster is new, and all nodes start together. A {@link
- * MemberListGuard} holds back a node whose member list has changed. Not thread-safe, except where stated.
+ * MemberListGuard} holds back a node whose member list has changed. These are the steps of the {@link NodeLifecycle}
+ * up to {@link NodeState#ADMITTED}. Not thread-safe, except where stated.
  */
-public final class ClusterJoinCoordinator {
+public final class ClusterJoinCoordinator implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterJoinCoordinator.class);
     private static final long NEW_CLUSTER_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
@@ -51,6 +51,12 @@ public final class ClusterJoinCoordinator {
     /** An empty node asks silent members for their membership in every so many rounds. */
     private static final int MEMBERSHIP_ROUNDS = 20;
 
+    private static final String LACK_OF_LEADER =
+            "node waits, since it has no data of its own to trust and others have: a majority of them must serve"
+                    + " before it may join; if a majority has lost its data, recover from the"
+                    + " node that epona cluster inspect shows to have the most, with epona cluster detach";
+
+    private final NodeLifecycle lifecycle;
     private final NodeSettings settings;
     private final NodeDataDirectories directory;
     private final PeerStatusPoller peers;
@@ -58,9 +64,10 @@ public final class ClusterJoinCoordinator {
     private final Seeding seeding;
     private final MemberListGuard memberList;
     private final BooleanSupplier isClosed;
-    private final long startNs = System.nanoTime();
+    private final long startNs;
     private final ChangedConditionLogger waiting = new ChangedConditionLogger();
     private Map<MemberEndpoints, MembershipReport> memberships = Map.of();
+    private int round;
     private volatile Phase phase;
     private volatile long journalId;
     private volatile boolean isResyncing;
@@ -71,6 +78,7 @@ public final class ClusterJoinCoordinator {
     private volatile RaftLogExtent copy;
 
     public ClusterJoinCoordinator(
+            NodeLifecycle lifecycle,
             NodeSettings settings,
             NodeDiskBudget budget,
             NodeDataDirectories directory,
@@ -78,19 +86,22 @@ public final class ClusterJoinCoordinator {
             ClusterNodeCounters counters,
             BooleanSupplier isClosed)
             throws IOException {
+        this.lifecycle = lifecycle;
         this.settings = settings;
         this.directory = directory;
         this.peers = peers;
         this.isClosed = isClosed;
-        resync = new Resync(settings, budget, directory, peers, counters, isClosed);
-        memberList = new MemberListGuard(settings, directory, peers);
-        seeding = new Seeding(settings, directory, peers, counters, isClosed);
+        startNs = lifecycle.nowNs();
+        resync = new Resync(lifecycle, settings, budget, directory, peers, counters, isClosed);
+        memberList = new MemberListGuard(settings, directory, peers, lifecycle::nowNs);
+        seeding = new Seeding(lifecycle, settings, directory, peers, counters, isClosed);
         isClaimed = directory.isMember();
         loadMembership();
         phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
         // Read the journal's id before any peer can ask for this node's state. Otherwise the peers would start a new
         // cluster without this journal.
         journalId = directory.originJournalId();
+        lifecycle.after(0, this::poll);
     }
 
     private void loadMembership() throws IOException {
@@ -158,30 +169,79 @@ public final class ClusterJoinCoordinator {
                 new ResyncPinnedJournal(ResyncJournalFile.ofJournal(directory.journal(), Long.MAX_VALUE), () -> true));
     }
 
-    /** Blocks until the node may start. */
-    public void run() throws IOException {
-        for (int round = 0; !isClosed.getAsBoolean(); round++) {
-            boolean isMember = directory.isMember();
-            List<NodeStatusReport> others = peers.poll(NodeStatusReport.Query.NONE);
-            boolean isNewCluster = !isMember
-                    && !hasCommittedMembers()
-                    && others.stream().noneMatch(other -> other.state().phase().hasPast());
-            // A node with sound files need not ask before it starts: the others do not hear it if it has missed a
-            // change.
-            boolean isSound = round == 0 && isMember && directory.resyncReason().isEmpty();
-            if ((isNewCluster ? mayHaveMissedChange(others, round) : !isSound) && learnMembership()) {
-                continue;
-            }
-            checkMembers(others, isMember);
-            if (isNewCluster ? mayBootstrap(others) : mayRejoin(others, isMember)) {
-                seeding.end();
-                phase = isNewCluster ? Phase.READY : Phase.FOLLOWS;
-                isResyncing = false;
-                return;
-            }
-            LockSupport.parkNanos(isNewCluster ? NEW_CLUSTER_PAUSE_NS : PAUSE_NS);
+    /** Whether the node may open its journal. */
+    public boolean isAdmitted() {
+        return lifecycle.state() == NodeState.ADMITTED;
+    }
+
+    /**
+     * One duty cycle. Returns how many nanoseconds the next may wait for a wake-up.
+     *
+     * @throws IOException if the node can never join, or was stopped
+     */
+    public long doWork() throws IOException {
+        if (isClosed.getAsBoolean()) {
+            throw new IOException("node was stopped while it waited for the others");
         }
-        throw new IOException("node was stopped while it waited for the others");
+        return Math.min(lifecycle.doWork(), PAUSE_NS);
+    }
+
+    private void poll() {
+        lifecycle.enter(NodeState.POLLING);
+        lifecycle.start(() -> peers.poll(NodeStatusReport.Query.NONE), this::onReports);
+    }
+
+    private void pollAgain(long pauseNs) {
+        lifecycle.enter(NodeState.WAITING);
+        round++;
+        lifecycle.after(pauseNs, this::poll);
+    }
+
+    private void onReports(List<NodeStatusReport> others) throws IOException {
+        boolean isNewCluster = !directory.isMember()
+                && !hasCommittedMembers()
+                && others.stream().noneMatch(other -> other.state().phase().hasPast());
+        // A node with sound files need not ask before it starts: the others do not hear it if it has missed a change.
+        if (isNewCluster ? !mayHaveMissedChange(others) : round == 0 && hasSoundFiles()) {
+            check(others, isNewCluster);
+            return;
+        }
+        lifecycle.start(peers::pollMemberships, reports -> {
+            if (learnMembership(reports)) {
+                pollAgain(0);
+            } else {
+                check(others, isNewCluster);
+            }
+        });
+    }
+
+    private boolean hasSoundFiles() {
+        return directory.isMember() && directory.resyncReason().isEmpty();
+    }
+
+    private void check(List<NodeStatusReport> others, boolean isNewCluster) throws IOException {
+        lifecycle.enter(NodeState.CHECKING);
+        checkMembers(others, directory.isMember());
+        if (!isNewCluster) {
+            rejoin(others);
+        } else if (journalId == ResyncJournalFile.NO_JOURNAL) {
+            seeding.follow(others, outcome -> onSeeding(outcome, others));
+        } else {
+            bootstrapTogether(others);
+        }
+    }
+
+    private void admit(Phase next) {
+        lifecycle.execute(this::deleteUnusedCopies, () -> {
+            phase = next;
+            isResyncing = false;
+            lifecycle.enter(NodeState.ADMITTED);
+        });
+    }
+
+    private void deleteUnusedCopies() throws IOException {
+        seeding.end();
+        directory.deleteDraft();
     }
 
     private boolean hasCommittedMembers() {
@@ -189,7 +249,7 @@ public final class ClusterJoinCoordinator {
     }
 
     /** With encryption, the members report only their membership to a former one, so they seem to be down. */
-    private boolean mayHaveMissedChange(List<NodeStatusReport> others, int round) {
+    private boolean mayHaveMissedChange(List<NodeStatusReport> others) {
         return others.stream().anyMatch(this::hasOtherList)
                 || others.size() < settings.members().size() - 1 && round % MEMBERSHIP_ROUNDS == 0;
     }
@@ -199,42 +259,36 @@ public final class ClusterJoinCoordinator {
     }
 
     /** Returns whether another node had a later version. */
-    private boolean learnMembership() throws IOException {
+    private boolean learnMembership(Map<MemberEndpoints, MembershipReport> reports) throws IOException {
         Membership known = settings.membership().current();
-        memberships = peers.pollMemberships();
+        memberships = reports;
         Membership latest = MemberAdmission.latest(known, directory.clusterId(), memberships.values());
         settings.membership().adopt(latest);
         return latest.version() > known.version();
     }
 
-    /** Whether the member list lets the node go on to start Aeron, or to resync. */
-    private boolean isAdmitted(List<NodeStatusReport> others) throws IOException {
-        if (!hasCommittedMembers()) {
-            return memberList.permitsStart(others);
-        }
+    private void followMembership(List<NodeStatusReport> others) throws IOException {
         Membership current = settings.membership().current();
-        inspectCopy();
         MemberAdmission admission = MemberAdmission.of(
                 current, settings.node(), settings.own(), memberList.raftState(), copyEnd(), memberships);
         switch (admission) {
+            case PROCEED -> proceed(others);
             case EXIT -> throw MemberAdmission.removal(settings);
-            case LINGER -> report("node is no member of the cluster, and exits once a quorum confirms that", others);
-            case AWAIT_STEP -> report("node waits to become a member; epona cluster status says for what", others);
-            case COPY_AGAIN -> {
-                resync.refresh(copy);
-                copy = null;
-            }
-            case AWAIT_LEADER -> reportLackOfLeader(others);
-            default -> {}
+            case LINGER -> await("node is no member of the cluster, and exits once a quorum confirms that", others);
+            case AWAIT_STEP -> await("node waits to become a member; epona cluster status says for what", others);
+            case AWAIT_LEADER -> await(LACK_OF_LEADER, others);
+            case COPY_AGAIN -> resync.refresh(copy, this::onRefreshed);
+            default -> throw new IllegalStateException("unknown admission: admission=" + admission);
         }
-        return admission == MemberAdmission.PROCEED;
+    }
+
+    private void onRefreshed() {
+        copy = null;
+        pollAgain(PAUSE_NS);
     }
 
     private void inspectCopy() throws IOException {
-        if (copy == null
-                && !settings.isVoter()
-                && directory.isMember()
-                && directory.resyncReason().isEmpty()) {
+        if (copy == null && !settings.isVoter() && hasSoundFiles()) {
             try {
                 copy = new RaftLogStartupRepair(settings.directory()).inspect();
             } catch (NodeResyncRequiredException e) {
@@ -284,91 +338,127 @@ public final class ClusterJoinCoordinator {
         return strangers.stream().filter(NodeStatusReport::isParticipating).toList();
     }
 
-    private boolean mayRejoin(List<NodeStatusReport> others, boolean isMember) throws IOException {
-        if (!isMember && journalId != ResyncJournalFile.NO_JOURNAL) {
+    private void rejoin(List<NodeStatusReport> others) throws IOException {
+        if (!directory.isMember() && journalId != ResyncJournalFile.NO_JOURNAL) {
             throw new IOException("this directory has the messages of a broker that is no part of the cluster;"
                     + " start the node with an empty one: cluster.node=" + settings.node());
         }
         List<NodeStatusReport> strangers = foreignMembers(settings, directory, others);
         if (!strangers.isEmpty()) {
-            report("node waits, since node " + strangers.get(0).node() + " has the data of another cluster", others);
-            return false;
-        } else if (!isAdmitted(others)) {
-            return false;
-        } else if (isMember && directory.resyncReason().isEmpty()) {
-            return true;
+            await("node waits, since node " + strangers.get(0).node() + " has the data of another cluster", others);
+        } else if (hasCommittedMembers()) {
+            lifecycle.execute(this::inspectCopy, () -> followMembership(others));
+        } else {
+            lifecycle.start(() -> memberList.permitsStart(others), isPermitted -> {
+                if (isPermitted) {
+                    proceed(others);
+                } else {
+                    pollAgain(PAUSE_NS);
+                }
+            });
+        }
+    }
+
+    /** The member list lets the node go on to start Aeron, or to resync. */
+    private void proceed(List<NodeStatusReport> others) throws IOException {
+        if (hasSoundFiles()) {
+            admit(Phase.FOLLOWS);
+            return;
         }
         isResyncing = true;
-        if (PeerStatusPoller.leader(others).isPresent()) {
+        boolean hasLeader = PeerStatusPoller.leader(others).isPresent();
+        if (hasLeader) {
             seeding.end();
         }
-        if (resync.attempt(others)) {
-            phase = Phase.FOLLOWS;
-            isResyncing = false;
-            return settings.isVoter();
-        } else if (PeerStatusPoller.leader(others).isEmpty()) {
-            reportLackOfLeader(others);
-        }
-        return false;
-    }
-
-    private void reportLackOfLeader(List<NodeStatusReport> others) {
-        report(
-                "node waits, since it has no data of its own to trust and others have: a majority of them must serve"
-                        + " before it may join; if a majority has lost its data, recover from the"
-                        + " node that epona cluster inspect shows to have the most, with epona cluster detach",
-                others);
-    }
-
-    private boolean mayBootstrap(List<NodeStatusReport> others) throws IOException {
-        Seeding.Outcome outcome =
-                journalId == ResyncJournalFile.NO_JOURNAL ? seeding.follow(others) : Seeding.Outcome.UNUSED;
-        switch (outcome) {
-            case UNUSED -> {
-                return mayBootstrapTogether(others);
+        resync.attempt(others, isFit -> {
+            if (isFit) {
+                onResynced();
+            } else if (hasLeader) {
+                pollAgain(PAUSE_NS);
+            } else {
+                await(LACK_OF_LEADER, others);
             }
+        });
+    }
+
+    private void onResynced() {
+        phase = Phase.FOLLOWS;
+        isResyncing = false;
+        if (settings.isVoter()) {
+            admit(Phase.FOLLOWS);
+        } else {
+            pollAgain(PAUSE_NS);
+        }
+    }
+
+    private void onSeeding(Seeding.Outcome outcome, List<NodeStatusReport> others) throws IOException {
+        switch (outcome) {
+            case UNUSED -> bootstrapTogether(others);
             case INSTALLED -> {
                 onClaimed();
                 journalId = ResyncJournalFile.journalId(directory.journal());
+                admit(Phase.READY);
             }
-            case ORIGIN_MISSING -> report("node waits for the broker whose journal it has copied", others);
-            case COPY_LOST -> reportLackOfLeader(others);
-            default -> phase = Phase.NEW;
+            case ORIGIN_MISSING -> awaitNewCluster("node waits for the broker whose journal it has copied", others);
+            case COPY_LOST -> awaitNewCluster(LACK_OF_LEADER, others);
+            default -> {
+                phase = Phase.NEW;
+                pollAgain(NEW_CLUSTER_PAUSE_NS);
+            }
         }
-        return outcome == Seeding.Outcome.INSTALLED;
     }
 
-    private boolean mayBootstrapTogether(List<NodeStatusReport> others) throws IOException {
+    private void bootstrapTogether(List<NodeStatusReport> others) throws IOException {
+        Optional<NodeStatusReport> origin = Seeding.origin(others);
         if (others.size() < settings.members().size() - 1) {
-            report(
+            awaitNewCluster(
                     journalId == ResyncJournalFile.NO_JOURNAL
                             ? "node waits, since it has no data: it may begin with all others, or while a majority of them serves"
                             : "node waits for all others, to start a new cluster with its messages",
                     others);
-            return false;
-        }
-        Optional<NodeStatusReport> origin = Seeding.origin(others);
-        if (origin.isPresent() && journalId == ResyncJournalFile.NO_JOURNAL) {
-            if (origin.get().state().phase() != Phase.READY || !resync.copyOrigin(origin.get())) {
-                return false;
-            }
-            journalId = ResyncJournalFile.journalId(directory.journal());
+        } else if (origin.isPresent() && journalId == ResyncJournalFile.NO_JOURNAL) {
+            copyOrigin(origin.get(), others);
         } else if (origin.isPresent() && origin.get().state().journalId() != journalId) {
             throw new IOException(
                     "nodes have the messages of different brokers, at most one may have some: cluster.node="
                             + settings.node() + " other=" + origin.get().node());
         } else if (phase == Phase.NEW && journalId != ResyncJournalFile.NO_JOURNAL) {
-            restartHistory();
+            lifecycle.execute(this::restartHistory, () -> becomeReady(others));
+        } else {
+            becomeReady(others);
         }
+    }
+
+    private void copyOrigin(NodeStatusReport origin, List<NodeStatusReport> others) {
+        if (origin.state().phase() != Phase.READY) {
+            pollAgain(NEW_CLUSTER_PAUSE_NS);
+            return;
+        }
+        resync.copyOrigin(origin, isCopied -> {
+            if (isCopied) {
+                journalId = ResyncJournalFile.journalId(directory.journal());
+                becomeReady(others);
+            } else {
+                pollAgain(NEW_CLUSTER_PAUSE_NS);
+            }
+        });
+    }
+
+    /** The node starts only on reports that it has asked for while it was ready itself. */
+    private void becomeReady(List<NodeStatusReport> others) {
         isOrigin = journalId != ResyncJournalFile.NO_JOURNAL;
-        boolean areReady = phase == Phase.READY && others.stream().allMatch(this::isReady);
+        boolean wasReady = phase == Phase.READY;
         phase = Phase.READY;
-        if (areReady) {
-            isOrigin = false;
-            directory.claimForNewCluster();
-            onClaimed();
-        }
-        return areReady;
+        lifecycle.start(() -> wasReady && others.stream().allMatch(this::isReady), areReady -> {
+            if (areReady) {
+                isOrigin = false;
+                directory.claimForNewCluster();
+                onClaimed();
+                admit(Phase.READY);
+            } else {
+                pollAgain(NEW_CLUSTER_PAUSE_NS);
+            }
+        });
     }
 
     private boolean isReady(NodeStatusReport other) {
@@ -390,9 +480,25 @@ public final class ClusterJoinCoordinator {
         }
     }
 
+    private void await(String reason, List<NodeStatusReport> others) {
+        report(reason, others);
+        pollAgain(PAUSE_NS);
+    }
+
+    private void awaitNewCluster(String reason, List<NodeStatusReport> others) {
+        report(reason, others);
+        pollAgain(NEW_CLUSTER_PAUSE_NS);
+    }
+
     private void report(String what, List<NodeStatusReport> others) {
-        if (System.nanoTime() - startNs >= QUIET_NS && waiting.isDue(what + peers.missing())) {
+        if (lifecycle.nowNs() - startNs >= QUIET_NS && waiting.isDue(what + peers.missing())) {
             LOGGER.warn("{}: answering={} missing={}", what, others.size(), peers.missing());
         }
+    }
+
+    /** Ends a copy that is under way, once no job is running. The reports stay available. */
+    @Override
+    public void close() {
+        resync.close();
     }
 }

@@ -37,7 +37,7 @@ public final class MemberChangeAgent implements AutoCloseable {
 
     private final NodeSettings settings;
     private final PeerStatusPoller peers;
-    private final ClusterMembershipRunner runner;
+    private final ClusterParticipation participation;
     private final Supplier<ClusterView> views;
     private final Supplier<MembershipReport> ownReports;
     private final Thread thread = ClusterNodeThreads.daemon("epona-members", this::run);
@@ -53,12 +53,12 @@ public final class MemberChangeAgent implements AutoCloseable {
     public MemberChangeAgent(
             NodeSettings settings,
             PeerStatusPoller peers,
-            ClusterMembershipRunner runner,
+            ClusterParticipation participation,
             Supplier<ClusterView> views,
             Supplier<MembershipReport> ownReports) {
         this.settings = settings;
         this.peers = peers;
-        this.runner = runner;
+        this.participation = participation;
         this.views = views;
         this.ownReports = ownReports;
     }
@@ -99,7 +99,7 @@ public final class MemberChangeAgent implements AutoCloseable {
         if (rejection.isPresent()) {
             throw new IllegalStateException(rejection.get());
         }
-        requested = rule.begin(wanted, runner.member().head().clusterId());
+        requested = rule.begin(wanted, participation.member().head().clusterId());
         wake();
         return true;
     }
@@ -113,7 +113,7 @@ public final class MemberChangeAgent implements AutoCloseable {
     }
 
     private Role role() {
-        return runner.status().map(RaftStatus::role).orElse(Role.STARTING);
+        return participation.status().map(RaftStatus::role).orElse(Role.STARTING);
     }
 
     private static MemberChangeRule rule(Membership current, ClusterView view) {
@@ -139,7 +139,8 @@ public final class MemberChangeAgent implements AutoCloseable {
         }
     }
 
-    private void round() throws IOException {
+    /** Polls the others if there is a reason, and acts. Called by its thread, or by a simulation in its place. */
+    public void round() throws IOException {
         Membership current = settings.membership().current();
         boolean isDriving = pendingRequest(current) != null || role() == Role.LEADER && current.isChanging();
         if (!isDriving) {
@@ -152,7 +153,7 @@ public final class MemberChangeAgent implements AutoCloseable {
         polledVersion = current.version();
         Map<MemberEndpoints, MembershipReport> reports = new HashMap<>(peers.pollMemberships());
         settings.membership()
-                .adopt(MemberAdmission.latest(current, runner.member().head().clusterId(), reports.values()));
+                .adopt(MemberAdmission.latest(current, participation.member().head().clusterId(), reports.values()));
         MembershipReport own = ownReports.get();
         MemberAdmission admission = MemberAdmission.of(
                 own.membership(),
@@ -162,9 +163,9 @@ public final class MemberChangeAgent implements AutoCloseable {
                 own.storage().copyEnd(),
                 reports);
         if (admission == MemberAdmission.EXIT) {
-            runner.fail(MemberAdmission.removal(settings));
+            participation.fail(MemberAdmission.removal(settings));
         } else if (admission == MemberAdmission.COPY_AGAIN) {
-            runner.resync(new NodeResyncRequiredException(
+            participation.resync(new NodeResyncRequiredException(
                     NodeResyncReason.LEFT_BEHIND, "node is added again, and its log is too old"));
         } else if (isDriving && own.membership().equals(current)) {
             reports.put(settings.own(), own);
@@ -178,16 +179,14 @@ public final class MemberChangeAgent implements AutoCloseable {
             return;
         }
         Map<MemberEndpoints, ReplicationStatus> replication = peers.replication();
-        runner.status()
-                .map(own -> own.replication(settings.node(), peers::echoesProbes))
-                .ifPresent(own -> replication.put(settings.own(), own));
+        participation.replication().ifPresent(own -> replication.put(settings.own(), own));
         MemberChangeRule.Step step = rule(current, views.get()).next(request, reports, replication);
         waitReason = step instanceof MemberChangeRule.Wait wait ? wait.reason() : "";
         if (step instanceof MemberChangeRule.Propose propose) {
-            runner.propose(propose.next());
+            participation.propose(propose.next());
         } else if (step instanceof MemberChangeRule.StepDown) {
             LOGGER.info("leader steps down, since it is to be replaced: node={}", settings.node());
-            runner.stepDown();
+            participation.stepDown();
         } else if (conditions.isDue(waitReason)) {
             LOGGER.info("change of the members waits: {}", waitReason);
         }

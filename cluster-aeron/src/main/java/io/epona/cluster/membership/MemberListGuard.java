@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +41,8 @@ public final class MemberListGuard {
     private final MemberList configured;
     private final NodeDataDirectories directory;
     private final PeerStatusPoller peers;
-    private final long startNs = System.nanoTime();
+    private final NanoClock clock;
+    private final long startNs;
     private final ChangedConditionLogger waiting = new ChangedConditionLogger();
 
     /** Null unless the node waits, and can trust its files. */
@@ -48,10 +50,12 @@ public final class MemberListGuard {
 
     private record RaftFiles(RaftLogExtent log, long vote) {}
 
-    public MemberListGuard(NodeSettings settings, NodeDataDirectories directory, PeerStatusPoller peers) {
+    public MemberListGuard(NodeSettings settings, NodeDataDirectories directory, PeerStatusPoller peers, NanoClock clock) {
         this.settings = settings;
         this.directory = directory;
         this.peers = peers;
+        this.clock = clock;
+        startNs = clock.nanoTime();
         configured = settings.memberList();
     }
 
@@ -89,7 +93,7 @@ public final class MemberListGuard {
         return reason.get() == NodeResyncReason.RESTORED ? RaftState.COPY : RaftState.LOST;
     }
 
-    /** Whether the node may go on to start Aeron, or to resync. */
+    /** Whether the node may go on to start Aeron, or to resync. May block while it asks the others. */
     boolean permitsStart(List<NodeStatusReport> others) throws IOException {
         if (!directory.isMember()) {
             return inherit(others);
@@ -237,7 +241,7 @@ public final class MemberListGuard {
     }
 
     private void logWait(String reason, Object recorded) {
-        if (System.nanoTime() - startNs >= QUIET_NS && waiting.isDue(reason)) {
+        if (clock.nanoTime() - startNs >= QUIET_NS && waiting.isDue(reason)) {
             LOGGER.warn(
                     "node waits, since cluster.members has changed: {} recorded={} configured={}",
                     reason,

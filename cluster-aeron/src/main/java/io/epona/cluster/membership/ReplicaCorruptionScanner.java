@@ -15,6 +15,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +35,9 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
     private final Supplier<Optional<RaftStatus>> status;
     private final long bytesPerSecond;
     private final Thread thread = ClusterNodeThreads.daemon("epona-replica-scrub", this::run);
+    private final NanoClock clock;
+    private long dueNs;
+    private long restedNs;
     private long unpaidLength;
     private volatile boolean isRequested;
     private volatile boolean isClosed;
@@ -44,11 +48,15 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
             NodeSettings settings,
             NodeDataDirectories directory,
             Supplier<Optional<RaftStatus>> status,
-            long bytesPerSecond) {
+            long bytesPerSecond,
+            NanoClock clock) {
         this.settings = settings;
         this.directory = directory;
         this.status = status;
         this.bytesPerSecond = bytesPerSecond;
+        this.clock = clock;
+        restedNs = clock.nanoTime();
+        dueNs = restedNs + FIRST_DELAY_NS;
     }
 
     void start() {
@@ -67,20 +75,25 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
     }
 
     private void run() {
-        long dueNs = System.nanoTime() + (bytesPerSecond > 0 ? FIRST_DELAY_NS : INTERVAL_NS);
         while (!isClosed && damage == null) {
-            if (isRequested || bytesPerSecond > 0 && System.nanoTime() - dueNs >= 0) {
-                boolean isComplete = scrub();
-                long endNs = System.nanoTime();
-                dueNs = endNs + (isComplete ? INTERVAL_NS : REQUEST_INTERVAL_NS);
-                isRequested &= !isComplete;
-                while (!isClosed && System.nanoTime() - endNs < REQUEST_INTERVAL_NS) {
-                    LockSupport.parkNanos(REQUEST_INTERVAL_NS - (System.nanoTime() - endNs));
-                }
-            } else {
-                LockSupport.parkNanos(bytesPerSecond > 0 ? dueNs - System.nanoTime() : INTERVAL_NS);
-            }
+            LockSupport.parkNanos(doWork());
         }
+    }
+
+    /** Scrubs if that is due, and returns how many nanoseconds the next call may wait for a request. For one thread. */
+    public long doWork() {
+        if (damage != null || !isRequested && bytesPerSecond <= 0) {
+            return INTERVAL_NS;
+        }
+        long waitNs = (isRequested ? restedNs : dueNs) - clock.nanoTime();
+        if (waitNs > 0) {
+            return waitNs;
+        }
+        boolean isComplete = scrub();
+        restedNs = clock.nanoTime() + REQUEST_INTERVAL_NS;
+        dueNs = isComplete ? clock.nanoTime() + INTERVAL_NS : restedNs;
+        isRequested &= !isComplete;
+        return 0;
     }
 
     /** The files change while they are read, so only damage that a second pass finds too is certain. */

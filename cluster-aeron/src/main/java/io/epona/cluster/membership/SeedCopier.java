@@ -5,31 +5,32 @@ import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.files.SeedDirectory;
 import io.epona.cluster.files.SeedFile;
+import io.epona.cluster.membership.NodeLifecycle.Step;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.peer.SeedStatus;
 import io.epona.cluster.peer.SeedStatus.Stage;
 import io.epona.logging.FileErrors;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps an empty node's {@link SeedDirectory} up to date with the origin: the segments while its journal is open, and
- * the rest once it is closed. For one thread, except for {@link #status}.
+ * the rest once it is closed. These are steps of the {@link NodeLifecycle}; {@link #status} is for any thread.
  */
 final class SeedCopier {
     private static final Logger LOGGER = LoggerFactory.getLogger(SeedCopier.class);
     private static final long OPEN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long FAILURE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private final NodeLifecycle lifecycle;
     private final SeedDirectory seed;
     private final PeerStatusPoller peers;
     private final ClusterNodeCounters counters;
@@ -37,8 +38,9 @@ final class SeedCopier {
     private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
     private volatile SeedStatus status;
 
-    SeedCopier(SeedDirectory seed, PeerStatusPoller peers, ClusterNodeCounters counters, BooleanSupplier isClosed)
+    SeedCopier(NodeLifecycle lifecycle, SeedDirectory seed, PeerStatusPoller peers, ClusterNodeCounters counters, BooleanSupplier isClosed)
             throws IOException {
+        this.lifecycle = lifecycle;
         this.seed = seed;
         this.peers = peers;
         this.counters = counters;
@@ -51,68 +53,91 @@ final class SeedCopier {
         return status;
     }
 
-    /** Blocks while it copies what is missing. A failure goes to the log and the status. */
-    void update(MemberEndpoints origin, SeedStatus source) {
+    /** Copies what is missing. A failure goes to the log and the status. */
+    void update(MemberEndpoints origin, SeedStatus source, Step onDone) throws IOException {
         if (status.run() != source.run()) {
             LOGGER.info("node copies the journal from which the cluster will start: from={}", origin.text());
             status = new SeedStatus(Stage.COPYING, source.run(), 0, "");
         } else if (status.stage() == Stage.COPIED) {
+            onDone.run();
             return;
         }
+        lifecycle.enter(NodeState.SEEDING);
         boolean isFinal = source.stage() == Stage.CLOSED;
-        try {
-            copy(origin, isFinal);
-            if (isFinal) {
-                seed.complete(source.run());
-                counters.resyncs.incrementAndGet();
-                LOGGER.info("copy of the journal is complete: remainderBytes={}", counters.copiedBytes.get());
-            }
-            status = new SeedStatus(isFinal ? Stage.COPIED : Stage.COPYING, source.run(), status.position(), "");
-            failureLogger.end();
-            LockSupport.parkNanos(isFinal ? 0 : OPEN_PAUSE_NS);
-        } catch (IOException e) {
-            String problem = e instanceof EOFException ? "it has closed the connection" : FileErrors.describe(e);
-            status = new SeedStatus(Stage.COPYING, source.run(), status.position(), problem);
-            if (!isClosed.getAsBoolean() && failureLogger.isDue(problem)) {
-                LOGGER.warn("copy fails, and is tried again: from={} cause={}", origin.text(), problem);
-            }
-            LockSupport.parkNanos(FAILURE_PAUSE_NS);
-        } finally {
-            counters.copiedBytes.set(0);
-        }
+        new FileCopier<>(lifecycle, new Origin(origin, isFinal), seed, this::onCopied)
+                .start(() -> onUpdated(isFinal, onDone), cause -> onFailed(origin, cause, onDone));
     }
 
-    private void copy(MemberEndpoints origin, boolean isFinal) throws IOException {
-        List<SeedFile> files;
-        try (PeerConnection call = peers.connect(origin)) {
-            files = call.seedFiles().stream()
-                    .filter(file -> isFinal || file.isSegment())
-                    .toList();
+    private void onUpdated(boolean isFinal, Step onDone) {
+        if (isFinal) {
+            counters.resyncs.incrementAndGet();
+            LOGGER.info("copy of the journal is complete: remainderBytes={}", counters.copiedBytes.get());
         }
-        seed.retain(files);
-        for (SeedFile file : files) {
-            if (!seed.has(file) && !fetch(origin, file) && isFinal) {
-                throw new IOException("its files have changed during the copy");
-            } else if (file.isSegment() && file.firstRecordPosition() > status.position()) {
+        status = new SeedStatus(isFinal ? Stage.COPIED : Stage.COPYING, status.run(), status.position(), "");
+        failureLogger.end();
+        counters.copiedBytes.set(0);
+        lifecycle.after(isFinal ? 0 : OPEN_PAUSE_NS, onDone);
+    }
+
+    private void onFailed(MemberEndpoints origin, IOException cause, Step onDone) {
+        String problem = FileErrors.describe(cause);
+        status = new SeedStatus(Stage.COPYING, status.run(), status.position(), problem);
+        if (!isClosed.getAsBoolean() && failureLogger.isDue(problem)) {
+            LOGGER.warn("copy fails, and is tried again: from={} cause={}", origin.text(), problem);
+        }
+        counters.copiedBytes.set(0);
+        lifecycle.after(FAILURE_PAUSE_NS, onDone);
+    }
+
+    /** The origin pins nothing, so each request has a connection of its own. */
+    private final class Origin implements FileCopier.Source<SeedFile> {
+        private final MemberEndpoints address;
+        private final boolean isFinal;
+
+        Origin(MemberEndpoints address, boolean isFinal) {
+            this.address = address;
+            this.isFinal = isFinal;
+        }
+
+        @Override
+        public List<SeedFile> list() throws IOException {
+            try (PeerConnection call = peers.connect(address)) {
+                return call.seedFiles().stream()
+                        .filter(file -> isFinal || file.isSegment())
+                        .toList();
+            }
+        }
+
+        @Override
+        public boolean fetch(SeedFile file, Path copy, PeerConnection.CopyProgress progress) throws IOException {
+            try (PeerConnection call = peers.connect(address)) {
+                boolean isKept = call.fetch(file, copy, progress);
+                if (!isKept && isFinal) {
+                    throw new IOException("its files have changed during the copy");
+                }
+                return isKept;
+            }
+        }
+
+        @Override
+        public void onPassed(SeedFile file) {
+            if (file.isSegment() && file.firstRecordPosition() > status.position()) {
                 status = new SeedStatus(Stage.COPYING, status.run(), file.firstRecordPosition(), "");
             }
         }
-    }
 
-    private boolean fetch(MemberEndpoints origin, SeedFile file) throws IOException {
-        try (PeerConnection call = peers.connect(origin)) {
-            boolean isKept = call.fetch(file, seed.draftOf(file), this::onCopied);
-            if (isKept) {
-                seed.add(file);
+        @Override
+        public void finish(PeerConnection.CopyProgress progress) throws IOException {
+            if (isFinal) {
+                seed.complete(status.run());
             }
-            return isKept;
         }
     }
 
-    private void onCopied(int length) throws IOException {
+    private void onCopied(int length, boolean isSent) throws IOException {
         if (isClosed.getAsBoolean()) {
             throw new InterruptedIOException("node is stopping");
         }
-        counters.copiedBytes.addAndGet(length);
+        counters.copiedBytes.addAndGet(isSent ? length : 0);
     }
 }

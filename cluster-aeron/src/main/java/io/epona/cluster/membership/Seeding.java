@@ -6,6 +6,7 @@ import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.SeedDirectory;
+import io.epona.cluster.membership.NodeLifecycle.Handler;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerStatusPoller;
@@ -28,12 +29,13 @@ import org.slf4j.LoggerFactory;
  *   <li>The others see a member, and install their copies.
  * </ol>
  *
- * For one thread, except for {@link #status}.
+ * These are steps of the {@link NodeLifecycle}; {@link #status} is for any thread.
  */
 final class Seeding {
     private static final Logger LOGGER = LoggerFactory.getLogger(Seeding.class);
 
     private final long run = new SecureRandom().nextLong();
+    private final NodeLifecycle lifecycle;
     private final NodeSettings settings;
     private final PeerStatusPoller peers;
     private final NodeDataDirectories directory;
@@ -54,17 +56,19 @@ final class Seeding {
     }
 
     Seeding(
+            NodeLifecycle lifecycle,
             NodeSettings settings,
             NodeDataDirectories directory,
             PeerStatusPoller peers,
             ClusterNodeCounters counters,
             BooleanSupplier isClosed)
             throws IOException {
+        this.lifecycle = lifecycle;
         this.settings = settings;
         this.peers = peers;
         this.directory = directory;
         seed = directory.seed();
-        copier = new SeedCopier(seed, peers, counters, isClosed);
+        copier = new SeedCopier(lifecycle, seed, peers, counters, isClosed);
     }
 
     /** @param stage {@link Stage#COPYING} for a node without a journal */
@@ -79,33 +83,36 @@ final class Seeding {
     }
 
     /** One round of a node without a journal. */
-    Outcome follow(List<NodeStatusReport> others) throws IOException {
-        boolean isCopied = seed.completedRun().isPresent();
+    void follow(List<NodeStatusReport> others, Handler<Outcome> onEnd) throws IOException {
         Optional<NodeStatusReport> origin = origin(others);
         if (origin.isEmpty()) {
-            return seed.exists() ? Outcome.ORIGIN_MISSING : Outcome.UNUSED;
+            onEnd.accept(seed.exists() ? Outcome.ORIGIN_MISSING : Outcome.UNUSED);
+            return;
         }
-        Optional<SeedStatus> source;
-        try {
-            source = ask(origin.get());
-        } catch (IOException e) {
-            LOGGER.debug("origin does not answer: cause={}", e.getMessage());
-            return Outcome.COPYING;
-        }
-        if (source.isEmpty()) {
-            return Outcome.UNUSED;
-        }
-        Stage stage = source.get().stage();
-        if (stage == Stage.MEMBER && isCopied) {
-            directory.installSeed();
-            return Outcome.INSTALLED;
-        } else if (stage == Stage.OPEN || stage == Stage.CLOSED) {
-            copier.update(settings.members().get(origin.get().node()), source.get());
-        }
-        return stage == Stage.MEMBER ? Outcome.COPY_LOST : Outcome.COPYING;
+        lifecycle.start(() -> ask(origin.get()), source -> onOrigin(origin.get(), source, onEnd), cause -> {
+            LOGGER.debug("origin does not answer: cause={}", cause.getMessage());
+            onEnd.accept(Outcome.COPYING);
+        });
     }
 
-    /** Whether another node has a complete copy of this one's journal as it is now. */
+    private void onOrigin(NodeStatusReport origin, Optional<SeedStatus> source, Handler<Outcome> onEnd)
+            throws IOException {
+        if (source.isEmpty()) {
+            onEnd.accept(Outcome.UNUSED);
+            return;
+        }
+        Stage stage = source.get().stage();
+        if (stage == Stage.MEMBER && seed.completedRun().isPresent()) {
+            directory.installSeed();
+            onEnd.accept(Outcome.INSTALLED);
+        } else if (stage == Stage.OPEN || stage == Stage.CLOSED) {
+            copier.update(settings.members().get(origin.node()), source.get(), () -> onEnd.accept(Outcome.COPYING));
+        } else {
+            onEnd.accept(stage == Stage.MEMBER ? Outcome.COPY_LOST : Outcome.COPYING);
+        }
+    }
+
+    /** Whether another node has a complete copy of this one's journal as it is now. Blocks. */
     boolean isCopiedBy(NodeStatusReport other) {
         try {
             Optional<SeedStatus> copy = ask(other).filter(status -> status.run() == run);

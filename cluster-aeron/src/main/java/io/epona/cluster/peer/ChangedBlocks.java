@@ -1,14 +1,15 @@
 package io.epona.cluster.peer;
 
+import io.epona.logging.FileErrors;
 import java.io.ByteArrayInputStream;
 import java.io.DataInput;
 import java.io.DataOutput;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
 import java.net.ProtocolException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
@@ -20,6 +21,9 @@ import java.util.zip.CRC32C;
 final class ChangedBlocks {
     private static final int LENGTH = 64 * 1024;
     private static final int MAX_COUNT = 1 << 20;
+
+    /** In blocks. The receiver would time out while a long file without changes is read. */
+    private static final int FLUSH_INTERVAL = 64;
 
     private final byte[] block = new byte[LENGTH];
     private final long zerosChecksum = checksum();
@@ -54,34 +58,41 @@ final class ChangedBlocks {
     }
 
     /** Writes the response: the length, and for each block whether its content follows. */
-    void send(FileChannel file, long[] copied, DataOutput out, Sender sender) throws IOException {
-        long length = file.size();
+    void send(InputStream content, long length, long[] copied, DataOutputStream out, Sender sender) throws IOException {
         out.writeLong(length);
-        InputStream content = Channels.newInputStream(file);
         for (int index = 0; (long) index * LENGTH < length; index++) {
-            Arrays.fill(block, content.readNBytes(block, 0, LENGTH), LENGTH, (byte) 0);
+            int wanted = (int) Math.min(LENGTH, length - (long) index * LENGTH);
+            Arrays.fill(block, content.readNBytes(block, 0, wanted), LENGTH, (byte) 0);
             boolean isChanged = checksum() != (index < copied.length ? copied[index] : zerosChecksum);
             out.writeBoolean(isChanged);
             if (isChanged) {
                 sender.send(new ByteArrayInputStream(block), LENGTH);
+            } else if (index % FLUSH_INTERVAL == 0) {
+                out.flush();
             }
         }
     }
 
     /** Applies the response. Writes the zeros too, since the journal relies on the space of its newest segment. */
-    void receive(DataInput in, RandomAccessFile copy, PeerConnection.CopyProgress progress) throws IOException {
+    void receive(DataInput in, RandomAccessFile copy, Path path, PeerConnection.CopyProgress progress)
+            throws IOException {
         long length = in.readLong();
         long described = copy.length();
         byte[] zeros = new byte[LENGTH];
         for (long offset = 0; offset < length; offset += LENGTH) {
-            copy.seek(offset);
-            if (in.readBoolean()) {
+            boolean isSent = in.readBoolean();
+            if (isSent) {
                 in.readFully(block);
-                copy.write(block);
-                progress.onCopied(LENGTH);
-            } else if (offset >= described) {
-                copy.write(zeros);
             }
+            if (isSent || offset >= described) {
+                try {
+                    copy.seek(offset);
+                    copy.write(isSent ? block : zeros);
+                } catch (IOException e) {
+                    throw FileErrors.of("write", path, e);
+                }
+            }
+            progress.onCopied((int) Math.min(LENGTH, length - offset), isSent);
         }
         copy.setLength(length);
     }

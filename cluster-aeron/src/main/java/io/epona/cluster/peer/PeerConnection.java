@@ -5,7 +5,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.clock.PeerClockPoller;
-import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.CopyTarget;
 import io.epona.cluster.files.SeedFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
@@ -15,7 +15,6 @@ import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.RandomAccessFile;
@@ -53,8 +52,17 @@ public final class PeerConnection implements PeerClockPoller.Connection {
     /** Receives the length of each copied chunk; may throw to stop the copy. */
     @FunctionalInterface
     public interface CopyProgress {
-        void onCopied(int length) throws IOException;
+        /** @param isSent false if the earlier copy had the chunk, or it is all zeros */
+        void onCopied(int length, boolean isSent) throws IOException;
     }
+
+    /**
+     * The files that a node has pinned.
+     *
+     * @param length of all together
+     * @param logEnd how far they reach in the Raft log
+     */
+    public record PinnedFiles(List<String> names, long length, long logEnd) {}
 
     /** Takes a connected socket over. */
     public PeerConnection(Socket socket) throws IOException {
@@ -138,33 +146,69 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return isKnown ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
     }
 
-    /** Copies the node's files into the draft, and returns how far they reach in the Raft log. */
-    public long fetch(NodeDataDirectories directory, CopyProgress progress) throws IOException {
+    /** Pins the node's files until {@link #release} or the close. Empty from an earlier release, which has closed the connection. */
+    public Optional<PinnedFiles> pin() throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
-        try {
-            int count = request(PeerRequestServer.ASK_FILES).readInt();
-            long logEnd = in.readLong();
-            if (count < 0 || count > MAX_FILES) {
-                throw new IOException("node gives an impossible number of files: count=" + count);
-            }
-            for (int i = 0; i < count; i++) {
-                fetchFile(directory, progress);
-            }
-            if (!in.readBoolean()) {
-                throw new IOException("its files have changed during the copy");
-            }
-            return logEnd;
-        } catch (EOFException e) {
-            throw new IOException("it has closed the connection", e);
+        if (request(PeerRequestServer.ASK_PIN).readInt() != PeerRequestServer.PIN_MARK) {
+            return Optional.empty();
+        }
+        int count = readFileCount(0);
+        long logEnd = in.readLong();
+        long length = 0;
+        List<String> names = new ArrayList<>();
+        while (names.size() < count) {
+            names.add(readFileName());
+            length += in.readLong();
+        }
+        return Optional.of(new PinnedFiles(names, length, logEnd));
+    }
+
+    /** Copies a pinned file over an earlier copy, if there is one. */
+    public void fetchPinned(String name, Path target, CopyProgress progress) throws IOException {
+        begin(PeerRequestServer.ASK_PINNED_FILE);
+        out.writeUTF(name);
+        update(target, progress);
+    }
+
+    /** @throws IOException if the pinned files have changed */
+    public void release() throws IOException {
+        request(PeerRequestServer.ASK_RELEASE);
+        requireUnchanged();
+    }
+
+    /** Copies all files of an earlier release from their start, and returns how far they reach in the Raft log. */
+    public long fetchAll(CopyTarget<String> target, CopyProgress progress) throws IOException {
+        socket.setSoTimeout(FILES_TIMEOUT_MS);
+        request(PeerRequestServer.ASK_FILES);
+        int count = readFileCount(0);
+        long logEnd = in.readLong();
+        for (int i = 0; i < count; i++) {
+            receive(target.draftOf(readFileName()), progress);
+        }
+        requireUnchanged();
+        return logEnd;
+    }
+
+    private void requireUnchanged() throws IOException {
+        if (!in.readBoolean()) {
+            throw new IOException("its files have changed during the copy");
         }
     }
 
-    private void fetchFile(NodeDataDirectories directory, CopyProgress progress) throws IOException {
+    private int readFileCount(int least) throws IOException {
+        int count = in.readInt();
+        if (count < least || count > MAX_FILES) {
+            throw new IOException("node gives an impossible number of files: count=" + count);
+        }
+        return count;
+    }
+
+    private String readFileName() throws IOException {
         String name = in.readUTF();
         if (!NAME.matcher(name).matches()) {
             throw new IOException("node gives a file with an impossible name: name=" + name);
         }
-        receive(directory.stagingPath(name), progress);
+        return name;
     }
 
     /** Empty from an earlier release. */
@@ -175,10 +219,8 @@ public final class PeerConnection implements PeerClockPoller.Connection {
     /** See {@link SeedFile#list}. */
     public List<SeedFile> seedFiles() throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
-        int count = request(PeerRequestServer.ASK_SEED_FILES).readInt();
-        if (count < 1 || count > MAX_FILES) {
-            throw new IOException("node gives an impossible number of files: count=" + count);
-        }
+        request(PeerRequestServer.ASK_SEED_FILES);
+        int count = readFileCount(1);
         List<SeedFile> files = new ArrayList<>();
         while (files.size() < count) {
             files.add(SeedFile.read(in));
@@ -191,15 +233,19 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
         begin(PeerRequestServer.ASK_SEED_FILE);
         file.write(out);
+        update(target, progress);
+        return in.readBoolean();
+    }
+
+    private void update(Path target, CopyProgress progress) throws IOException {
         // RandomAccessFile would create the file with the default mode.
         PrivateFileModes.open(target, CREATE, WRITE).close();
         try (RandomAccessFile copy = new RandomAccessFile(target.toFile(), "rw")) {
             ChangedBlocks blocks = new ChangedBlocks();
             blocks.describe(copy, out);
             out.flush();
-            blocks.receive(in, copy, progress);
+            blocks.receive(in, copy, target, progress);
         }
-        return in.readBoolean();
     }
 
     private void receive(Path path, CopyProgress progress) throws IOException {
@@ -215,7 +261,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
                 } catch (IOException e) {
                     throw FileErrors.of("write", path, e);
                 }
-                progress.onCopied(part);
+                progress.onCopied(part, true);
             }
         }
     }

@@ -1,20 +1,12 @@
 package io.epona.cluster.peer;
 
-import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.files.ResyncPinnedFiles;
-import io.epona.cluster.files.ResyncedNodeFile;
 import io.epona.cluster.files.SeedFile;
-import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.net.InterNodeTls;
-import io.epona.logging.FileErrors;
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
@@ -24,18 +16,10 @@ import java.net.ProtocolException;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.UnknownHostException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
-import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSocket;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,6 +63,20 @@ public final class PeerRequestServer implements AutoCloseable {
     static final int ASK_SEED_FILE = 13;
 
     /**
+     * Pins the node's files while the connection stays open. The response is {@link #PIN_MARK}, their count, the end of
+     * the Raft log, and each name and length. Earlier releases know only {@link #ASK_FILES}, which cannot resume.
+     */
+    static final int ASK_PIN = 14;
+
+    /** Followed by the name of a pinned file. The response is its {@link ChangedBlocks}. */
+    static final int ASK_PINNED_FILE = 15;
+
+    /** The response is whether the pinned files have stayed as they were. */
+    static final int ASK_RELEASE = 16;
+
+    static final int PIN_MARK = 0x50494E53;
+
+    /**
      * Starts the clock response. It tells this format from the response of an earlier release, which starts with a node
      * number.
      */
@@ -87,8 +85,6 @@ public final class PeerRequestServer implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerRequestServer.class);
     private static final int REQUEST_TIMEOUT_MS = 10_000;
     private static final int MAX_CALLERS = 32;
-    private static final int CHUNK = 256 * 1024;
-    private static final long STALL_LIMIT_S = 60;
 
     private final ServerSocket server;
     private final ClusterSocketFactory sockets;
@@ -195,134 +191,10 @@ public final class PeerRequestServer implements AutoCloseable {
     }
 
     private void serve(Socket caller, Socket socket, InputStream input) throws IOException {
-        boolean isAuthenticated = socket instanceof SSLSocket;
-        DataInputStream in = new DataInputStream(new BufferedInputStream(input));
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
-        boolean hasReplication = false;
-        int request;
-        do {
-            if (in.readInt() != MAGIC || in.readUnsignedByte() != VERSION) {
-                throw new ProtocolException("it is no node of Epona");
-            }
-            request = in.readUnsignedByte();
-            // epona cluster status --data has no certificate, and learns nothing but the effects versions.
-            if (sockets.isTlsRequired() && !isAuthenticated && request != ASK_FORMAT) {
-                throw new ProtocolException("it does not speak TLS, which this node requires");
-            } else if (socket instanceof SSLSocket secure && request != ASK_MEMBERSHIP) {
-                sockets.requireMember(secure);
-            }
-            switch (request) {
-                case ASK_REPORT -> report(in, out, isAuthenticated, hasReplication);
-                case ASK_REPLICATION -> {
-                    hasReplication = true;
-                    out.writeInt(NodeStatusReport.MARK);
-                }
-                case ASK_FILES -> give(caller, out);
-                case ASK_SEED -> node.seedStatus().write(out);
-                case ASK_SEED_FILES -> listSeedFiles(out);
-                case ASK_SEED_FILE -> giveSeedFile(SeedFile.read(in), ChangedBlocks.readDescription(in), caller, out);
-                case ASK_CLOCK -> {
-                    out.writeInt(CLOCK_MARK);
-                    out.writeLong(node.timeMs());
-                }
-                case ASK_MEMBER_LIST -> node.memberList().write(out);
-                case ASK_MEMBERSHIP -> node.membershipReport().write(out);
-                case ASK_SCRUB -> node.scrub();
-                case ASK_HEALTH ->
-                    node.report(NodeStatusReport.Query.NONE).health().write(out);
-                case ASK_FORMAT ->
-                    node.report(NodeStatusReport.Query.NONE).format().write(out);
-                default -> node.report(NodeStatusReport.Query.NONE).state().write(out);
-            }
-            out.flush();
-        } while (request == ASK_REPORT || request == ASK_REPLICATION || request == ASK_CLOCK);
-    }
-
-    private void report(DataInputStream in, DataOutputStream out, boolean isAuthenticated, boolean hasReplication)
-            throws IOException {
-        node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out, hasReplication);
-        if (isAuthenticated) {
-            ClusterDatagramCipher cipher = sockets.protection().orElseThrow();
-            if (sockets.acceptsCallersKeys()) {
-                cipher.readKey(in);
-            } else {
-                ClusterDatagramCipher.skipKey(in);
-            }
-            cipher.writeKey(out);
-        }
-    }
-
-    private void give(Socket caller, DataOutputStream out) throws IOException {
-        ResyncPinnedFiles pinned = read(node::pin);
-        LOGGER.info("another node gets the files of this one: address={}", caller.getInetAddress());
-        boolean isWhole = false;
-        try {
-            out.writeInt(pinned.files().size());
-            out.writeLong(pinned.logEnd());
-            for (ResyncedNodeFile file : pinned.files()) {
-                out.writeUTF(file.name());
-                out.writeLong(file.length());
-                try (InputStream content = read(file.source()::open)) {
-                    copy(content, caller, out, file.length());
-                }
-            }
-        } finally {
-            isWhole = pinned.release().getAsBoolean();
-        }
-        out.writeBoolean(isWhole);
-    }
-
-    private void listSeedFiles(DataOutputStream out) throws IOException {
-        List<SeedFile> files = read(() -> SeedFile.list(node.journal()));
-        out.writeInt(files.size());
-        for (SeedFile file : files) {
-            file.write(out);
-        }
-    }
-
-    /** Nothing is pinned, since the broker may be another process. It renames a dropped segment before it overwrites it. */
-    private void giveSeedFile(SeedFile file, long[] copied, Socket caller, DataOutputStream out) throws IOException {
-        Path path = node.journal().resolve(file.name());
-        try (FileChannel content = FileChannel.open(path)) {
-            new ChangedBlocks().send(content, copied, out, (block, length) -> copy(block, caller, out, length));
-            out.writeBoolean(Files.exists(path));
-        } catch (NoSuchFileException e) {
-            out.writeLong(0);
-            out.writeBoolean(false);
-        }
-    }
-
-    private interface FileRead<T> {
-        T get() throws IOException;
-    }
-
-    /** The caller asks for a scrub if its copy is damaged, but cannot tell unreadable files from a lost connection. */
-    private <T> T read(FileRead<T> step) throws IOException {
-        try {
-            return step.get();
-        } catch (IOException | NodeResyncRequiredException e) {
-            LOGGER.warn("files for another node cannot be read, and are scrubbed: cause={}", FileErrors.describe(e));
-            node.scrub();
-            throw new IOException(e.getMessage(), e);
-        }
-    }
-
-    /** A file that ends early reads as if zeros followed. */
-    private void copy(InputStream from, Socket caller, DataOutputStream to, long length) throws IOException {
-        byte[] chunk = new byte[(int) Math.min(length, CHUNK)];
-        for (long left = length; left > 0; left -= Math.min(left, CHUNK)) {
-            int wanted = (int) Math.min(left, CHUNK);
-            Arrays.fill(chunk, read(() -> from.readNBytes(chunk, 0, wanted)), wanted, (byte) 0);
-            // A write has no timeout, and a caller that stops reading would keep the files pinned.
-            CompletableFuture<Void> written = new CompletableFuture<>();
-            written.orTimeout(STALL_LIMIT_S, TimeUnit.SECONDS).exceptionally(stalled -> {
-                end(caller);
-                return null;
-            });
-            try {
-                to.write(chunk, 0, wanted);
-            } finally {
-                written.complete(null);
+        try (PeerSession session = new PeerSession(caller, socket, input, sockets, node)) {
+            boolean isOpen = true;
+            while (isOpen) {
+                isOpen = session.serveNext();
             }
         }
     }

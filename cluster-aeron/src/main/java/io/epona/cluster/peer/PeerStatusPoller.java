@@ -13,6 +13,7 @@ import io.epona.cluster.progress.ReplicationStatus;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,12 +25,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLException;
+import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,15 +43,22 @@ public final class PeerStatusPoller implements AutoCloseable {
     private final NodeSettings settings;
     private final ClusterSocketFactory sockets;
     private final Map<MemberEndpoints, Peer> byAddress = new ConcurrentHashMap<>();
-    private final ExecutorService callers =
-            Executors.newCachedThreadPool(work -> ClusterNodeThreads.daemon("epona-peer", work));
+    private final Connector connector;
+    private final Executor callers;
+    private final NanoClock clock;
     private volatile List<NodeStatusReport> latest = List.of();
     private volatile boolean isClosed;
 
+    /** Opens a TCP connection to a member. */
+    @FunctionalInterface
+    public interface Connector {
+        Socket connect(MemberEndpoints member) throws IOException;
+    }
+
     /** The last contact with a member; {@code report} is null before its first response. */
     private record Contact(NodeStatusReport report, boolean isCurrent, boolean isEncrypted, long respondedNs) {
-        long silentMs() {
-            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - respondedNs);
+        long silentMs(NanoClock clock) {
+            return TimeUnit.NANOSECONDS.toMillis(clock.nanoTime() - respondedNs);
         }
     }
 
@@ -60,7 +70,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         /** True until it is known otherwise, so that a member that never responds does not count as connected. */
         private volatile boolean echoesProbes = true;
 
-        private volatile Contact contact = new Contact(null, false, false, System.nanoTime());
+        private volatile Contact contact = new Contact(null, false, false, clock.nanoTime());
 
         Peer(MemberEndpoints member) {
             this.member = member;
@@ -82,7 +92,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                         current.isPresent() ? current.get() : askEarlierRelease(),
                         true,
                         isEncrypted,
-                        System.nanoTime());
+                        clock.nanoTime());
                 rejection.end();
                 return Optional.of(contact.report());
             } catch (IOException e) {
@@ -131,6 +141,24 @@ public final class PeerStatusPoller implements AutoCloseable {
     }
 
     public PeerStatusPoller(NodeSettings settings, ClusterSocketFactory sockets) {
+        this(
+                settings,
+                sockets,
+                sockets::connect,
+                Executors.newCachedThreadPool(work -> ClusterNodeThreads.daemon("epona-peer", work)),
+                System::nanoTime);
+    }
+
+    /** @param callers runs the requests of a poll, and is shut down with this if it is a service */
+    public PeerStatusPoller(
+            NodeSettings settings,
+            ClusterSocketFactory sockets,
+            Connector connector,
+            Executor callers,
+            NanoClock clock) {
+        this.connector = connector;
+        this.callers = callers;
+        this.clock = clock;
         this.settings = settings;
         this.sockets = sockets;
     }
@@ -250,7 +278,7 @@ public final class PeerStatusPoller implements AutoCloseable {
 
     /** A connection of the caller's own. */
     public PeerConnection connect(MemberEndpoints member) throws IOException {
-        return new PeerConnection(sockets.connect(member));
+        return new PeerConnection(connector.connect(member));
     }
 
     /** Whether a member runs a release that echoes full-size probes, as far as is known. */
@@ -271,7 +299,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         List<MemberEndpoints> members = settings.members();
         List<Contact> contacts = new ArrayList<>(
                 peers(members).stream().map(peer -> peer.contact).toList());
-        contacts.add(settings.node(), new Contact(own, true, sockets.isTlsRequired(), System.nanoTime()));
+        contacts.add(settings.node(), new Contact(own, true, sockets.isTlsRequired(), clock.nanoTime()));
         Optional<Contact> leader = contacts.stream()
                 .filter(contact -> contact.report() != null && contact.report().role() == Role.LEADER)
                 .max(Comparator.comparing(contact -> contact.report().state().term()));
@@ -285,10 +313,10 @@ public final class PeerStatusPoller implements AutoCloseable {
             int node, MemberEndpoints member, Contact contact, Optional<Contact> leader, boolean isSealing) {
         String address = member.text();
         boolean isSelf = node == settings.node();
-        long silentMs = isSelf ? 0 : contact.silentMs();
+        long silentMs = isSelf ? 0 : contact.silentMs(clock);
         boolean isEncrypted = isSealing && contact.isEncrypted();
         long lagMs = leader.map(
-                        known -> known.report().replication().lagMs(node) + (known.isCurrent() ? 0 : known.silentMs()))
+                        known -> known.report().replication().lagMs(node) + (known.isCurrent() ? 0 : known.silentMs(clock)))
                 .orElse(0L);
         NodeStatusReport report = contact.report();
         if (report == null) {
@@ -327,7 +355,9 @@ public final class PeerStatusPoller implements AutoCloseable {
     public void close() {
         isClosed = true;
         synchronized (this) {
-            callers.shutdown();
+            if (callers instanceof ExecutorService threads) {
+                threads.shutdown();
+            }
             byAddress.values().forEach(Peer::disconnect);
         }
     }

@@ -384,14 +384,16 @@ public final class AeronNodeLifecycle implements AutoCloseable {
 
     /** Pins the Raft log for another node to copy. Blocks shortly. */
     public ResyncPinnedFiles pin() throws IOException {
-        return tasks.call(() -> {
-            long before = truncations.count();
-            ResyncPinnedFiles pinned = archive.pin();
-            return new ResyncPinnedFiles(
-                    pinned.files(),
-                    pinned.logEnd(),
-                    () -> pinned.release().getAsBoolean() && !isStopping && truncations.count() == before);
-        });
+        return tasks.call(this::pinNow);
+    }
+
+    ResyncPinnedFiles pinNow() throws IOException {
+        long before = truncations.count();
+        ResyncPinnedFiles pinned = archive.pin();
+        return new ResyncPinnedFiles(
+                pinned.files(),
+                pinned.logEnd(),
+                () -> pinned.release().getAsBoolean() && !isStopping && truncations.count() == before);
     }
 
     /** Blocks until the Raft thread has ended. */

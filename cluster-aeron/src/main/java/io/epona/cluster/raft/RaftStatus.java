@@ -31,11 +31,7 @@ public record RaftStatus(
     }
 
     /** @param node the number of this node */
-    public ReplicationStatus replication(int node, IntPredicate echoesProbes) {
-        return replication(node, echoesProbes, System.nanoTime());
-    }
-
-    ReplicationStatus replication(int node, IntPredicate echoesProbes, long nowNs) {
+    public ReplicationStatus replication(int node, IntPredicate echoesProbes, long nowNs) {
         return role == Role.LEADER
                 ? ReplicationStatus.ofLeader(node, electedNs, peers, echoesProbes, nowNs)
                 : ReplicationStatus.ofFollower(peers, echoesProbes, nowNs);

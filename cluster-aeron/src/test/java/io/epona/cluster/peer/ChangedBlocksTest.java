@@ -10,7 +10,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -39,17 +38,16 @@ class ChangedBlocksTest {
     private int blocksToUpdate(byte[] content) throws IOException {
         ByteArrayOutputStream request = new ByteArrayOutputStream();
         ByteArrayOutputStream response = new ByteArrayOutputStream();
-        try (FileChannel source = FileChannel.open(Files.write(directory.resolve("source"), content));
-                RandomAccessFile copy =
-                        new RandomAccessFile(directory.resolve("copy").toFile(), "rw")) {
+        try (RandomAccessFile copy = new RandomAccessFile(directory.resolve("copy").toFile(), "rw")) {
             new ChangedBlocks().describe(copy, new DataOutputStream(request));
             new ChangedBlocks()
                     .send(
-                            source,
+                            new ByteArrayInputStream(content),
+                            content.length,
                             ChangedBlocks.readDescription(input(request)),
                             new DataOutputStream(response),
                             (block, length) -> block.transferTo(response));
-            new ChangedBlocks().receive(input(response), copy, length -> {});
+            new ChangedBlocks().receive(input(response), copy, directory, (length, isSent) -> {});
         }
         assertArrayEquals(content, Files.readAllBytes(directory.resolve("copy")));
         return response.size() / BLOCK;

@@ -1,12 +1,14 @@
 package io.epona.cluster.raft;
 
 import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.simulation.SimulatedDisk;
 import io.epona.cluster.simulation.SimulatedNetwork;
 import io.epona.cluster.simulation.SimulatedNetwork.Effect;
 import io.epona.cluster.simulation.SimulatedNetwork.LinkFault;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -57,8 +59,8 @@ final class RaftFaults {
     private final List<ElectionState> enabledTriggers = new ArrayList<>();
     private final long[] restartNs;
     private final List<ElectionState> triggers = new ArrayList<>();
+    private final Set<SimulatedNode> erased = new HashSet<>();
     private SimulatedNode triggered;
-    private SimulatedResync resync;
     private SimulatedNode doomed;
 
     /** Null unless the members change. */
@@ -79,7 +81,7 @@ final class RaftFaults {
         cluster.listen(this::onElectionState, this::onBlocked);
     }
 
-    /** Leaves the starts and resyncs to these members. */
+    /** Leaves the starts to these members. */
     void superviseBy(SimulatedMembers changing) {
         members = changing;
     }
@@ -167,7 +169,7 @@ final class RaftFaults {
     }
 
     private void disturb(Fault fault, SimulatedNode node) throws Exception {
-        if (!node.isUp()) {
+        if (!node.isAlive()) {
             return;
         }
         restartNs[node.id] = cluster.nowNs() + millis(random.nextInt(2_000));
@@ -179,8 +181,9 @@ final class RaftFaults {
                 node.kill();
                 if (members != null) {
                     members.loseDisk(node);
-                } else if (resync == null) {
-                    resync = new SimulatedResync(cluster, node, nodes.size() / 2 + 1);
+                } else if (nodes.stream().noneMatch(SimulatedNode::isDamaged)) {
+                    node.loseData(SimulatedDisk::erase);
+                    erased.add(node);
                 }
             }
             default -> kill(node);
@@ -193,9 +196,7 @@ final class RaftFaults {
             cluster.run(cluster.electionTimeoutNs(), () -> !node.isUp());
             doomed = null;
         }
-        if (node.isUp()) {
-            node.kill();
-        }
+        node.kill();
     }
 
     private void cutOneWay(int node, int channel, Effect effect) {
@@ -209,7 +210,7 @@ final class RaftFaults {
 
     /** Unless a disk is lost, leaves one node deaf, mute or isolated; the others must serve without it. Returns whether it does. */
     boolean leaveMinorityCutOff() {
-        if (resync != null) {
+        if (nodes.stream().anyMatch(SimulatedNode::isDamaged)) {
             return false;
         }
         SimulatedNode node = pickNode();
@@ -226,14 +227,16 @@ final class RaftFaults {
         return true;
     }
 
+    boolean hasErased(SimulatedNode node) {
+        return erased.contains(node);
+    }
+
     /** Heals all links, and resumes the paused nodes. */
     void end() {
         network.heal();
         for (SimulatedNode node : nodes) {
             restartNs[node.id] = 0;
-            if (node.isUp()) {
-                node.pause(0);
-            }
+            node.pause(0);
         }
         cluster.trace(0, "faults end");
     }
@@ -243,11 +246,9 @@ final class RaftFaults {
         if (members != null) {
             members.poll(node -> cluster.nowNs() >= restartNs[node]);
             return;
-        } else if (resync != null && resync.poll()) {
-            resync = null;
         }
         for (SimulatedNode node : nodes) {
-            if (node.isDown() && cluster.nowNs() >= restartNs[node.id] && (resync == null || resync.node() != node)) {
+            if (node.isDown() && cluster.nowNs() >= restartNs[node.id]) {
                 node.start();
             }
         }

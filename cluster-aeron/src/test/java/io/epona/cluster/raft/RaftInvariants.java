@@ -41,7 +41,8 @@ final class RaftInvariants {
     /** A node's Raft log on its disk. */
     @FunctionalInterface
     interface Log {
-        byte[] stampBefore(long position) throws IOException;
+        /** Whether the stamp ends at the position, or that part was purged. */
+        boolean holds(long position, byte[] stamp) throws IOException;
     }
 
     RaftInvariants(int nodeCount) {
@@ -62,8 +63,13 @@ final class RaftInvariants {
         return leaderByTerm.size();
     }
 
-    Batch batch(int index) {
-        return confirmed.get(index);
+    /** The number of batches in a journal that ends at this position. */
+    int countUpTo(long position) {
+        return position == 0 ? 0 : indexByPosition.get(position) + 1;
+    }
+
+    int heldCount(int node) {
+        return heldCounts[node];
     }
 
     /** A term has one leader. */
@@ -111,8 +117,24 @@ final class RaftInvariants {
         heldCounts[node] = 0;
     }
 
+    /** A node that has lost data votes only once it has all confirmed batches that it had. */
+    void checkRestored(int node, int formerCount) {
+        require(
+                heldCounts[node] >= formerCount,
+                "node votes without batches that it has acknowledged: node=" + node + " held=" + heldCounts[node]
+                        + " before=" + formerCount);
+    }
+
+    /** A node purges only what its journal has synced. */
+    void checkPurge(int node, long logStart, long synced) {
+        if (logStart > synced) {
+            throw new AssertionError(
+                    "log is purged beyond the journal: node=" + node + " logStart=" + logStart + " synced=" + synced);
+        }
+    }
+
     private boolean holds(Log log, int index) throws IOException {
-        return Arrays.equals(log.stampBefore(confirmed.get(index).position), confirmed.get(index).stamp);
+        return log.holds(confirmed.get(index).position, confirmed.get(index).stamp);
     }
 
     /** Every quorum has a log that holds all confirmed batches. */

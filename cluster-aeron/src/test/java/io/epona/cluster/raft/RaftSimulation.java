@@ -1,11 +1,14 @@
 package io.epona.cluster.raft;
 
+import io.epona.broker.replica.NodeResyncReason;
 import io.epona.cluster.LoopbackMembers;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.consensus.Correction;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -93,6 +96,23 @@ final class RaftSimulation {
         });
     }
 
+    /** The nodes form a cluster with their monitors, and resync for one reason after another, during other faults. */
+    Result runResyncs() throws Exception {
+        return runRandom(cluster -> {
+            RaftFaults faults = new RaftFaults(cluster, random, coverage);
+            LifecycleFaults resyncs = new LifecycleFaults(cluster, faults, random);
+            cluster.connections().isEarlierRelease = seed % 5 == 0;
+            resyncs.bootstrap(seed % 2 == 1);
+            List<NodeResyncReason> reasons = new ArrayList<>(List.of(NodeResyncReason.values()));
+            reasons.add(null);
+            Collections.shuffle(reasons, random);
+            for (NodeResyncReason reason : reasons) {
+                resyncs.resync(reason);
+            }
+            return cluster.awaitService(faults::restartNodes);
+        });
+    }
+
     /** Restarts one node at a time, with or without the corrections, as a rolling upgrade and its rollback do. */
     Result runUpgrade() throws Exception {
         return runRandom(cluster -> {
@@ -125,6 +145,7 @@ final class RaftSimulation {
                 new SimulatedCluster(MEMBERS.subList(0, nodeCount), electionTimeoutMs, directory, random, corrections);
         try {
             long recoveryMs = scenario.run(cluster);
+            coverage.addAll(cluster.coverage());
             RaftInvariants invariants = cluster.invariants();
             return new Result(
                     recoveryMs,

@@ -6,6 +6,7 @@ import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.MembershipStore;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.SteadyClock;
+import io.epona.cluster.membership.NodeState;
 import io.epona.cluster.simulation.SimulatedDisk;
 import io.epona.cluster.simulation.SimulatedHost.Task;
 import io.epona.cluster.simulation.SimulatedNetwork;
@@ -18,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -32,6 +35,12 @@ final class SimulatedCluster {
     /** In virtual time, and less than the health monitor would wait before it restarted a node. */
     private static final long RECOVERY_LIMIT_NS = TimeUnit.SECONDS.toNanos(8);
 
+    /** Long enough for the health monitor to restart a node twice, and for a resync. */
+    private static final long MONITORED_LIMIT_NS = TimeUnit.SECONDS.toNanos(60);
+
+    /** A node then purges a file of its log soon after it has filled it. */
+    private static final long SHORT_LOG_LENGTH = 2 << 20;
+
     private static final int MTU = 1_408;
     private static final long EPOCH_MS = 1_800_000_000_000L;
 
@@ -43,11 +52,16 @@ final class SimulatedCluster {
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<String> trace = new ArrayList<>();
     private final SteadyClock clock = new SteadyClock(this::nowNs, EPOCH_MS);
+    private final SimulatedConnection.Conditions connections = new SimulatedConnection.Conditions();
+    private final Set<String> coverage = new TreeSet<>();
     private final int proposalIntervalMs;
     private final int electionTimeoutMs;
     private Consumer<SimulatedNode> onElectionState = node -> {};
     private Runnable onBlocked = () -> {};
     private Set<Integer> preferredLeaders = Set.of();
+    private BiConsumer<SimulatedNode, NodeState> onLifecycleState = (node, state) -> {};
+    private boolean isMonitored;
+    private long bulkEnd;
     private long nowNs;
     private long proposalDueNs;
     private Throwable failure;
@@ -68,7 +82,7 @@ final class SimulatedCluster {
         for (int id = 0; id < members.size(); id++) {
             Path root = directory.resolve("node-" + id);
             SimulatedDisk disk = new SimulatedDisk(root, NodeSettings.LOG_FILE_LENGTH);
-            nodes.add(new SimulatedNode(id, this, disk, new Random(random.nextLong()), corrections));
+            nodes.add(new SimulatedNode(id, this, disk, random.nextLong(), corrections));
         }
     }
 
@@ -81,15 +95,58 @@ final class SimulatedCluster {
         configured.put(machine, list.addresses());
     }
 
+    MemberList configured(int machine) {
+        return new MemberList(configured.getOrDefault(machine, members));
+    }
+
+    SimulatedNode nodeAt(MemberEndpoints address) {
+        return nodes.get(members.indexOf(address));
+    }
+
+    /** Before the first start: the nodes form the cluster themselves, run their monitors, and keep a short log. */
+    void monitor(BiConsumer<SimulatedNode, NodeState> listener) {
+        isMonitored = true;
+        onLifecycleState = listener;
+    }
+
+    boolean isMonitored() {
+        return isMonitored;
+    }
+
+    void onLifecycleState(SimulatedNode node, NodeState state) {
+        onLifecycleState.accept(node, state);
+    }
+
+    /** Makes the leaders propose long batches until the log has reached a position. */
+    void loadUpTo(long position) {
+        bulkEnd = position;
+    }
+
+    long bulkEnd() {
+        return bulkEnd;
+    }
+
+    SimulatedConnection.Conditions connections() {
+        return connections;
+    }
+
+    void cover(String event) {
+        coverage.add(event);
+    }
+
+    Set<String> coverage() {
+        return coverage;
+    }
+
     NodeSettings settings(int machine, Path directory) {
-        List<MemberEndpoints> list = configured.getOrDefault(machine, members);
+        List<MemberEndpoints> list = configured(machine).addresses();
         return new NodeSettings(
                 list.indexOf(address(machine)),
                 new MembershipStore(new MemberList(list), directory),
                 directory,
-                ClusterSettings.MIN_LOG_LENGTH,
+                isMonitored ? SHORT_LOG_LENGTH : ClusterSettings.MIN_LOG_LENGTH,
                 electionTimeoutMs,
-                MTU,
+                isMonitored ? NodeSettings.MAX_CONTROL_MTU : MTU,
                 "",
                 null,
                 false,
@@ -153,10 +210,14 @@ final class SimulatedCluster {
     boolean run(long durationNs, BooleanSupplier isDone) throws Exception {
         long deadlineNs = nowNs + durationNs;
         while (failure == null && nowNs < deadlineNs && !isDone.getAsBoolean()) {
-            step(deadlineNs);
+            long nextNs = deadlineNs;
             for (SimulatedNode node : nodes) {
-                if (node.isKilled() || node.hasLeft()) {
-                    node.shutDown();
+                nextNs = Math.min(nextNs, node.lifecycleDueNs());
+            }
+            step(nextNs);
+            for (SimulatedNode node : nodes) {
+                if (failure == null) {
+                    node.turnLifecycle();
                 }
             }
         }
@@ -231,6 +292,7 @@ final class SimulatedCluster {
                 "a node does not catch up",
                 () -> nodes.stream()
                         .allMatch(node -> node.isUp()
+                                && !node.isDamaged()
                                 && node.journalCount() >= count
                                 && node.status().role().isHealthy()));
         return recoveryMs;
@@ -248,8 +310,8 @@ final class SimulatedCluster {
         return TimeUnit.NANOSECONDS.toMillis(nowNs - startNs);
     }
 
-    private void await(Task supervisor, String problem, BooleanSupplier condition) throws Exception {
-        long deadlineNs = nowNs + RECOVERY_LIMIT_NS;
+    void await(Task supervisor, String problem, BooleanSupplier condition) throws Exception {
+        long deadlineNs = nowNs + (isMonitored ? MONITORED_LIMIT_NS : RECOVERY_LIMIT_NS);
         do {
             supervisor.run();
             if (nowNs > deadlineNs) {

@@ -9,16 +9,17 @@ import io.epona.cluster.membership.MemberAdmission;
 import io.epona.cluster.peer.MemberListReport.RaftState;
 import io.epona.cluster.peer.MembershipReport;
 import io.epona.cluster.peer.StorageReport;
+import io.epona.cluster.simulation.SimulatedDisk;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 
-/** The parts of a node around Aeron that take part in a change of the members. Its decisions are those of {@link MemberAdmission}. */
+/** A machine that an operator configures, erases and turns off, and whose supervisor restarts its process. */
 final class SimulatedMachine {
     static final long CLUSTER_ID = 1;
     static final int EFFECTS_VERSION = EffectsSchemaVersions.SUPPORTED;
 
-    /** No disk is full, and no log is purged. */
+    /** Of a node that is down. */
     private static final StorageReport STORAGE = new StorageReport(0, 0, 0, Long.MAX_VALUE);
 
     final SimulatedNode node;
@@ -30,11 +31,6 @@ final class SimulatedMachine {
     /** Null until the machine is first turned on. */
     private MemberList configured;
 
-    /** Null if the node has files, which then hold its membership. */
-    private Membership inMemory;
-
-    private SimulatedResync resync;
-
     SimulatedMachine(SimulatedCluster cluster, SimulatedNode node) {
         this.cluster = cluster;
         this.node = node;
@@ -45,25 +41,17 @@ final class SimulatedMachine {
     void configure(MemberList list) {
         configured = list;
         isOn = true;
+        node.takeRemoval();
         cluster.configure(node.id, list);
     }
 
-    /** The old files stay on the simulated disk until a resync, but nothing reads them. */
     void erase() throws IOException {
-        kill();
-        inMemory = Membership.configured(configured);
+        node.loseData(SimulatedDisk::erase);
     }
 
     void turnOff() throws IOException {
-        kill();
+        node.kill();
         isOn = false;
-    }
-
-    private void kill() throws IOException {
-        resync = null;
-        if (node.isUp()) {
-            node.kill();
-        }
     }
 
     boolean isOn() {
@@ -75,14 +63,17 @@ final class SimulatedMachine {
     }
 
     boolean isEmpty() {
-        return inMemory != null;
+        return node.isDamaged();
     }
 
     MembershipReport report() throws IOException {
+        if (node.isAlive()) {
+            return node.runner().orElseThrow().node.membershipReport();
+        }
         return new MembershipReport(
                 configured.addresses().indexOf(address),
-                isEmpty() ? inMemory : node.settings().membership().current(),
-                node.isUp() ? node.status().role() : Role.STARTING,
+                node.settings().membership().current(),
+                Role.STARTING,
                 isEmpty() ? RaftState.EMPTY : RaftState.INTACT,
                 EFFECTS_VERSION,
                 configured,
@@ -93,40 +84,15 @@ final class SimulatedMachine {
         return configured.addresses().contains(other) || own.addresses().anyMatch(other::equals);
     }
 
-    /** Learns from the others' reports, and then starts, resyncs, waits or exits. */
+    /** Starts the process if it is down, unless it has exited as no member. Returns the node's situation, for the coverage. */
     MemberAdmission act(Map<MemberEndpoints, MembershipReport> others) throws Exception {
-        MembershipReport own = report();
-        // As a real node does, one with files starts before it asks.
-        if (node.isDown() && !isEmpty() && node.settings().isReplica()) {
-            node.start();
-            return MemberAdmission.PROCEED;
-        }
-        Membership latest = MemberAdmission.latest(own.membership(), CLUSTER_ID, others.values());
-        if (!isEmpty()) {
-            node.settings().membership().adopt(latest);
-        } else if (!latest.equals(inMemory)) {
-            inMemory = latest;
-            resync = null;
-        }
-        MemberAdmission admission = MemberAdmission.of(
-                latest, own.node(), address, own.raftState(), own.storage().copyEnd(), others);
-        if (admission == MemberAdmission.EXIT) {
-            cluster.trace(node.id, "exits");
+        if (node.takeRemoval()) {
             turnOff();
-        } else if (admission == MemberAdmission.PROCEED && isEmpty()) {
-            copy();
+            return MemberAdmission.EXIT;
+        } else if (node.isDown()) {
+            node.start();
         }
-        return admission;
-    }
-
-    private void copy() throws IOException {
-        resync = resync != null
-                ? resync
-                : new SimulatedResync(cluster, node, inMemory.members().quorum());
-        if (resync.poll()) {
-            node.settings().membership().adopt(inMemory);
-            inMemory = null;
-            resync = null;
-        }
+        MembershipReport own = report();
+        return MemberAdmission.of(own.membership(), own.node(), address, own.raftState(), own.storage().copyEnd(), others);
     }
 }

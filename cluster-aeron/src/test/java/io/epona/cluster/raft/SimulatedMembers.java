@@ -49,12 +49,6 @@ final class SimulatedMembers {
     private long dueNs;
     private boolean hasProposed;
     private boolean isSettling;
-
-    /** The former leader that stays down until another leads, or null. */
-    private SimulatedNode steppedDown;
-
-    private long stepDownEndNs;
-
     private String waitReason = "";
 
     /** The machine that has failed for good, or null. */
@@ -130,8 +124,7 @@ final class SimulatedMembers {
         }
         Map<SimulatedMachine, MembershipReport> reports = new LinkedHashMap<>();
         for (SimulatedMachine machine : machines) {
-            boolean mayStart = mayRun.test(machine.node.id) && !awaitsSuccessor(machine.node);
-            if (machine.isOn() && !machine.node.isPaused() && (machine.node.isUp() || mayStart)) {
+            if (machine.isOn() && !machine.node.isPaused() && (machine.node.isAlive() || mayRun.test(machine.node.id))) {
                 reports.put(machine, machine.report());
             }
         }
@@ -141,12 +134,6 @@ final class SimulatedMembers {
                 countVoters();
             }
         }
-    }
-
-    private boolean awaitsSuccessor(SimulatedNode node) {
-        return node == steppedDown
-                && cluster.nowNs() < stepDownEndNs
-                && cluster.nodes().stream().noneMatch(SimulatedNode::isServing);
     }
 
     private void act(SimulatedMachine machine, Map<SimulatedMachine, MembershipReport> reports) throws Exception {
@@ -320,9 +307,7 @@ final class SimulatedMembers {
                 hasProposed = true;
             } else if (step instanceof MemberChangeRule.StepDown) {
                 coverage.add("step-down");
-                steppedDown = leader;
-                stepDownEndNs = cluster.nowNs() + TimeUnit.SECONDS.toNanos(10);
-                leader.shutDown();
+                leader.stepDown();
             }
         }
     }

@@ -1,53 +1,62 @@
 package io.epona.cluster.raft;
 
-import io.epona.broker.replica.BatchId;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NotAMemberException;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
-import io.epona.cluster.log.RaftVoteFile;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.RecordedMembers;
+import io.epona.cluster.membership.ClusterParticipation;
+import io.epona.cluster.membership.NodeState;
+import io.epona.cluster.node.ClusterNode;
 import io.epona.cluster.simulation.SimulatedDisk;
 import io.epona.consensus.Correction;
+import io.epona.journal.JournalOpenException;
+import io.epona.journal.disk.DurableFileOperations;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import org.agrona.DirectBuffer;
 
-/** A member across its processes: its disk, and a stand-in for the broker, which proposes and applies batches. */
+/** A machine across its processes: its disk, the faults that end a process, and the checks of what the node does. */
 final class SimulatedNode {
-    private static final int MAX_UNCONFIRMED = 64;
+    private static final Set<NodeState> RESYNC_STATES = EnumSet.range(NodeState.SEEDING, NodeState.INSTALLING);
 
     final int id;
-
+    final SimulatedDisk disk;
     private final SimulatedCluster cluster;
     private final RaftInvariants invariants;
-    private final SimulatedDisk disk;
-    private final Random random;
+    private final Random load;
+    private final Random timing;
     private Set<Correction> corrections;
 
     /** Null while it is down. */
-    private SimulatedProcess process;
+    private SimulatedRunner runner;
 
     private ElectionState election = ElectionState.INIT;
-    private NodeSettings settings;
     private boolean isElected;
+    private boolean hasStarted;
+    private boolean isRemoved;
     private long recording = -1;
     private long committed;
-    private int journalCount;
-    private long journalEnd;
+    private int syncsUntilPowerLoss = -1;
+    private boolean isDamaged;
 
-    /** Of the term that it leads; null otherwise. */
-    private BatchId lastProposed;
+    /** The batches that were confirmed when the node lost data. It must have them again before it votes. */
+    private int owedCount;
 
-    private long lastConfirmedSequence;
-
-    SimulatedNode(int id, SimulatedCluster cluster, SimulatedDisk disk, Random random, Set<Correction> corrections) {
-        this.random = random;
+    SimulatedNode(int id, SimulatedCluster cluster, SimulatedDisk disk, long seed, Set<Correction> corrections) {
         this.id = id;
         this.cluster = cluster;
         this.disk = disk;
         this.corrections = corrections;
+        load = new Random(seed);
+        timing = new Random(~seed);
         invariants = cluster.invariants();
     }
 
@@ -56,89 +65,131 @@ final class SimulatedNode {
         corrections = release;
     }
 
+    /** Without the monitors, a node is a member from its first start, and one with sound files is up when this returns. */
     void start() throws Exception {
         cluster.trace(id, "starts");
-        settings = readSettings();
-        BatchId last = journalCount == 0
-                ? BatchId.START
-                : invariants.batch(journalCount - 1).batchId();
-        process = new SimulatedProcess(cluster, id);
-        isElected = false;
-        process.start(settings, cluster.platform(corrections), last, journalEnd);
+        NodeSettings settings = cluster.settings(id, disk.directory());
+        NodeDataDirectories files = new NodeDataDirectories(
+                settings.node(),
+                disk.directory(),
+                disk.journal(),
+                new DurableFileOperations(this::onSync),
+                directory -> disk.usableSpace());
+        if (!hasStarted && !isDamaged() && !cluster.isMonitored()) {
+            files.claimForNewCluster();
+            files.recordMembers(RecordedMembers.first(settings.memberList()));
+        }
+        hasStarted = true;
+        runner = new SimulatedRunner(cluster, this, files, settings);
+        runner.turn();
     }
 
-    private NodeSettings readSettings() throws IOException {
+    Optional<SimulatedRunner> runner() {
+        return isAlive() ? Optional.of(runner) : Optional.empty();
+    }
+
+    /** Null while Aeron is not launched. */
+    private SimulatedProcess process() {
+        return runner == null ? null : runner.aeron();
+    }
+
+    /** Those of its process, or else from its disk. */
+    NodeSettings settings() throws IOException {
+        if (isAlive()) {
+            return runner.settings;
+        }
         NodeSettings read = cluster.settings(id, disk.directory());
         read.membership().load();
         return read;
     }
 
-    /** Those of its process, or else from its disk. */
-    NodeSettings settings() throws IOException {
-        return isUp() ? settings : readSettings();
+    boolean isAlive() {
+        return runner != null && !runner.isClosed();
     }
 
-    /** Whether Aeron has stopped because the node is no longer a member. */
-    boolean hasLeft() {
-        return process != null
-                && !process.isRunning()
-                && process.lifecycle().hasLeft()
-                && process.lifecycle().fault() == null;
-    }
-
+    /** Whether Aeron runs. */
     boolean isUp() {
-        return process != null && process.isRunning();
+        return process() != null && process().isRunning();
     }
 
     boolean isDown() {
-        return process == null;
+        return runner == null;
+    }
+
+    boolean isKilled() {
+        return runner != null && runner.isClosed();
     }
 
     boolean isPaused() {
-        return isUp() && process.isPaused();
+        return isUp() && process().isPaused();
     }
 
     boolean isServing() {
-        return isUp() && lastProposed != null;
+        return isUp() && runner.broker().isLeader();
+    }
+
+    /** True from a fault of its disk until it launches Aeron on other files. */
+    boolean isDamaged() {
+        return isDamaged;
+    }
+
+    /** True once after the process has exited because the node is no member. */
+    boolean takeRemoval() {
+        boolean wasRemoved = isRemoved;
+        isRemoved = false;
+        return wasRemoved;
     }
 
     /** Valid while it {@link #isUp}. */
     RaftStatus status() {
-        return process.lifecycle().status();
+        return process().lifecycle().status();
     }
 
     ElectionState election() {
-        return election;
+        return process() == null ? ElectionState.INIT : election;
     }
 
+    /** Valid while it {@link #isUp}. */
     int journalCount() {
-        return journalCount;
+        return runner.broker().journalCount();
     }
 
+    /** When Aeron wants its next duty cycle. */
     long dueNs() {
-        return process == null ? Long.MAX_VALUE : process.dueNs();
+        return process() == null ? Long.MAX_VALUE : process().dueNs();
+    }
+
+    long lifecycleDueNs() {
+        return runner == null ? Long.MAX_VALUE : runner.dueNs();
     }
 
     void turn() throws Exception {
+        SimulatedProcess process = process();
         process.turn();
-        if (process.isKilled() || hasLeft()) {
-            return;
-        } else if (!process.isRunning()) {
+        Throwable fault = process.lifecycle().fault();
+        if (process.isRunning()) {
+            observeConsensus(process);
+            runner.applyEvents();
+        } else if (!process.isKilled() && (fault != null || !process.lifecycle().hasLeft())) {
             checkLog();
-            Throwable fault = process.lifecycle().fault();
             throw new AssertionError("node has ended: node=" + id + " fault=" + fault, fault);
-        }
-        observeConsensus();
-        RaftCommittedEventQueue events = process.lifecycle().events();
-        for (RaftCommittedEventQueue.Event event = events.poll(); event != null; event = events.poll()) {
-            apply(event);
-        }
-        if (lastProposed != null && lastProposed.term() != process.lifecycle().leaderTerm()) {
-            lastProposed = null;
         }
     }
 
-    private void observeConsensus() throws IOException {
+    /** Not from within a duty cycle of Aeron. */
+    void turnLifecycle() throws Exception {
+        if (isAlive()) {
+            if (process() != null && !process().isRunning()) {
+                process().shutDown();
+            }
+            runner.turn();
+        }
+        if (isKilled()) {
+            shutDown();
+        }
+    }
+
+    private void observeConsensus(SimulatedProcess process) throws IOException {
         long vote = process.module().nodeStateFile().candidateTerm().candidateTermId();
         if (process.isElected() && !isElected) {
             invariants.onElected(id, vote);
@@ -146,6 +197,10 @@ final class SimulatedNode {
         isElected = process.isElected();
         committed = Math.max(committed, commitPosition());
         recording = process.module().recordingLog().findLastTermRecordingId();
+        if (status().log().start() > 0) {
+            cluster.cover("purge");
+            invariants.checkPurge(id, status().log().start(), runner.broker().journal.syncedLogPosition());
+        }
         if (process.election() != election) {
             election = process.election();
             disk.close();
@@ -154,118 +209,177 @@ final class SimulatedNode {
         }
     }
 
-    private void apply(RaftCommittedEventQueue.Event event) {
-        if (event instanceof RaftCommittedEventQueue.Batch batch) {
-            DirectBuffer joined = batch.fragments().join();
-            byte[] content = new byte[joined.capacity()];
-            joined.getBytes(0, content);
-            byte[] stamp = Arrays.copyOfRange(content, content.length - RaftInvariants.STAMP_LENGTH, content.length);
-            journalCount = invariants.onApplied(
-                    id,
-                    journalCount,
-                    new RaftInvariants.Batch(batch.batchId(), batch.logPosition(), Arrays.hashCode(content), stamp));
-            journalEnd = Math.max(journalEnd, batch.logPosition());
-            lastConfirmedSequence = batch.batchId().sequence();
-        } else if (event instanceof RaftCommittedEventQueue.Term term) {
-            lastProposed = term.number() == process.lifecycle().leaderTerm() ? new BatchId(term.number(), 0) : null;
-            lastConfirmedSequence = 0;
-        } else if (event instanceof RaftCommittedEventQueue.Snapshot snapshot) {
-            journalEnd = Math.max(journalEnd, snapshot.logPosition());
+    void checkLog() throws IOException {
+        invariants.checkLog(id, (position, stamp) -> disk.holds(recording, position, stamp), committed);
+    }
+
+    /** The time until a job runs, or until its result arrives. */
+    long delayNs() {
+        boolean isDelayed = cluster.isMonitored() || RESYNC_STATES.contains(runner.node.lifecycle().state());
+        return isDelayed ? timing.nextInt(1 << timing.nextInt(18, 27)) : 0;
+    }
+
+    /** A node without a fault of its disk may resync only because it was left behind. */
+    void onEntered(NodeState state) {
+        if (!isAlive()) {
+            return;
+        }
+        Optional<NodeResyncReason> reason = runner.directory.resyncReason();
+        String cause = reason.map(NodeResyncReason::name).orElse(runner.directory.isMember() ? "" : "EMPTY");
+        if (state.compareTo(NodeState.CHECKING) > 0) {
+            cluster.trace(id, "is " + state + " " + cause);
+        }
+        cluster.cover("state " + state);
+        boolean isExpected = isDamaged() || cluster.isMonitored() && reason.equals(Optional.of(NodeResyncReason.LEFT_BEHIND));
+        if (reason.isPresent() && !isExpected) {
+            cluster.fail(new AssertionError("node resyncs without a cause: node=" + id + " reason=" + cause));
+        } else if (state == NodeState.DISCARDING || state == NodeState.INSTALLING) {
+            cluster.cover("resync " + cause);
+            assertDoesNotThrow(() -> disk.retainLog(recording));
+        }
+        cluster.onLifecycleState(this, state);
+    }
+
+    void onJobDone() throws IOException {
+        if (isAlive() && runner.node.lifecycle().state() == NodeState.COPYING) {
+            disk.onWritten(runner.directory.clusterDraft());
+            disk.onWritten(runner.directory.journalDraft());
         }
     }
 
-    void checkLog() throws IOException {
-        invariants.checkLog(
-                id, position -> disk.readBefore(recording, position, RaftInvariants.STAMP_LENGTH), committed);
+    private void onSync(Path directory) throws IOException {
+        if (isAlive() && syncsUntilPowerLoss >= 0 && syncsUntilPowerLoss-- == 0) {
+            cluster.trace(id, "loses power before it syncs a directory");
+            cluster.cover("power loss while " + runner.node.lifecycle().state());
+            losePower();
+        }
+        disk.onSynced(directory);
     }
 
-    /** Most batches fit one datagram, some need several, and a few are two Raft entries. */
+    SimulatedBroker openJournal(ClusterNode node) throws IOException, JournalOpenException {
+        return new SimulatedBroker(cluster, id, node, load);
+    }
+
+    /** The node is about to vote. Until now, the checks have counted a lost log among the minority that may be lost. */
+    RaftPlatform onLaunch() throws IOException {
+        election = ElectionState.INIT;
+        isElected = false;
+        if (disk.releaseLog()) {
+            recording = disk.recording();
+            committed = runner.broker().head().logPosition();
+            invariants.onLogReplaced(id);
+            checkLog();
+            invariants.checkRestored(id, owedCount);
+            isDamaged = false;
+        }
+        return cluster.platform(corrections);
+    }
+
+    /** A new machine also exits if it reaches only members that do not know of it yet. Its supervisor starts it again. */
+    void onExit(Throwable cause) throws IOException {
+        cluster.trace(id, "exits: " + cause.getClass().getSimpleName());
+        isRemoved = cause instanceof NotAMemberException;
+        if (!isRemoved && !String.valueOf(cause.getMessage()).startsWith("nodes differ in cluster.members")) {
+            throw new AssertionError("node has failed: node=" + id + " cause=" + cause, cause);
+        }
+        kill();
+    }
+
     void proposeAtRandom() {
-        if (isServing() && !isPaused() && lastProposed.sequence() - lastConfirmedSequence < MAX_UNCONFIRMED) {
-            propose(random.nextInt(100) == 0 ? 1 : 0);
+        if (isServing() && !isPaused()) {
+            runner.broker().proposeAtRandom();
         }
     }
 
     /** Proposes a batch of this many full Raft entries, and a short one. */
     void propose(int fullEntries) {
-        int blocks = 2 + random.nextInt(random.nextInt(7) == 0 ? 200 : 20);
-        // With its header the last entry then ends at a frame boundary, so that the stamp does.
-        int lastLength = blocks * RaftInvariants.STAMP_LENGTH + 8;
-        byte[] batch = new byte[fullEntries * PendingRaftProposals.MAX_CONTENT + lastLength];
-        random.nextBytes(batch);
-        lastProposed = new BatchId(lastProposed.term(), lastProposed.sequence() + 1);
-        process.lifecycle().propose(lastProposed, batch);
+        runner.broker().propose(fullEntries);
     }
 
     void propose(Membership next) {
-        process.lifecycle().propose(next);
+        process().lifecycle().propose(next);
     }
 
     /** Whether it leads, and has proposed batches, and all of them are confirmed. */
     boolean hasAllConfirmed() {
-        return isServing() && lastConfirmedSequence > 0 && lastConfirmedSequence == lastProposed.sequence();
+        return isUp() && runner.broker().hasAllConfirmed();
     }
 
     /** Valid while it {@link #isUp}. */
     long commitPosition() {
-        return process.module().commitPositionCounter().get();
+        return process().module().commitPositionCounter().get();
     }
 
     void takeSnapshot() {
-        process.lifecycle().takeSnapshot();
+        process().lifecycle().takeSnapshot();
     }
 
+    void stepDown() {
+        runner.node.membership().ifPresent(ClusterParticipation::stepDown);
+    }
+
+    /** Stalls the Raft thread alone, so that the node responds to its peers with its last status. */
     void pause(long durationNs) {
-        process.pauseUntil(cluster.nowNs() + durationNs);
+        if (isUp()) {
+            process().pauseUntil(cluster.nowNs() + durationNs);
+        }
     }
 
-    /** May hit in the middle of a duty cycle. {@link #shutDown} must follow. */
+    /** May hit in the middle of a duty cycle or a job. {@link #shutDown} must follow. */
     void kill() throws IOException {
-        process.kill();
-        disk.switchTo(disk.copyTo(disk));
-        recording = disk.recording();
+        crash(null);
     }
 
-    /** The Raft log was synced, but for a last write. The journal loses its end. */
+    /** The Raft log was synced, but for a last write. The journal and the files of a copy lose what was not. */
     void losePower() throws IOException {
-        kill();
-        disk.tearWrite();
-        journalCount -= random.nextInt(journalCount + 1);
-        journalEnd = journalCount == 0 ? 0 : invariants.batch(journalCount - 1).position();
+        boolean isWriting = isUp() && !isDamaged();
+        if (runner.broker() != null && runner.broker().journal.losePower(load)) {
+            cluster.cover("unsynced batches lost");
+        }
+        if (disk.hasUnsyncedFiles()) {
+            cluster.cover("unsynced copy lost");
+        }
+        crash(timing);
+        if (isWriting) {
+            disk.tearWrite();
+        }
     }
 
-    boolean isKilled() {
-        return process != null && process.isKilled();
+    private void crash(Random powerLoss) throws IOException {
+        if (isAlive()) {
+            runner.kill();
+            disk.crash(powerLoss);
+            recording = disk.recording();
+        }
+    }
+
+    /** Plans a power loss after this many syncs of a directory; none, if negative. */
+    void losePowerAfter(int syncs) {
+        syncsUntilPowerLoss = syncs;
+    }
+
+    /** Kills the node, and then destroys some of its data. */
+    void loseData(SimulatedDisk.Fault fault) throws IOException {
+        kill();
+        isDamaged = true;
+        owedCount = invariants.heldCount(id);
+        disk.retainLog(recording);
+        fault.apply(disk);
+    }
+
+    /** Harms the disk of a node that runs on. */
+    void damage(SimulatedDisk.Fault fault) throws IOException {
+        isDamaged = true;
+        fault.apply(disk);
     }
 
     /** Not from within a duty cycle. */
     void shutDown() throws Exception {
-        if (process != null) {
-            process.shutDown();
+        if (runner != null) {
+            runner.shutDown();
         }
-        process = null;
-        election = ElectionState.INIT;
-        lastProposed = null;
+        runner = null;
         disk.close();
         disk.deleteOthers();
-    }
-
-    /** Another node's files and journal at one moment. */
-    record Copy(Path directory, int journalCount, long journalEnd) {}
-
-    Copy copyFrom(SimulatedNode source) throws IOException {
-        return new Copy(source.disk.copyTo(disk), source.journalCount, source.journalEnd);
-    }
-
-    /** Until now, the checks have counted the lost disk among the minority that may be lost. */
-    void accept(Copy copy, long leaderTerm) throws IOException {
-        RaftVoteFile.raise(copy.directory, leaderTerm);
-        disk.switchTo(copy.directory);
-        recording = disk.recording();
-        journalCount = copy.journalCount;
-        journalEnd = copy.journalEnd;
-        committed = copy.journalEnd;
-        invariants.onLogReplaced(id);
-        checkLog();
     }
 }

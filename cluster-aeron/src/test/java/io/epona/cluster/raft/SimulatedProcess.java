@@ -1,16 +1,19 @@
 package io.epona.cluster.raft;
 
-import io.epona.broker.replica.BatchId;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.simulation.SimulatedHost;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
 import io.epona.shaded.io.aeron.cluster.service.Cluster;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.AgentTerminationException;
 
@@ -40,19 +43,22 @@ final class SimulatedProcess {
         host = new SimulatedHost(node, cluster.network(), this::block);
     }
 
-    /** Recovers the files and launches Aeron, as a node does. */
-    void start(NodeSettings settings, RaftPlatform platform, BatchId lastBatch, long journalEnd) throws Exception {
-        RaftLogStartupRepair.Recovered log =
-                new RaftLogStartupRepair(settings.directory()).recover(lastBatch, journalEnd);
+    void start(
+            NodeSettings settings,
+            RaftPlatform platform,
+            RaftLogStartupRepair.Recovered log,
+            Runnable onChange,
+            Runnable onUnreadableLog)
+            throws Exception {
         enter(() -> {
             lifecycle = new AeronNodeLifecycle(
                     settings,
                     new ClusterSocketFactory(settings),
-                    new AeronErrorLogger(() -> {}, cluster::nowNs, cause -> cluster.trace(node, "error " + cause)),
+                    new AeronErrorLogger(onUnreadableLog, cluster::nowNs, cause -> cluster.trace(node, "error " + cause)),
                     new ClusterNodeCounters(),
-                    peer -> settings.membership().current().isChanging(),
+                    peer -> cluster.isMonitored() || settings.membership().current().isChanging(),
                     log,
-                    () -> {},
+                    onChange,
                     batchId -> {},
                     platform);
             lifecycle.launch();
@@ -102,6 +108,19 @@ final class SimulatedProcess {
         });
     }
 
+    ResyncPinnedFiles pin() throws IOException {
+        if (isPaused() || !isRunning()) {
+            throw new IOException("Raft thread does not respond");
+        }
+        List<ResyncPinnedFiles> pinned = new ArrayList<>();
+        try {
+            enter(() -> pinned.add(lifecycle.pinNow()));
+        } catch (Exception e) {
+            throw new IOException("Raft log cannot be pinned: cause=" + e, e);
+        }
+        return pinned.get(0);
+    }
+
     void pauseUntil(long timeNs) {
         pausedUntilNs = timeNs;
     }
@@ -124,7 +143,7 @@ final class SimulatedProcess {
 
     /** Unless it was killed, the other nodes see a graceful shutdown. */
     void shutDown() throws Exception {
-        if (lifecycle != null) {
+        if (lifecycle != null && !lifecycle.hasEnded()) {
             enter(lifecycle::shutDown);
         }
     }

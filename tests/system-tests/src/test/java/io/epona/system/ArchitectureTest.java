@@ -207,6 +207,7 @@ class ArchitectureTest {
         checkCluster("raft", "base", "clock", "log", "files", "net", "progress");
         checkCluster("membership", "base", "log", "files", "net", "progress", "peer", "raft");
         checkCluster("health", "base", "clock", "log", "files", "progress", "peer", "raft", "membership");
+        checkCluster("node", "base", "log", "files", "progress", "peer", "raft", "membership", "health");
     }
 
     /** Among the cluster's packages, the subsystem may use only those named, and never the root. */

@@ -1,0 +1,411 @@
+package io.epona.cluster.membership;
+
+import io.epona.broker.replica.Agreement;
+import io.epona.broker.replica.BatchId;
+import io.epona.broker.replica.ClusterView.Role;
+import io.epona.broker.replica.LastCommittedJournalBatch;
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.Place;
+import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.Membership;
+import io.epona.cluster.base.NodeDiskBudget;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.ResyncPinnedFiles;
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogRoom;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.peer.NodeStatusReport;
+import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.progress.ReplicationStatus;
+import io.epona.cluster.raft.AeronNodeLifecycle;
+import io.epona.cluster.raft.RaftHost;
+import io.epona.cluster.raft.RaftStatus;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's participation in its cluster: the steps of the {@link NodeLifecycle} from {@link NodeState#ADMITTED} until the node stops
+ * or leaves to resync. They start and stop Aeron as the monitors request. The methods are thread-safe, except where stated.
+ */
+public final class ClusterParticipation {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterParticipation.class);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long RESTART_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /** How long a node that has stepped down waits for the others to elect one of them. */
+    private static final long STEP_DOWN_LIMIT_NS = TimeUnit.SECONDS.toNanos(10);
+
+    private final NodeLifecycle lifecycle;
+    private final NodeSettings settings;
+    private final NodeDataDirectories directory;
+    private final PeerStatusPoller peers;
+    private final RaftHost raft;
+    private final Agreement.Member member;
+    private final CommittedEventApplier applier;
+    private final ReplicaCorruptionScanner scanner;
+    private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
+    private long startDueNs;
+
+    /** The latest run of Aeron; null before the first. */
+    private AeronNodeLifecycle lastRun;
+
+    /** Null while Aeron is not running. */
+    private volatile AeronNodeLifecycle node;
+
+    private volatile RaftLogExtent lastLog = RaftLogExtent.EMPTY;
+    private volatile OptionalLong stepDownNs = OptionalLong.empty();
+    private volatile boolean isRestartDue;
+    private volatile boolean isSuspended;
+    private volatile boolean isClosing;
+    private volatile Throwable failure;
+
+    /** @param logPosition how far the journal reaches, which its recovery has synced */
+    public ClusterParticipation(
+            NodeLifecycle lifecycle,
+            NodeSettings settings,
+            NodeDataDirectories directory,
+            PeerStatusPoller peers,
+            RaftHost raft,
+            Agreement.Member member,
+            long logPosition,
+            Runnable onElected) {
+        this.lifecycle = lifecycle;
+        this.settings = settings;
+        this.directory = directory;
+        this.peers = peers;
+        this.raft = raft;
+        this.member = member;
+        applier = new CommittedEventApplier(lifecycle, settings, peers, member, logPosition, onElected);
+        scanner = new ReplicaCorruptionScanner(settings, directory, this::status, member.scrubRate(), lifecycle::nowNs);
+        lifecycle.after(0, this::begin);
+    }
+
+    public Agreement.Member member() {
+        return member;
+    }
+
+    public ReplicaCorruptionScanner scanner() {
+        return scanner;
+    }
+
+    /** How far the journal reaches in the Raft log. */
+    public long logPosition() {
+        return applier.logPosition();
+    }
+
+    /** The Raft log as it was when Aeron last started or stopped. */
+    public RaftLogExtent lastLog() {
+        return lastLog;
+    }
+
+    public boolean hasHistory() {
+        return logPosition() > 0;
+    }
+
+    /** Empty while Aeron is not running. */
+    public Optional<RaftStatus> status() {
+        AeronNodeLifecycle current = node;
+        return current == null || current.hasEnded() ? Optional.empty() : Optional.of(current.status());
+    }
+
+    /** Empty while Aeron is not running. */
+    Optional<ReplicationStatus> replication() {
+        return status().map(own -> own.replication(settings.node(), peers::echoesProbes, lifecycle.nowNs()));
+    }
+
+    /** Whether committed batches wait for the journal, so that the log stands still for a local reason. */
+    public boolean isApplying() {
+        AeronNodeLifecycle current = node;
+        return current != null && !current.events().isEmpty();
+    }
+
+    public boolean isStalled(long durationMs) {
+        AeronNodeLifecycle current = node;
+        return current != null && current.isStalled(durationMs);
+    }
+
+    /** Where the Raft thread is, for the log. */
+    public List<StackTraceElement> raftStack() {
+        AeronNodeLifecycle current = node;
+        return current == null ? List.of() : current.stack();
+    }
+
+    public void propose(BatchId batchId, byte[] batch) {
+        AeronNodeLifecycle current = node;
+        if (current != null) {
+            current.propose(batchId, batch);
+        }
+    }
+
+    void propose(Membership next) {
+        AeronNodeLifecycle current = node;
+        if (current != null) {
+            current.propose(next);
+        }
+    }
+
+    /**
+     * Pins the node's files for a resync. The journal is pinned first, so that the pinned Raft log reaches at least as
+     * far.
+     */
+    public ResyncPinnedFiles pin() throws IOException {
+        AeronNodeLifecycle current = node;
+        if (current == null) {
+            throw new IOException("node does not take part in the cluster");
+        }
+        ResyncPinnedFiles journal = ResyncPinnedFiles.of(member.pinJournal());
+        try {
+            return raft.pin(current).and(journal);
+        } catch (IOException e) {
+            journal.release().getAsBoolean();
+            throw e;
+        }
+    }
+
+    public void restart() {
+        isRestartDue = true;
+        lifecycle.wake();
+    }
+
+    public void stepDown() {
+        if (status().filter(current -> current.role() == Role.LEADER).isPresent()) {
+            // Lets the response to the step-down request leave first.
+            stepDownNs = OptionalLong.of(stepDownNs.orElse(lifecycle.nowNs() + PAUSE_NS));
+            lifecycle.wake();
+        }
+    }
+
+    /** Keeps Aeron stopped, as for a full disk, or lets it run again. */
+    public void suspend(boolean isToStop) {
+        isSuspended = isToStop;
+        lifecycle.wake();
+    }
+
+    /** Takes effect within a second. */
+    public void limitLog(RaftLogRoom room) {
+        applier.limitLog(room);
+    }
+
+    /** Whether the journal cannot take the next batch. What is free on the disk is then too little for a segment. */
+    public boolean isOutOfSpace() {
+        return applier.isOutOfSpace();
+    }
+
+    public boolean isSuspended() {
+        return isSuspended;
+    }
+
+    public void resync(NodeResyncRequiredException cause) {
+        directory.requireResync(cause);
+        lifecycle.wake();
+    }
+
+    /** Ends the node for good. */
+    public void fail(IOException cause) {
+        failure = cause;
+        lifecycle.wake();
+    }
+
+    private boolean isStopping() {
+        return isClosing || failure != null || directory.resyncReason().isPresent();
+    }
+
+    public boolean hasEnded() {
+        return lifecycle.state() == NodeState.ENDED;
+    }
+
+    /** One duty cycle, on the lifecycle's thread. Returns how many nanoseconds the next may wait for a wake-up. */
+    public long doWork() {
+        try {
+            return switch (lifecycle.state()) {
+                case RUNNING -> whileRunning();
+                case IDLE -> whileIdle();
+                default -> lifecycle.doWork();
+            };
+        } catch (IOException | NodeResyncRequiredException e) {
+            onFault(e);
+            return 0;
+        }
+    }
+
+    /** A step or its job has failed. If Aeron is running, the next duty cycle stops it. */
+    void onFault(Throwable cause) {
+        if (cause instanceof NodeResyncRequiredException unfit) {
+            directory.requireResync(unfit);
+        } else if (failure == null) {
+            failure = cause;
+        }
+        if (lifecycle.state() != NodeState.RUNNING) {
+            lifecycle.enter(NodeState.ENDED);
+        }
+    }
+
+    /** Tells the member why the lifecycle {@link #hasEnded}. Called once, when nothing reads the node's files any more. */
+    public void reportEnd() {
+        if (failure != null) {
+            member.onFailed(failure);
+        } else if (!isClosing) {
+            member.onLeft();
+        }
+    }
+
+    private void begin() throws IOException {
+        directory.remember(member.head().clusterId());
+        idleFor(0);
+    }
+
+    private void idleFor(long pauseNs) {
+        lifecycle.enter(NodeState.IDLE);
+        startDueNs = lifecycle.nowNs() + pauseNs;
+        stepDownNs = OptionalLong.empty();
+    }
+
+    private long whileIdle() {
+        if (isStopping()) {
+            lifecycle.enter(NodeState.ENDED);
+            return 0;
+        }
+        applier.checkSpace();
+        long waitNs = isSuspended || !settings.isReplica() ? RESTART_PAUSE_NS : startDueNs - lifecycle.nowNs();
+        if (waitNs > 0) {
+            return waitNs;
+        }
+        isRestartDue = false;
+        lifecycle.enter(NodeState.STARTING);
+        lifecycle.start(this::recoverLog, this::launch, this::onStartFailed);
+        return 0;
+    }
+
+    private RaftLogStartupRepair.Recovered recoverLog() throws IOException {
+        LastCommittedJournalBatch lastCommitted = member.head();
+        long lastTerm = new RaftLogStartupRepair(settings.directory()).lastTermId();
+        long askedTerm = Math.max(lastTerm, lastCommitted.batchId().term());
+        requireCommitted(lastCommitted, peers.poll(new NodeStatusReport.Query(askedTerm, false)));
+        return new RaftLogStartupRepair(settings.directory()).recover(lastCommitted.batchId(), logPosition());
+    }
+
+    private void launch(RaftLogStartupRepair.Recovered log) {
+        if (lastRun == null) {
+            checkMtu(log);
+        }
+        lastLog = log.extent();
+        applier.onRecovered(log.snapshots());
+        lifecycle.start(
+                () -> raft.start(log, applier::wake, batchId -> member.onCommitted(Place.of(batchId))),
+                this::onStarted,
+                this::onStartFailed);
+    }
+
+    private void checkMtu(RaftLogStartupRepair.Recovered log) {
+        if (settings.isLogMovedOffLoopback(log.mtu())) {
+            LOGGER.warn(
+                    "Raft log was created on loopback, and packet loss on a network can stall it; start a new"
+                            + " cluster from one node: mtu={}",
+                    log.mtu());
+        } else if (log.mtu() != 0 && settings.configuredMtu() != 0 && log.mtu() != settings.mtu()) {
+            LOGGER.warn(
+                    "Raft log keeps the MTU that it was created with: mtu={} cluster.mtu={}",
+                    log.mtu(),
+                    settings.mtu());
+        }
+    }
+
+    private void onStarted(AeronNodeLifecycle run) {
+        lastRun = run;
+        node = run;
+        failureLogger.end();
+        lifecycle.enter(NodeState.RUNNING);
+    }
+
+    private void onStartFailed(IOException cause) throws IOException {
+        if (lastRun == null && directory.usableSpace() >= NodeDiskBudget.FLOOR) {
+            throw cause;
+        } else if (failureLogger.isDue(String.valueOf(cause.getMessage()))) {
+            LOGGER.warn("Aeron cannot start, and is tried again: cause={}", cause.getMessage());
+        }
+        idleFor(RESTART_PAUSE_NS);
+    }
+
+    private long whileRunning() {
+        OptionalLong stepDown = stepDownNs;
+        long leftNs = stepDown.isPresent() ? stepDown.getAsLong() - lifecycle.nowNs() : Long.MAX_VALUE;
+        if (leftNs > 0 && !isStopping() && !isRestartDue && !isSuspended && !lastRun.hasEnded()) {
+            return Math.min(leftNs, applier.doWork(lastRun));
+        }
+        boolean isUnexpected = lastRun.hasEnded() && !lastRun.hasLeft();
+        lastLog = lastRun.status().log();
+        node = null;
+        applier.stopLeading();
+        lifecycle.enter(NodeState.STOPPING);
+        lifecycle.execute(() -> raft.stop(lastRun), () -> onStopped(isUnexpected));
+        return 0;
+    }
+
+    private void onStopped(boolean isUnexpected) throws IOException {
+        Throwable fault = lastRun.fault();
+        if (fault instanceof NodeResyncRequiredException diverged) {
+            throw diverged;
+        } else if (fault != null) {
+            throw new IOException("Raft log cannot be applied: cause=" + fault, fault);
+        } else if (isUnexpected) {
+            LOGGER.warn("Aeron has terminated, and is started again: directory={}", settings.directory());
+        }
+        if (stepDownNs.isPresent()) {
+            lifecycle.enter(NodeState.STEPPING_DOWN);
+            awaitSuccessor(lifecycle.nowNs() + STEP_DOWN_LIMIT_NS);
+        } else {
+            idleFor(isUnexpected ? RESTART_PAUSE_NS : 0);
+        }
+    }
+
+    /**
+     * Checks that the leader's log has all that the journal holds as committed. It has not if a quorum has forgotten entries, as
+     * when a member's virtual machine was rolled back.
+     *
+     * @param reports in response to a query for the last term of this node's log. The leader's list of terms may end
+     *     that of the head too early, where an empty term follows it
+     * @throws NodeResyncRequiredException if it has not
+     */
+    public static void requireCommitted(LastCommittedJournalBatch lastCommitted, List<NodeStatusReport> reports) {
+        Optional<NodeStatusReport> leader = PeerStatusPoller.leader(reports)
+                .filter(found -> found.clusterId() == lastCommitted.clusterId()
+                        || found.clusterId() == 0
+                        || lastCommitted.clusterId() == 0);
+        if (leader.isPresent() && leader.get().details().termEnd() < lastCommitted.logPosition()) {
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.DIVERGED,
+                    "journal has committed batches that the leader lacks: lastBatch=" + lastCommitted.batchId()
+                            + " logPosition="
+                            + lastCommitted.logPosition() + " leader="
+                            + leader.get().node() + " termEndsThereAt="
+                            + leader.get().details().termEnd());
+        }
+    }
+
+    private void awaitSuccessor(long deadlineNs) {
+        if (isStopping() || lifecycle.nowNs() - deadlineNs >= 0) {
+            idleFor(0);
+            return;
+        }
+        lifecycle.start(() -> peers.poll(NodeStatusReport.Query.NONE), others -> {
+            if (PeerStatusPoller.leader(others).isPresent()) {
+                idleFor(0);
+            } else {
+                lifecycle.after(PAUSE_NS, () -> awaitSuccessor(deadlineNs));
+            }
+        });
+    }
+
+    /** Asks the node to leave the cluster. */
+    public void stop() {
+        isClosing = true;
+        lifecycle.wake();
+    }
+}

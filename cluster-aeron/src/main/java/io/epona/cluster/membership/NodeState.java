@@ -1,0 +1,63 @@
+package io.epona.cluster.membership;
+
+import java.util.List;
+
+/** The states of a {@link NodeLifecycle}. Only {@link #DISCARDING} and {@link #INSTALLING} delete a member's data. */
+public enum NodeState {
+    /** The node pauses before it asks the others again. */
+    WAITING,
+    /** It asks the others for their reports and their membership. */
+    POLLING,
+    /** It compares its files and its member list with the reports. */
+    CHECKING,
+    /** It copies the journal from which a new cluster will start. */
+    SEEDING,
+    /** It lets its former acknowledgements expire, and then asks for the leader's commit position. */
+    FENCING,
+    /** It waits until a quorum has confirmed the leader. */
+    CONFIRMING,
+    /** It deletes its files to make room for a copy. */
+    DISCARDING,
+    COPYING,
+    VERIFYING,
+    /** It replaces its files with the verified copy. */
+    INSTALLING,
+    /** Its files are fit, and the broker opens the journal. */
+    ADMITTED,
+    /** The journal is open, and Aeron is not running. */
+    IDLE,
+    /** It checks its Raft log, and launches Aeron. */
+    STARTING,
+    /** Aeron replicates and votes, and the node applies what is committed. */
+    RUNNING,
+    STOPPING,
+    /** It has stepped down, and stays out until the others have a leader. */
+    STEPPING_DOWN,
+    /** It was closed, has failed, or must resync, which a new lifecycle does. */
+    ENDED;
+
+    boolean permits(NodeState next) {
+        return switch (this) {
+            case WAITING -> next == POLLING;
+            case POLLING -> next.isOneOf(CHECKING, WAITING);
+            case CHECKING -> next.isOneOf(SEEDING, FENCING, COPYING, ADMITTED, WAITING);
+            case SEEDING -> next == WAITING;
+            case FENCING -> next.isOneOf(CONFIRMING, COPYING, WAITING);
+            case CONFIRMING -> next.isOneOf(DISCARDING, INSTALLING, WAITING);
+            case DISCARDING -> next == COPYING;
+            case COPYING -> next.isOneOf(VERIFYING, WAITING);
+            case VERIFYING -> next.isOneOf(CONFIRMING, INSTALLING, WAITING);
+            case INSTALLING -> next.isOneOf(ADMITTED, WAITING);
+            case ADMITTED, STEPPING_DOWN -> next.isOneOf(IDLE, ENDED);
+            case IDLE -> next.isOneOf(STARTING, ENDED);
+            case STARTING -> next.isOneOf(RUNNING, IDLE, ENDED);
+            case RUNNING -> next == STOPPING;
+            case STOPPING -> next.isOneOf(IDLE, STEPPING_DOWN, ENDED);
+            case ENDED -> false;
+        };
+    }
+
+    private boolean isOneOf(NodeState... states) {
+        return List.of(states).contains(this);
+    }
+}

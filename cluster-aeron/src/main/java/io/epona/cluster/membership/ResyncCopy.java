@@ -1,0 +1,181 @@
+package io.epona.cluster.membership;
+
+import io.epona.broker.replica.NodeResyncReason;
+import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.broker.replica.OfflineReplicationPreview;
+import io.epona.broker.replica.ResyncJournalFile;
+import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.NodeDiskBudget;
+import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.files.JournalIntegrityCheck;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.ResyncDraft;
+import io.epona.cluster.log.CommittedBatchSearch;
+import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.log.RaftVoteFile;
+import io.epona.cluster.peer.PeerConnection;
+import io.epona.cluster.peer.PeerRequestServer;
+import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.journal.JournalOpenException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.agrona.CloseHelper;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The jobs of one attempt to resync from one source. They block, and run one after another. */
+final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ResyncCopy.class);
+
+    private final NodeSettings settings;
+    private final NodeDataDirectories directory;
+    private final PeerStatusPoller peers;
+    private final int source;
+    private final MemberEndpoints member;
+    private PeerConnection connection;
+
+    /** Empty until the source has listed them, and if it runs an earlier release. */
+    private Optional<PeerConnection.PinnedFiles> pinned = Optional.empty();
+
+    private long logEnd;
+
+    /** A copy that is complete but damaged. */
+    static final class DamagedCopyException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        DamagedCopyException(String message, Throwable cause) {
+            super("copy fails its verification: " + message, cause);
+        }
+    }
+
+    ResyncCopy(NodeSettings settings, NodeDataDirectories directory, PeerStatusPoller peers, int source) {
+        this.settings = settings;
+        this.directory = directory;
+        this.peers = peers;
+        this.source = source;
+        member = settings.members().get(source);
+    }
+
+    int source() {
+        return source;
+    }
+
+    long logEnd() {
+        return logEnd;
+    }
+
+    /** The bytes that are left after so many, if that is known. */
+    OptionalLong remainingAfter(long copied) {
+        return pinned.stream().mapToLong(files -> files.length() - copied).findFirst();
+    }
+
+    @Override
+    public List<String> list() throws IOException {
+        connection = peers.connect(member);
+        pinned = connection.pin();
+        return pinned.map(PeerConnection.PinnedFiles::names).orElse(List.of());
+    }
+
+    @Override
+    public boolean fetch(String name, Path copy, PeerConnection.CopyProgress progress) throws IOException {
+        connection.fetchPinned(name, copy, progress);
+        return true;
+    }
+
+    /** An earlier release lists no files, and gives all of them in one response. */
+    @Override
+    public void finish(PeerConnection.CopyProgress progress) throws IOException {
+        if (pinned.isPresent()) {
+            connection.release();
+            logEnd = pinned.get().logEnd();
+        } else {
+            connection.close();
+            connection = peers.connect(member);
+            logEnd = connection.fetchAll(new ResyncDraft(directory), progress);
+        }
+        close();
+    }
+
+    RaftLogExtent verify() throws IOException {
+        try {
+            JournalIntegrityCheck.run(directory.journalDraft(), length -> {});
+            settings.membership().carryOverTo(directory.clusterDraft());
+            RaftLogExtent copied = new RaftLogStartupRepair(directory.clusterDraft()).verify();
+            if (copied.end() != logEnd) {
+                throw new DamagedCopyException(
+                        "Raft log ends early: end=" + copied.end() + " expected=" + logEnd, null);
+            }
+            return copied;
+        } catch (NodeResyncRequiredException e) {
+            throw new DamagedCopyException(e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Replaces both directories.
+     *
+     * @param leastVote the node will not vote in this term and earlier ones
+     * @param hasOwnVote whether the node's vote file can be trusted
+     */
+    void install(long leastVote, boolean hasOwnVote) throws IOException {
+        long ownVote = hasOwnVote ? RaftVoteFile.read(settings.directory()) : RaftVoteFile.NONE;
+        RaftVoteFile.raise(directory.clusterDraft(), Math.max(leastVote, ownVote));
+        keepDivergedFiles();
+        directory.acceptDraft();
+        settings.membership().load();
+    }
+
+    /**
+     * Whatever the reason for the resync, the old files stay if the copy lacks a batch that they hold as committed. No comparison of
+     * terms shows that if a quorum has forgotten a term, and used its number again.
+     */
+    private void keepDivergedFiles() throws IOException {
+        if (ResyncJournalFile.journalId(directory.journal()) == ResyncJournalFile.NO_JOURNAL) {
+            return;
+        }
+        OfflineReplicationPreview journal;
+        try {
+            journal = new OfflineReplicationPreview(directory.journal());
+        } catch (IOException | JournalOpenException e) {
+            LOGGER.info("old journal cannot be compared with the copy: cause={}", e.getMessage());
+            return;
+        }
+        if (CommittedBatchSearch.isMissing(journal, directory.clusterDraft())) {
+            directory.requireResync(new NodeResyncRequiredException(
+                    NodeResyncReason.DIVERGED,
+                    "journal has committed batches that the copy lacks: lastBatch="
+                            + journal.head().batchId()));
+        }
+    }
+
+    /** Completes a replacement that has failed halfway. A draft that fills the disk is not kept. */
+    void abort(IOException cause, boolean keepsDraft) throws IOException {
+        close();
+        directory.open();
+        if (!keepsDraft || directory.usableSpace() < NodeDiskBudget.FLOOR) {
+            directory.deleteDraft();
+        }
+        if (cause instanceof DamagedCopyException) {
+            requestScrub();
+        }
+    }
+
+    private void requestScrub() {
+        try (PeerConnection call = peers.connect(member)) {
+            call.request(PeerRequestServer.ASK_SCRUB).read();
+        } catch (IOException e) {
+            LOGGER.debug("node does not answer: member={} cause={}", member.text(), e.getMessage());
+        }
+    }
+
+    /** Lets the source release its files. */
+    @Override
+    public void close() {
+        CloseHelper.close(connection);
+        connection = null;
+    }
+}
