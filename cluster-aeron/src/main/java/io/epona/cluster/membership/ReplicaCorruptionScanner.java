@@ -89,9 +89,16 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
         if (waitNs > 0) {
             return waitNs;
         }
+        // The log is checked up to the commit position, which a node knows only after an election.
+        boolean isCommitKnown = status.get()
+                .filter(raft -> raft.role().isHealthy() && raft.commitPosition() > 0)
+                .isPresent();
+        if (!isCommitKnown && !isRequested) {
+            return FIRST_DELAY_NS;
+        }
         boolean isComplete = scrub();
         restedNs = clock.nanoTime() + REQUEST_INTERVAL_NS;
-        dueNs = isComplete ? clock.nanoTime() + INTERVAL_NS : restedNs;
+        dueNs = isComplete && isCommitKnown ? clock.nanoTime() + INTERVAL_NS : restedNs;
         isRequested &= !isComplete;
         return 0;
     }
