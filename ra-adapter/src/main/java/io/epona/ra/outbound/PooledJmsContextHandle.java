@@ -105,7 +105,7 @@ final class PooledJmsContextHandle {
             case "setAutoStart" -> run(() -> isAutoStarting = (boolean) arguments[0]);
             case "createTemporaryQueue" -> session.createTemporaryQueue();
             case "createTemporaryTopic" -> session.createTemporaryTopic();
-            case "createProducer" -> producer(new RebindingPooledProducer(session));
+            case "createProducer" -> producer(new RebindingPooledProducer(session.binding(), session.mode()));
             case "createBrowser" -> browser((QueueBrowser) call(session.pinnedContext(), method, arguments));
             default ->
                 method.getReturnType() == JMSConsumer.class

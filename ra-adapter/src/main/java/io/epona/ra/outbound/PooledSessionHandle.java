@@ -207,7 +207,7 @@ final class PooledSessionHandle implements XAQueueSession, XATopicSession, Queue
     }
 
     private PooledProducerHandle producer(Destination destination) throws JMSException {
-        return new PooledProducerHandle(new RebindingPooledProducer(this), destination);
+        return new PooledProducerHandle(new RebindingPooledProducer(binding, mode), destination);
     }
 
     @Override

@@ -10,25 +10,27 @@ import java.util.Arrays;
  * session.
  */
 final class RebindingPooledProducer {
-    private final PooledSessionHandle session;
+    private final PooledSessionBinding binding;
+ private final PooledSessionMode mode;
     private JMSContext context;
     private JMSProducer producer;
 
-    RebindingPooledProducer(PooledSessionHandle session) throws JMSException {
-        this.session = session;
-        this.context = session.context();
+    RebindingPooledProducer(PooledSessionBinding binding, PooledSessionMode mode) throws JMSException {
+        this.binding = binding;
+this.mode = mode;
+        this.context = binding.current().context();
         this.producer = JmsExceptionTranslator.get(context::createProducer);
     }
 
     /** For getters and setters. */
     JMSProducer settings() throws JMSException {
-        session.checkOpen();
+        binding.checkOpen();
         return producer;
     }
 
     /** For a send in the calling thread's transaction. */
     JMSProducer enlisted() throws JMSException {
-        JMSContext current = session.mode().contextForSend();
+        JMSContext current = mode.contextForSend();
         if (current != context) {
             producer = JmsExceptionTranslator.get(() -> copy(producer, current.createProducer()));
             context = current;
