@@ -63,7 +63,8 @@ public final class AeronAgreement implements Agreement {
     private final PeerClockPoller clocks;
     private final ClusterNodeCounters counters = new ClusterNodeCounters();
     private final LifecycleRunner runner = new LifecycleRunner();
-    private final AeronErrorLogger errors = new AeronErrorLogger(() -> node().ifPresent(ClusterNode::scrub), System::nanoTime);
+    private final AeronErrorLogger errors =
+            new AeronErrorLogger(() -> node().ifPresent(ClusterNode::scrub), System::nanoTime);
 
     /** Held while the node's files are being checked or replaced. */
     private final Object admitting = new Object();
@@ -257,9 +258,7 @@ public final class AeronAgreement implements Agreement {
 
     @Override
     public boolean isStalled(long durationMs) {
-        return membership()
-                .filter(current -> current.isStalled(durationMs))
-                .isPresent();
+        return membership().filter(current -> current.isStalled(durationMs)).isPresent();
     }
 
     /** Reloads changed certificate files, and so may block. Returns why they are not in force, or an empty string. */

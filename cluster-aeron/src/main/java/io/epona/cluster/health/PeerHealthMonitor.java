@@ -170,8 +170,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
     }
 
     private void checkConfiguredList(
-            ClusterParticipation membership, NodeStatusReport own, List<NodeStatusReport> reports)
-            throws IOException {
+            ClusterParticipation membership, NodeStatusReport own, List<NodeStatusReport> reports) throws IOException {
         MemberListGuard.recordOnceProven(directory, own, reports);
         if (memberList.learnLaterList(reports)) {
             membership.fail(new IOException(

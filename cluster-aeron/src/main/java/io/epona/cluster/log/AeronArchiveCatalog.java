@@ -91,8 +91,8 @@ final class AeronArchiveCatalog {
 
     private AeronArchiveRecording read(int offset) {
         byte[] entry = entry(offset);
-        RecordingDescriptorDecoder fields = new RecordingDescriptorDecoder()
-                .wrap(wrap(entry), 0, RecordingDescriptorDecoder.BLOCK_LENGTH, 0);
+        RecordingDescriptorDecoder fields =
+                new RecordingDescriptorDecoder().wrap(wrap(entry), 0, RecordingDescriptorDecoder.BLOCK_LENGTH, 0);
         // When Aeron closes a recording after a crash, it leaves the checksum of the open one.
         byte[] open = entry.clone();
         encoder(open).stopPosition(AeronArchiveRecording.OPEN).stopTimestamp(AeronArchiveRecording.OPEN);
@@ -150,9 +150,7 @@ final class AeronArchiveCatalog {
                 byte[] entry = entry(offset);
                 encoder(entry).stopPosition(stops.applyAsLong(recording));
                 System.arraycopy(entry, 0, bytes, offset + HEADER_LENGTH, entry.length);
-                new RecordingDescriptorHeaderEncoder()
-                        .wrap(wrap(bytes), offset)
-                        .checksum(checksum(entry));
+                new RecordingDescriptorHeaderEncoder().wrap(wrap(bytes), offset).checksum(checksum(entry));
             }
         }
         Arrays.fill(bytes, end, bytes.length, (byte) 0);

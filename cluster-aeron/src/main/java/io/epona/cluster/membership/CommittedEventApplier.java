@@ -198,7 +198,8 @@ final class CommittedEventApplier {
         boolean isLastHealthy = settings.node() == last
                 || others.stream()
                         .anyMatch(peer -> peer.node() == last && peer.role().isHealthy());
-        awaitsNewMember = membership.isGrowing() || !membership.learners().isEmpty() || awaitsNewMember && !isLastHealthy;
+        awaitsNewMember =
+                membership.isGrowing() || !membership.learners().isEmpty() || awaitsNewMember && !isLastHealthy;
         return awaitsNewMember
                 || others.stream()
                         .anyMatch(peer ->

@@ -153,7 +153,8 @@ public final class MemberChangeAgent implements AutoCloseable {
         polledVersion = current.version();
         Map<MemberEndpoints, MembershipReport> reports = new HashMap<>(peers.pollMemberships());
         settings.membership()
-                .adopt(MemberAdmission.latest(current, participation.member().head().clusterId(), reports.values()));
+                .adopt(MemberAdmission.latest(
+                        current, participation.member().head().clusterId(), reports.values()));
         MembershipReport own = ownReports.get();
         MemberAdmission admission = MemberAdmission.of(
                 own.membership(),

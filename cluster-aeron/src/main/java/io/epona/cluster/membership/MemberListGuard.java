@@ -50,7 +50,8 @@ public final class MemberListGuard {
 
     private record RaftFiles(RaftLogExtent log, long vote) {}
 
-    public MemberListGuard(NodeSettings settings, NodeDataDirectories directory, PeerStatusPoller peers, NanoClock clock) {
+    public MemberListGuard(
+            NodeSettings settings, NodeDataDirectories directory, PeerStatusPoller peers, NanoClock clock) {
         this.settings = settings;
         this.directory = directory;
         this.peers = peers;

@@ -179,7 +179,8 @@ final class Resync implements AutoCloseable {
         }
         return other.log() == null
                 ? other.role() == Role.FOLLOWER
-                : other.role().isHealthy() && other.state().term() == leader.state().term();
+                : other.role().isHealthy()
+                        && other.state().term() == leader.state().term();
     }
 
     private long room() {

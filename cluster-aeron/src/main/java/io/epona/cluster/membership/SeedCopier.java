@@ -38,7 +38,12 @@ final class SeedCopier {
     private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
     private volatile SeedStatus status;
 
-    SeedCopier(NodeLifecycle lifecycle, SeedDirectory seed, PeerStatusPoller peers, ClusterNodeCounters counters, BooleanSupplier isClosed)
+    SeedCopier(
+            NodeLifecycle lifecycle,
+            SeedDirectory seed,
+            PeerStatusPoller peers,
+            ClusterNodeCounters counters,
+            BooleanSupplier isClosed)
             throws IOException {
         this.lifecycle = lifecycle;
         this.seed = seed;

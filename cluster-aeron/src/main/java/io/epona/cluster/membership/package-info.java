@@ -4,4 +4,3 @@
  * MemberListRule} makes a change of the member list safe.
  */
 package io.epona.cluster.membership;
-

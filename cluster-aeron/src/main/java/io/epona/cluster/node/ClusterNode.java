@@ -169,8 +169,8 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
     public NodeStatusReport report(NodeStatusReport.Query query) {
         Optional<ClusterParticipation> joined = membership();
         Optional<RaftStatus> raft = joined.flatMap(ClusterParticipation::status);
-        int active = joined.map(current -> current.member().activeEffectsVersion())
-                .orElse(NodeFormatVersions.NOT_OPEN);
+        int active =
+                joined.map(current -> current.member().activeEffectsVersion()).orElse(NodeFormatVersions.NOT_OPEN);
         return new NodeStatusReport(
                 raft.map(this::state).orElseGet(() -> stateWithoutAeron(joined)),
                 healthMonitor.health(),

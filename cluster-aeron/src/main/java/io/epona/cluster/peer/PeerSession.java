@@ -57,7 +57,8 @@ public final class PeerSession implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerSession.class);
     private static final int CHUNK = 256 * 1024;
     private static final int STALL_LIMIT_MS = 60_000;
-    private static final Set<Integer> KEEP_ALIVE_REQUESTS = Set.of(ASK_REPORT, ASK_REPLICATION, ASK_CLOCK, ASK_PIN, ASK_PINNED_FILE);
+    private static final Set<Integer> KEEP_ALIVE_REQUESTS =
+            Set.of(ASK_REPORT, ASK_REPLICATION, ASK_CLOCK, ASK_PIN, ASK_PINNED_FILE);
 
     private final Socket caller;
     private final Socket socket;
@@ -116,10 +117,8 @@ public final class PeerSession implements AutoCloseable {
             case ASK_MEMBER_LIST -> node.memberList().write(out);
             case ASK_MEMBERSHIP -> node.membershipReport().write(out);
             case ASK_SCRUB -> node.scrub();
-            case ASK_HEALTH ->
-                node.report(NodeStatusReport.Query.NONE).health().write(out);
-            case ASK_FORMAT ->
-                node.report(NodeStatusReport.Query.NONE).format().write(out);
+            case ASK_HEALTH -> node.report(NodeStatusReport.Query.NONE).health().write(out);
+            case ASK_FORMAT -> node.report(NodeStatusReport.Query.NONE).format().write(out);
             default -> node.report(NodeStatusReport.Query.NONE).state().write(out);
         }
         out.flush();

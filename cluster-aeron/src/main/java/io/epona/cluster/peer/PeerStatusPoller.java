@@ -89,10 +89,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                 }
                 echoesProbes = connection.hasReplication();
                 contact = new Contact(
-                        current.isPresent() ? current.get() : askEarlierRelease(),
-                        true,
-                        isEncrypted,
-                        clock.nanoTime());
+                        current.isPresent() ? current.get() : askEarlierRelease(), true, isEncrypted, clock.nanoTime());
                 rejection.end();
                 return Optional.of(contact.report());
             } catch (IOException e) {
@@ -315,8 +312,8 @@ public final class PeerStatusPoller implements AutoCloseable {
         boolean isSelf = node == settings.node();
         long silentMs = isSelf ? 0 : contact.silentMs(clock);
         boolean isEncrypted = isSealing && contact.isEncrypted();
-        long lagMs = leader.map(
-                        known -> known.report().replication().lagMs(node) + (known.isCurrent() ? 0 : known.silentMs(clock)))
+        long lagMs = leader.map(known ->
+                        known.report().replication().lagMs(node) + (known.isCurrent() ? 0 : known.silentMs(clock)))
                 .orElse(0L);
         NodeStatusReport report = contact.report();
         if (report == null) {

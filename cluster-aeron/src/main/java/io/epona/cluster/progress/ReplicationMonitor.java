@@ -40,7 +40,7 @@ public final class ReplicationMonitor {
     private final NanoClock clock;
     private long probeDueNs;
     private long membershipVersion;
-    
+
     /** By {@link Membership#id}. */
     private Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
 
@@ -107,7 +107,8 @@ public final class ReplicationMonitor {
         long nowNs = clock.nanoTime();
         if (nowNs - probeDueNs >= 0) {
             probeDueNs = nowNs + PROBE_INTERVAL_NS;
-            peers().filter(echoesProbes).forEach(peer -> sockets.probe(peers.get(peer).endpoint(), datagramLength));
+            peers().filter(echoesProbes)
+                    .forEach(peer -> sockets.probe(peers.get(peer).endpoint(), datagramLength));
         }
         return peers().mapToObj(peer -> new PeerProgress(
                         peer,

@@ -102,7 +102,8 @@ class MemberChangeRuleTest {
     }
 
     private void assertStepsTo(String members) {
-        assertEquals(new MemberChangeRule.Propose(current.withMembers(list(members))), rule().next(null, reports, figures));
+        assertEquals(
+                new MemberChangeRule.Propose(current.withMembers(list(members))), rule().next(null, reports, figures));
     }
 
     private MemberAdmission admission(char machine, int node, RaftState state) {

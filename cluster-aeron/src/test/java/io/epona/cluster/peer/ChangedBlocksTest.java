@@ -38,7 +38,8 @@ class ChangedBlocksTest {
     private int blocksToUpdate(byte[] content) throws IOException {
         ByteArrayOutputStream request = new ByteArrayOutputStream();
         ByteArrayOutputStream response = new ByteArrayOutputStream();
-        try (RandomAccessFile copy = new RandomAccessFile(directory.resolve("copy").toFile(), "rw")) {
+        try (RandomAccessFile copy =
+                new RandomAccessFile(directory.resolve("copy").toFile(), "rw")) {
             new ChangedBlocks().describe(copy, new DataOutputStream(request));
             new ChangedBlocks()
                     .send(

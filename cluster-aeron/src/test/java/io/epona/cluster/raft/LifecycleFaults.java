@@ -54,7 +54,8 @@ final class LifecycleFaults {
     }
 
     private void onEntered(SimulatedNode node, NodeState state) {
-        boolean isWriting = state == NodeState.INSTALLING || state == NodeState.DISCARDING || state == NodeState.SEEDING;
+        boolean isWriting =
+                state == NodeState.INSTALLING || state == NodeState.DISCARDING || state == NodeState.SEEDING;
         if (state == NodeState.COPYING) {
             copying = node;
         } else if (isWriting && random.nextInt(3) == 0 && interruptionsLeft-- > 0) {
@@ -101,7 +102,10 @@ final class LifecycleFaults {
         faults.end();
         cluster.awaitRecovery(faults::restartNodes);
         if (reason == NodeResyncReason.DIVERGED && !faults.hasErased(node)) {
-            assertFalse(NodeDataDirectories.diverged(node.disk.journal().getParent()).isEmpty(), "files are not kept");
+            assertFalse(
+                    NodeDataDirectories.diverged(node.disk.journal().getParent())
+                            .isEmpty(),
+                    "files are not kept");
         }
     }
 
@@ -135,8 +139,12 @@ final class LifecycleFaults {
         cluster.nodes().forEach(each -> each.losePowerAfter(-1));
         node.losePower();
         cluster.loadUpTo(BULK_LENGTH);
-        cluster.await(() -> {}, "no node purges its log", () -> cluster.nodes().stream()
-                .allMatch(other -> other == node || other.isUp() && other.status().log().start() > 0));
+        cluster.await(
+                () -> {},
+                "no node purges its log",
+                () -> cluster.nodes().stream()
+                        .allMatch(other -> other == node
+                                || other.isUp() && other.status().log().start() > 0));
     }
 
     /** Hits the node that copies, its source or the leader, between two files or during the confirmation. */

@@ -82,14 +82,20 @@ class LifecycleSimulationTest {
         runOnThreeNodes(cluster -> {
             SimulatedNode deposed = find(cluster, SimulatedNode::isServing);
             deposed.pause(TimeUnit.MINUTES.toNanos(1));
-            cluster.await(() -> {}, "no other node leads", () -> cluster.nodes().stream()
-                    .anyMatch(node -> node != deposed && node.hasAllConfirmed()));
+            cluster.await(
+                    () -> {},
+                    "no other node leads",
+                    () -> cluster.nodes().stream().anyMatch(node -> node != deposed && node.hasAllConfirmed()));
             SimulatedNode witness = find(cluster, node -> node != deposed);
             SimulatedNode empty = find(cluster, node -> node != deposed && node != witness);
-            cluster.network().separate(List.of(witness.id), SimulatedNetwork.ALL_CHANNELS, SimulatedNetwork.Effect.DROP);
+            cluster.network()
+                    .separate(List.of(witness.id), SimulatedNetwork.ALL_CHANNELS, SimulatedNetwork.Effect.DROP);
             empty.loseData(SimulatedDisk::erase);
 
-            cluster.await(cluster::startAll, "no copy begins", () -> cluster.coverage().contains("state COPYING"));
+            cluster.await(
+                    cluster::startAll,
+                    "no copy begins",
+                    () -> cluster.coverage().contains("state COPYING"));
             deposed.pause(0);
             assertFalse(cluster.run(6 * cluster.electionTimeoutNs(), empty::isUp));
 

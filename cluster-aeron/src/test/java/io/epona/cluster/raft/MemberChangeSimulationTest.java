@@ -56,7 +56,14 @@ class MemberChangeSimulationTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ALL_UDP,false", "ALL_UDP,true", "LOG_PORT,false", "LOG_PORT,true", "ONE_MEMBER,false", "ONE_MEMBER,true"})
+    @CsvSource({
+        "ALL_UDP,false",
+        "ALL_UDP,true",
+        "LOG_PORT,false",
+        "LOG_PORT,true",
+        "ONE_MEMBER,false",
+        "ONE_MEMBER,true"
+    })
     @Full
     void shouldGiveNoVoteToAMachineBehindAFirewall(SimulatedFirewall.Rule rule, boolean isGrowth) throws Exception {
         long seed = rule.ordinal();

@@ -93,6 +93,12 @@ final class SimulatedMachine {
             node.start();
         }
         MembershipReport own = report();
-        return MemberAdmission.of(own.membership(), own.node(), address, own.raftState(), own.storage().copyEnd(), others);
+        return MemberAdmission.of(
+                own.membership(),
+                own.node(),
+                address,
+                own.raftState(),
+                own.storage().copyEnd(),
+                others);
     }
 }

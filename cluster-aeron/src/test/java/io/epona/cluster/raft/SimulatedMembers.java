@@ -124,7 +124,9 @@ final class SimulatedMembers {
         }
         Map<SimulatedMachine, MembershipReport> reports = new LinkedHashMap<>();
         for (SimulatedMachine machine : machines) {
-            if (machine.isOn() && !machine.node.isPaused() && (machine.node.isAlive() || mayRun.test(machine.node.id))) {
+            if (machine.isOn()
+                    && !machine.node.isPaused()
+                    && (machine.node.isAlive() || mayRun.test(machine.node.id))) {
                 reports.put(machine, machine.report());
             }
         }

@@ -199,7 +199,8 @@ final class SimulatedNode {
         recording = process.module().recordingLog().findLastTermRecordingId();
         if (status().log().start() > 0) {
             cluster.cover("purge");
-            invariants.checkPurge(id, status().log().start(), runner.broker().journal.syncedLogPosition());
+            invariants.checkPurge(
+                    id, status().log().start(), runner.broker().journal.syncedLogPosition());
         }
         if (process.election() != election) {
             election = process.election();
@@ -215,7 +216,8 @@ final class SimulatedNode {
 
     /** The time until a job runs, or until its result arrives. */
     long delayNs() {
-        boolean isDelayed = cluster.isMonitored() || RESYNC_STATES.contains(runner.node.lifecycle().state());
+        boolean isDelayed = cluster.isMonitored()
+                || RESYNC_STATES.contains(runner.node.lifecycle().state());
         return isDelayed ? timing.nextInt(1 << timing.nextInt(18, 27)) : 0;
     }
 
@@ -230,7 +232,8 @@ final class SimulatedNode {
             cluster.trace(id, "is " + state + " " + cause);
         }
         cluster.cover("state " + state);
-        boolean isExpected = isDamaged() || cluster.isMonitored() && reason.equals(Optional.of(NodeResyncReason.LEFT_BEHIND));
+        boolean isExpected =
+                isDamaged() || cluster.isMonitored() && reason.equals(Optional.of(NodeResyncReason.LEFT_BEHIND));
         if (reason.isPresent() && !isExpected) {
             cluster.fail(new AssertionError("node resyncs without a cause: node=" + id + " reason=" + cause));
         } else if (state == NodeState.DISCARDING || state == NodeState.INSTALLING) {

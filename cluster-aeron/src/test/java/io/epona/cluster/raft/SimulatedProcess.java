@@ -54,9 +54,11 @@ final class SimulatedProcess {
             lifecycle = new AeronNodeLifecycle(
                     settings,
                     new ClusterSocketFactory(settings),
-                    new AeronErrorLogger(onUnreadableLog, cluster::nowNs, cause -> cluster.trace(node, "error " + cause)),
+                    new AeronErrorLogger(
+                            onUnreadableLog, cluster::nowNs, cause -> cluster.trace(node, "error " + cause)),
                     new ClusterNodeCounters(),
-                    peer -> cluster.isMonitored() || settings.membership().current().isChanging(),
+                    peer -> cluster.isMonitored()
+                            || settings.membership().current().isChanging(),
                     log,
                     onChange,
                     batchId -> {},

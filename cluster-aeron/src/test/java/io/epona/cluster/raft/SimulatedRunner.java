@@ -55,7 +55,8 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
 
     private record Job(long dueNs, Runnable work) {}
 
-    SimulatedRunner(SimulatedCluster cluster, SimulatedNode machine, NodeDataDirectories directory, NodeSettings settings)
+    SimulatedRunner(
+            SimulatedCluster cluster, SimulatedNode machine, NodeDataDirectories directory, NodeSettings settings)
             throws IOException {
         this.cluster = cluster;
         this.machine = machine;
@@ -98,7 +99,8 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
     /** Does all that is due. Not from within a duty cycle of Aeron, since a job may enter any node. */
     void turn() throws Exception {
         while (dueNs() <= nanoTime()) {
-            Optional<Job> job = jobs.stream().filter(each -> each.dueNs <= nanoTime()).findFirst();
+            Optional<Job> job =
+                    jobs.stream().filter(each -> each.dueNs <= nanoTime()).findFirst();
             if (job.isPresent()) {
                 jobs.remove(job.get());
                 job.get().work.run();

@@ -33,7 +33,7 @@ public final class SimulatedDisk implements AutoCloseable {
 
     private final Path root;
     private final int segmentLength;
-    
+
     /** The file keys of the files that a power loss may shorten. */
     private final Set<Object> unsynced = new HashSet<>();
 
@@ -77,7 +77,8 @@ public final class SimulatedDisk implements AutoCloseable {
 
     /** Fills the disk with a backlog that the other nodes do not have. */
     public void fill() throws IOException {
-        try (RandomAccessFile ballast = new RandomAccessFile(journal().resolve(BALLAST).toFile(), "rw")) {
+        try (RandomAccessFile ballast =
+                new RandomAccessFile(journal().resolve(BALLAST).toFile(), "rw")) {
             ballast.setLength(CAPACITY - BLOCK_LENGTH);
         }
     }
@@ -133,7 +134,9 @@ public final class SimulatedDisk implements AutoCloseable {
     }
 
     private static Object keyOf(Path file) throws IOException {
-        return List.of(file.getFileName(), Files.readAttributes(file, BasicFileAttributes.class).fileKey());
+        return List.of(
+                file.getFileName(),
+                Files.readAttributes(file, BasicFileAttributes.class).fileKey());
     }
 
     private static List<Path> files(Path directory, int depth) throws IOException {

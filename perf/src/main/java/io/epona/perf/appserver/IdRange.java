@@ -17,8 +17,10 @@ record IdRange(long first, int count) {
 
     /** @throws NotVerifiedException unless the list has each id of this range once, and no other */
     void verify(List<Long> found, String source) throws NotVerifiedException {
-        long distinct =
-                found.stream().filter(id -> id >= first && id < end()).distinct().count();
+        long distinct = found.stream()
+                .filter(id -> id >= first && id < end())
+                .distinct()
+                .count();
         if (distinct != count || found.size() != count) {
             throw new NotVerifiedException("messages were not processed once: source=" + source + " missing="
                     + (count - distinct) + " surplus=" + (found.size() - distinct));

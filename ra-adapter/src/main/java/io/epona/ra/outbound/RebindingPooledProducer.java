@@ -11,13 +11,13 @@ import java.util.Arrays;
  */
 final class RebindingPooledProducer {
     private final PooledSessionBinding binding;
- private final PooledSessionMode mode;
+    private final PooledSessionMode mode;
     private JMSContext context;
     private JMSProducer producer;
 
     RebindingPooledProducer(PooledSessionBinding binding, PooledSessionMode mode) throws JMSException {
         this.binding = binding;
-this.mode = mode;
+        this.mode = mode;
         this.context = binding.current().context();
         this.producer = JmsExceptionTranslator.get(context::createProducer);
     }

@@ -65,7 +65,8 @@ final class RoleChangeChecks {
     RequestRejectedException rejection(String reason) {
         return new RequestRejectedException(
                 ErrorCode.ILLEGAL_STATE,
-                reason + " (role=" + store.role().label() + " epoch=" + store.epoch().number() + ")");
+                reason + " (role=" + store.role().label() + " epoch="
+                        + store.epoch().number() + ")");
     }
 
     /** The old journal stays on the disk, with its spares and the rest of its last segment. Queries the file system. */

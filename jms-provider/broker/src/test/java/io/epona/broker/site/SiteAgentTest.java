@@ -250,7 +250,8 @@ class SiteAgentTest {
         alone.journal.close();
         Site served = new Site("snapshot");
         served.ask(west);
-        assertTrue(served.agent.status().mark().sequence() < west.agent.status().mark().sequence());
+        assertTrue(served.agent.status().mark().sequence()
+                < west.agent.status().mark().sequence());
         served.turn();
         assertEquals(SitePhase.SERVING, served.agent.phase());
     }

@@ -33,8 +33,8 @@ final class SurvivorChoice {
         boolean has(BatchId batch) {
             return files.committed().equals(batch)
                     || files.raftLog().stream()
-                            .anyMatch(range -> range.first().compareTo(batch) <= 0
-                                    && batch.compareTo(range.last()) <= 0);
+                            .anyMatch(
+                                    range -> range.first().compareTo(batch) <= 0 && batch.compareTo(range.last()) <= 0);
         }
     }
 
@@ -76,7 +76,8 @@ final class SurvivorChoice {
                     "results are of different clusters; give only those of one: files=" + clusters.values());
         }
         return all.stream()
-                .filter(each -> clusters.isEmpty() || clusters.containsKey(each.files().clusterId()))
+                .filter(each ->
+                        clusters.isEmpty() || clusters.containsKey(each.files().clusterId()))
                 .toList();
     }
 

@@ -75,7 +75,9 @@ final class ExportFile implements Closeable {
             long messages,
             @Column("complete") boolean isComplete,
             @Column(omit = IF_NULL) String siteRole,
-            @Column(value = LossOrigin.FIELD, omit = IF_NULL) LossOrigin origin)
+
+            @Column(value = LossOrigin.FIELD, omit = IF_NULL)
+            LossOrigin origin)
             implements Row {}
 
     /**

@@ -129,8 +129,9 @@ public final class OfflineJournal implements Closeable {
     Optional<String> problem() {
         return tailProblem.isEmpty()
                 ? Optional.empty()
-                : Optional.of("the Raft log cannot be read to its end, so confirmed messages may be missing; use another"
-                        + " node's directory: directory=" + original + " cause=" + tailProblem);
+                : Optional.of(
+                        "the Raft log cannot be read to its end, so confirmed messages may be missing; use another"
+                                + " node's directory: directory=" + original + " cause=" + tailProblem);
     }
 
     @Override

@@ -127,7 +127,8 @@ public final class SimulatedSitePair {
 
         void poll() {
             long own = exchange;
-            process.after(TIMEOUT_NS, () -> end(own, false, agent -> agent.onUnreachable(LinkFailure.silence("timeout"))));
+            process.after(
+                    TIMEOUT_NS, () -> end(own, false, agent -> agent.onUnreachable(LinkFailure.silence("timeout"))));
             site.call(agent -> {
                 SiteRequest request = agent.nextRequest();
                 transmit(() -> onRequest(own, request));
