@@ -23,6 +23,7 @@ final class SiteStartup {
     private final boolean isEmpty;
     private final boolean isCluster;
     private final boolean isCompacted;
+    private final long logLength;
     private final SiteStore store;
     private final PartnerSite partner;
     private final DialedSite dialed;
@@ -33,7 +34,7 @@ final class SiteStartup {
     /** Whether another deployment has got its primary since this site's last mark. Its silence or restart does not end that. */
     private boolean mayBeReplaced;
 
-    /** Whether the last response came from a site that is not waiting for a seed. Its silence does not end that. */
+    /** Whether the last response came from a site that may have this one's data. Its silence does not end that. */
     private boolean hasOtherClaimant;
 
     /** The sign of life of a partner whose role is unknown. Its silence or restart does not end a rejection. */
@@ -60,6 +61,7 @@ final class SiteStartup {
         this.isEmpty = !recovery.hasEffects();
         this.isCluster = journal.isReplicated();
         this.isCompacted = journal.oldestPosition() > 0;
+        this.logLength = journal.logLength();
         this.store = store;
         this.partner = partner;
         this.dialed = dialed;
@@ -76,7 +78,9 @@ final class SiteStartup {
 
     void onResponse(SiteStatus status, SiteProblem mismatch) {
         signOfLife = LinkFailure.Kind.SILENCE;
-        hasOtherClaimant = status.role() != SiteRole.SEEDING;
+        // Of two journals without a role, the shorter one is a standby that lacks its setting, or an older copy.
+        hasOtherClaimant =
+                status.role() == SiteRole.NONE ? status.logLength() >= logLength : status.role() != SiteRole.SEEDING;
         // A copy stays one while the original restarts.
         // A cluster that lists its own nodes has only heard its former leader.
         isServedByCopy &= !isCluster;

@@ -72,6 +72,28 @@ class SiteOperationsTest {
         scenario.assertSwitchesOver(primary);
     }
 
+    @ParameterizedTest(name = "hasServed={0}")
+    @ValueSource(booleans = {false, true})
+    void shouldServeWhileANewStandbyLacksItsSetting(boolean hasServed) {
+        startAlone(false);
+        if (hasServed) {
+            standby.configure(null);
+            standby.start();
+            standby.stop(RestartKind.GRACEFUL);
+        }
+        standby.configure(SiteSettings.DEFAULT);
+        standby.start();
+        restartPrimary();
+
+        sites.await(primary::isServing, "a serving primary");
+        awaitProblem(SiteProblem.Kind.NO_STANDBY, primary);
+        awaitProblem(SiteProblem.Kind.NO_ROLE, standby);
+
+        standby.empty();
+        standby.start();
+        scenario.assertSwitchesOver(primary);
+    }
+
     @Test
     void shouldStopACopyFromBeforeTheDeploymentOnceItMeetsThePrimary() {
         startAlone(false);
