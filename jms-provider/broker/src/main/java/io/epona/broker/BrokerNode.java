@@ -288,12 +288,12 @@ public final class BrokerNode implements AutoCloseable {
     /** Shuts down gracefully: a leader finishes the work in progress, and the other nodes elect a new one. */
     @Override
     public void close() {
-        site.filter(local -> isClustered()).ifPresent(this::linger);
         EponaBroker served;
         synchronized (this) {
             isClosed = true;
             served = serving;
         }
+        site.filter(local -> isClustered()).ifPresent(this::linger);
         if (served != null) {
             served.close();
         }
@@ -309,7 +309,7 @@ public final class BrokerNode implements AutoCloseable {
 
     private void linger(LocalSite local) {
         try {
-            end.await(local.lingerMs(), TimeUnit.MILLISECONDS);
+            end.await(local.beginLinger(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

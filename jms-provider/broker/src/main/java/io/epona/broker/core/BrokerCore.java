@@ -190,6 +190,7 @@ public final class BrokerCore {
         gracePeriod.start();
         activateFormat();
         site.ifPresent(SiteAgent::beforeCycle);
+        site.ifPresent(agent -> dutyCycle.beforeEachFlush(agent::beforeFlush));
         startupTasks.forEach(Runnable::run);
     }
 

@@ -54,6 +54,7 @@ final class DutyCycle {
     /** Expiry, dispatch and eviction remove messages, which is journaled. */
     private final ReservePause pause;
 
+    private Runnable beforeFlush = () -> {};
     private boolean isWriteScheduled;
     private long flushedPosition;
 
@@ -91,6 +92,11 @@ final class DutyCycle {
         this.maintenance = maintenance;
         this.pause = effects.newPause(loop::requestCycle);
         this.groupCommit = new GroupCommitDelay(awaitingDurability, loop);
+    }
+
+    /** Sets a task whose records are the last of each flush. */
+    void beforeEachFlush(Runnable task) {
+        beforeFlush = task;
     }
 
     void run() {
@@ -214,6 +220,7 @@ final class DutyCycle {
 
     private DurabilityLevel beginFlush() {
         effects.requireNoGroup();
+        beforeFlush.run();
         isDeferring = false;
         flushedPosition = journal.appendPosition();
         return effects.takeRequiredLevel();

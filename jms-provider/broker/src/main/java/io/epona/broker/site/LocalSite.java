@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class LocalSite implements AutoCloseable {
-    /** The time that a leader usually needs to stop its core, and to have its last mark committed. */
+    /** The time that a leader usually needs to stop its core or to hear of a stopping follower, and to have a mark committed. */
     private static final long LINGER_MS = 1_000;
 
     private final SiteSettings settings;
@@ -39,6 +39,7 @@ public final class LocalSite implements AutoCloseable {
     /** Whether the last attempt has found a standby. */
     private volatile boolean hasStandby;
 
+    private volatile boolean isLingering;
     private boolean isClosed;
 
     /** @param settingHashes see {@link SiteConfiguration#settings} */
@@ -136,16 +137,22 @@ public final class LocalSite implements AutoCloseable {
     }
 
     /**
-     * For how long a node that is being stopped should stay in its cluster. If all nodes are stopped at once, the leader needs the followers to commit
-     * the mark that ends its log.
+     * Returns for how many milliseconds a node that is being stopped should stay in its cluster, because the leader needs its followers to commit
+     * the mark that ends its log. Meanwhile the node announces its stop, and runs no agent if it is elected.
      */
-    public long lingerMs() {
-        return hasStandby && runner == null ? LINGER_MS : 0;
+    public synchronized long beginLinger() {
+        isLingering = hasStandby && runner == null;
+        isClosed |= isLingering;
+        return isLingering ? LINGER_MS : 0;
+    }
+
+    public boolean isLingering() {
+        return isLingering;
     }
 
     /** See {@link SiteAgent#nextRequest}. */
     public SiteRequest nextRequest() {
-        return query(SiteAgent::nextRequest).orElse(SiteRequest.STATUS);
+        return query(SiteAgent::nextRequest).orElse(isLingering ? SiteRequest.NODE_STOPPING : SiteRequest.STATUS);
     }
 
     /** See {@link SiteAgent#onResponse}. Blocks while the disk is behind. */

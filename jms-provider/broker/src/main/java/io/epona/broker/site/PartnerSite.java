@@ -11,9 +11,13 @@ final class PartnerSite {
     /** A site counts as reachable for this long after it was heard. */
     static final long TIMEOUT_MS = 3_000;
 
+    /** A follower has left its cluster this long after its last notice. */
+    private static final long NODE_STOP_NS = TimeUnit.SECONDS.toNanos(5);
+
     private final LongSupplier nanoTime;
     private SiteStatus status = SiteStatus.UNKNOWN;
     private long heardNs;
+    private long nodeStoppedNs;
 
     private boolean hasBeenAsked;
     private boolean hasResponded;
@@ -30,6 +34,7 @@ final class PartnerSite {
     PartnerSite(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         heardNs = nanoTime.getAsLong();
+        nodeStoppedNs = heardNs;
     }
 
     /** Notes the status in a request or response. Returns a problem if that is not from this site's partner, and so is ignored. */
@@ -66,6 +71,17 @@ final class PartnerSite {
                 ? SiteProblem.Kind.SECOND_STANDBY.with(
                         "standby=" + Long.toHexString(status.state().siteId()))
                 : SiteProblem.NONE;
+    }
+
+    void onRequest(SiteRequest request) {
+        if (request.isNodeStopping()) {
+            nodeStoppedNs = nanoTime.getAsLong() + NODE_STOP_NS;
+        }
+    }
+
+    /** Whether the primary site may be about to lose its quorum. */
+    boolean isNodeStopping() {
+        return nanoTime.getAsLong() - nodeStoppedNs < 0;
     }
 
     void onResponded() {

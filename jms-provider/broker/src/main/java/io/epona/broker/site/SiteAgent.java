@@ -246,6 +246,13 @@ public final class SiteAgent {
         }
     }
 
+    /** Called by the core before each flush. A leader without a quorum could not mark what it has confirmed. */
+    public void beforeFlush() {
+        if (journal.isReplicated() && role() == SiteRole.PRIMARY && partner.isNodeStopping()) {
+            marks.writeLast();
+        }
+    }
+
     /** Start times order the epochs of different deployments, so they rise even if the clock has gone back. */
     private long nextEpochStartMs() {
         return Math.max(clock.time(), epoch().startedMs() + 1);
@@ -309,7 +316,9 @@ public final class SiteAgent {
 
     /** The next request to the other site. */
     public SiteRequest nextRequest() {
-        return new SiteRequest(status(), isFollowing() ? receiver.nextFetch() : Optional.empty());
+        return isFollowing()
+                ? new SiteRequest(status(), receiver.nextFetch(), partner.isNodeStopping())
+                : new SiteRequest(status(), Optional.empty());
     }
 
     private boolean isFollowing() {
@@ -333,6 +342,7 @@ public final class SiteAgent {
     public SiteResponse onRequest(SiteRequest request, ShippedRecords buffer) {
         SiteStatus standby = request.status();
         dialed.onRequest(standby);
+        partner.onRequest(request);
         SiteProblem refusal = dialed.refusalOf(standby.state(), partner.lastFailure());
         SiteProblem mismatch = refusal.exists() || standby.role() == SiteRole.NONE ? refusal : onStatus(standby);
         if (mismatch.exists() || standby.role().isWritable() || request.fetch().isEmpty() || !isShipping()) {

@@ -9,6 +9,8 @@ import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.site.LinkFailure;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SiteProblem;
+import io.epona.broker.site.SiteRequest;
+import io.epona.broker.site.link.SiteCodecRoundTrip;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.JournalFailedException;
@@ -16,6 +18,7 @@ import io.epona.journal.SimulatedStore;
 import io.epona.testing.Extended;
 import io.epona.testing.Seeds;
 import io.epona.testing.driver.RestartKind;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -145,6 +148,26 @@ class SiteOperationsTest {
 
         assertTrue(scenario.connect(primary));
         assertRejected(standby, SiteAgent::promote, "while the other site responds");
+    }
+
+    @Test
+    void shouldShipAllThatWasConfirmedWhenTheFollowersStopFirst() {
+        startBoth(true);
+        scenario.connect(primary);
+        standby.call(agent -> agent.onRequest(SiteCodecRoundTrip.of(SiteRequest.NODE_STOPPING)));
+        sites.idle(500);
+        scenario.write(1);
+
+        // Only the link and the standby run from here on, so nothing more is committed.
+        for (int turn = 0; turn < 1_000; turn++) {
+            standby.loop.pass(TimeUnit.MILLISECONDS.toNanos(1));
+            sites.linkFrom(standby).turn();
+            standby.turn();
+        }
+        primary.stop(RestartKind.KILL);
+
+        sites.await(() -> standby.command(SiteAgent::promote).isEmpty(), "a promotion");
+        assertTrue(scenario.connect(standby));
     }
 
     @Test

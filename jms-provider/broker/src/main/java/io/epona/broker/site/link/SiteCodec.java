@@ -32,11 +32,12 @@ final class SiteCodec {
     static BlockWriter encode(SiteRequest request) {
         return new BlockWriter()
                 .block(encode(request.status()))
-                .optional(request.fetch().map(SiteCodec::encode));
+                .optional(request.fetch().map(SiteCodec::encode))
+                .flag(request.isNodeStopping());
     }
 
     static SiteRequest request(BlockReader in) throws ProtocolException {
-        return new SiteRequest(status(in.block()), in.optional(SiteCodec::fetch));
+        return new SiteRequest(status(in.block()), in.optional(SiteCodec::fetch), in.flag());
     }
 
     static BlockWriter encode(SiteResponse response) {

@@ -111,11 +111,12 @@ final class SiteDialer implements Runnable {
         return last.status().phase().isTransient() || isBusy ? BUSY_MS : IDLE_MS;
     }
 
-    /** Ends early with a new phase, of which the other site must learn. */
+    /** Ends early with a new phase or a follower's shutdown, of which the other site must learn. */
     private void pause(long durationMs, SitePhase reported) {
         for (long leftMs = durationMs; leftMs > 0; leftMs -= IDLE_MS) {
             if (!LinkThreads.pause(Math.min(leftMs, IDLE_MS))
-                    || site.lastStatus().phase() != reported) {
+                    || site.lastStatus().phase() != reported
+                    || site.isLingering()) {
                 return;
             }
         }
