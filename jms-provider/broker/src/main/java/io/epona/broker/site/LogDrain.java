@@ -6,8 +6,9 @@ import io.epona.logging.AsyncLogger;
 
 /** Decides for how long a primary that is shutting down ships the end of its log. Confined to the journal's owner. */
 final class LogDrain {
+    static final long TIMEOUT_MS = 20_000;
+
     private static final AsyncLogger LOGGER = AsyncLogger.of(LogDrain.class);
-    private static final long TIMEOUT_MS = 20_000;
 
     /** A cluster's clients wait for the next leader meanwhile, which ships the rest. */
     private static final long CLUSTER_TIMEOUT_MS = 2_000;

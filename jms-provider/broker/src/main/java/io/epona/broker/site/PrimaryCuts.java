@@ -2,14 +2,17 @@ package io.epona.broker.site;
 
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
+import io.epona.broker.transaction.xa.BackupFence;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.protocol.XidFormat;
 import io.epona.protocol.shard.CutProgress;
 import io.epona.protocol.shard.ShardCut;
+import io.epona.protocol.shard.ShardSets;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +25,7 @@ public final class PrimaryCuts {
     private final SiteStore store;
     private final ShardMembership membership;
     private final XaBranchStore branches;
+    private final JournalEffectWriter effects;
     private final MarkWriter marks;
     private final PartnerSite partner;
     private final long runId;
@@ -33,6 +37,7 @@ public final class PrimaryCuts {
         this.store = state.site();
         this.membership = state.shards();
         this.branches = state.branches();
+        this.effects = state.effects();
         this.marks = marks;
         this.partner = partner;
         this.runId = runId;
@@ -53,6 +58,23 @@ public final class PrimaryCuts {
                 && hasStandby()
                 && marks.hasRoom()
                 && branches.all().size() <= MAX_BRANCHES;
+    }
+
+    /** Whether a shutdown can end with a {@link ShutdownSeal}. A start could not revoke it over a link that is broken. */
+    boolean maySealShutdown() {
+        return isReady()
+                && partner.hasResponded()
+                && Integer.bitCount(membership.map().shards()) > 1
+                && ShardSets.contains(membership.map().shards(), membership.shard());
+    }
+
+    /** Writes the last mark, and returns its contribution. The first cut of a run fences the XA branches that a restart had lost. */
+    ShardCut sealShutdown(long nowMs) {
+        if (!released.isWhole()) {
+            new BackupFence(membership, effects).beforeSnapshot(nowMs);
+        }
+        marks.write();
+        return contribution();
     }
 
     boolean hasStandby() {

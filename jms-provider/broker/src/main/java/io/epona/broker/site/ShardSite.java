@@ -41,6 +41,7 @@ final class ShardSite {
     private final RecoveredRecordHandler memory;
     private final PrimaryCuts primary;
     private final StandbyCuts standby;
+    private final ShutdownSeal shutdownSeal;
     private final LongSupplier nanoTime;
     private ShardCut seal = ShardCut.NONE;
     private boolean isHandoverAllowed;
@@ -57,6 +58,7 @@ final class ShardSite {
             SiteJournal siteJournal,
             RecoveredRecordHandler memory,
             PrimaryCuts primary,
+            ShutdownSeal shutdownSeal,
             LongSupplier nanoTime) {
         this.membership = state.shards();
         this.branches = state.branches();
@@ -66,6 +68,7 @@ final class ShardSite {
         this.siteJournal = siteJournal;
         this.memory = memory;
         this.primary = primary;
+        this.shutdownSeal = shutdownSeal;
         this.standby = new StandbyCuts(store, siteJournal);
         this.nanoTime = nanoTime;
     }
@@ -157,6 +160,16 @@ final class ShardSite {
     void onSealed() {
         if (exists()) {
             seal = primary.contribution();
+        }
+    }
+
+    /** Ends the log with a {@link ShutdownSeal}, if it can. The next start finds the cut, which is durable before the mark is shipped. */
+    void onShutDown(long nowMs) {
+        if (primary.maySealShutdown()) {
+            ShardCut.Part part =
+                    store.state().cutPart(number(), store.lastMark().sequence() + 1);
+            write(ShardCut.of(membership.map().shards(), part), change());
+            seal = primary.sealShutdown(nowMs);
         }
     }
 
@@ -293,7 +306,7 @@ final class ShardSite {
                         shards,
                         siteJournal.durableStoredMark(),
                         durable.cut(),
-                        ShardCut.NONE,
+                        shutdownSeal.ofPrimary(siteJournal.durableStoredMark()),
                         durable.change());
     }
 

@@ -12,7 +12,7 @@ import io.epona.protocol.shard.ShardCut;
  * @param shards the set in its map
  * @param stored the last mark that the standby has durably applied or spooled
  * @param cut on a primary the last that was released; on a standby that up to which it applies the log
- * @param seal on a sealed primary, its contribution to the cut of a switchover
+ * @param seal on a sealed primary, its contribution to the cut of a switchover; after a shutdown, the {@link ShutdownSeal} at both sites
  */
 public record ShardSiteStatus(
         int number, int shards, MarkId stored, ShardCut cut, ShardCut seal, CutState.Change change) {

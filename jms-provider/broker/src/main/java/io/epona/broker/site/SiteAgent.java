@@ -56,6 +56,7 @@ public final class SiteAgent {
     private final MarkWriter marks;
     private final LogShipper shipper;
     private final LogReceiver receiver;
+    private final ShutdownSeal shutdownSeal;
     private final ShardSite shard;
     private final DialedSite dialed;
     private final SiteStartup startup;
@@ -107,8 +108,9 @@ public final class SiteAgent {
                 store,
                 recovery,
                 new StandbyRetention(journal, siteJournal, store, settings.historyMs()));
-        shard = new ShardSite(
-                state, journal, siteJournal, recovery, new PrimaryCuts(state, marks, partner, runId), nanoTime);
+        shutdownSeal = new ShutdownSeal(store, partner, clock);
+        PrimaryCuts cuts = new PrimaryCuts(state, marks, partner, runId);
+        shard = new ShardSite(state, journal, siteJournal, recovery, cuts, shutdownSeal, nanoTime);
         dialed = new DialedSite(store, shard, nanoTime);
         startup = new SiteStartup(settings, recovery, journal, store, partner, dialed);
         scrub = new StandbyScrub(journal, nanoTime);
@@ -215,7 +217,7 @@ public final class SiteAgent {
         if (decision == SiteStartup.Decision.SEED) {
             siteJournal.write(new SiteState(0, randomIds.getAsLong(), SiteRole.SEEDING, SiteEpoch.NONE, 0));
             transitionTo(SitePhase.PASSIVE);
-        } else if (decision == SiteStartup.Decision.SERVE) {
+        } else if (decision == SiteStartup.Decision.SERVE && !shutdownSeal.holds()) {
             transitionTo(SitePhase.SERVING);
         } else if (phase == SitePhase.STARTING && partner.hasBeenAsked()) {
             transitionTo(SitePhase.WAITING);
@@ -274,6 +276,7 @@ public final class SiteAgent {
 
     private void beginDrain() {
         if (role() == SiteRole.PRIMARY) {
+            shard.onShutDown(clock.time());
             marks.writeLast();
             siteJournal.sync();
         }
@@ -316,6 +319,7 @@ public final class SiteAgent {
 
     /** The next request to the other site. */
     public SiteRequest nextRequest() {
+        shutdownSeal.onStatusSent();
         return isFollowing()
                 ? new SiteRequest(status(), receiver.nextFetch(), partner.isNodeStopping())
                 : new SiteRequest(status(), Optional.empty());
@@ -385,6 +389,9 @@ public final class SiteAgent {
         dialed.onResponse(response.status());
         SiteProblem mismatch = onStatus(response.status());
         startup.onResponse(response.status(), mismatch);
+        if (!mismatch.exists()) {
+            shutdownSeal.onPartnerResponded();
+        }
         SiteState primary = response.status().state();
         if (mismatch.exists() || !isFollowing() || epoch().supersedes(primary.epoch())) {
             return;

@@ -199,6 +199,10 @@ public final class SiteAgentRunner implements AutoCloseable {
     /** Returns whether the agent goes on without a core. */
     private boolean tick() throws JournalOpenException {
         agent.tick();
+        if (agent.phase() == SitePhase.WAITING) {
+            // The new phase ends the pause before the next request, whose response may end the wait.
+            status = agent.status();
+        }
         phase = agent.phase();
         return phase != SitePhase.SERVING && !phase.isFinal() && !agent.isDrained();
     }

@@ -2,6 +2,7 @@ package io.epona.broker.site.shard;
 
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.site.ShardStep;
+import io.epona.broker.site.ShutdownSeal;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.storage.site.CutState;
 import io.epona.broker.storage.site.SiteRole;
@@ -12,9 +13,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * Forces the promotion of all shards' standbys at the last cut that any of them knows to be released. All have stored that, and none has passed it.
+ * Forces the promotion of all shards' standbys at the last cut that any of them knows to be released, or at their {@link ShutdownSeal}s.
+ * All have stored that, and none has passed it.
  *
  * <p>They are frozen first, so that a primary that returns cannot take one further. None is promoted before all are at the cut, so a repetition
  * only has to promote those that are still frozen. Single use; blocks.
@@ -87,8 +90,9 @@ public final class ShardedPromotion {
         SiteStatus first =
                 named.get(ShardRounds.select(named, status -> status.shard().number() == 0)
                         .get(0));
-        ShardCut cut = named.values().stream()
-                .map(status -> status.shard().cut())
+        Stream<ShardCut> released =
+                named.values().stream().map(status -> status.shard().cut());
+        ShardCut cut = Stream.concat(released, Stream.of(ShutdownSeal.join(named.values())))
                 .filter(each -> each.isWhole() && sequenceOf(each, first) > 0)
                 .max(Comparator.comparingLong(each -> sequenceOf(each, first)))
                 .orElseThrow(() -> ShardRounds.rejection("the standbys have no cut of all shards" + ALONE));

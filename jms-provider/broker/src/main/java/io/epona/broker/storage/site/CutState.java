@@ -11,7 +11,7 @@ import org.agrona.DirectBuffer;
 /**
  * The journaled state of a shard's site that concerns all shards.
  *
- * @param cut on a standby, it has applied no effect beyond this
+ * @param cut on a standby, it has applied no effect beyond this; on a primary that has shut down, its own last mark
  * @param change the change that a command has begun, and has not finished on this shard
  * @param promotion the last one of this site, which clients must learn for as long as a replaced primary may serve
  */

@@ -17,6 +17,7 @@ import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Assertions;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Shards change their site while applications commit across them, a backlog moves, brokers crash and commands die. */
 class ShardedSiteSimulationTest {
@@ -85,7 +87,10 @@ class ShardedSiteSimulationTest {
             }
         }
         disturb();
-        if (seed % 2 == 0) {
+        if (seed % 4 == 0 && world.random.nextBoolean()) {
+            promoteAfterShutdown(THREE);
+            required = load.confirmed();
+        } else if (seed % 2 == 0) {
             loseSite();
             interrupt(PROMOTE);
             sites.finish(THREE, PROMOTE);
@@ -93,6 +98,17 @@ class ShardedSiteSimulationTest {
             promoteBesideTheOldSite();
         }
         assertEquals(List.of(), load.violations(required));
+    }
+
+    private void promoteAfterShutdown(List<Integer> shards) {
+        world.pass(SILENCE_MS);
+        sites.awaitCaughtUp();
+        int first = world.random.nextInt(shards.size());
+        shards.forEach(shard -> sites.shutDown((first + shard) % shards.size()));
+        load.kill();
+        world.pass(SILENCE_MS);
+        sites.attempt(shards, world.random.nextInt(10), PROMOTE);
+        sites.finish(shards, PROMOTE);
     }
 
     /** The applications go on at the old site, until the loss of one of its shards leads them to the promoted site. */
@@ -163,6 +179,38 @@ class ShardedSiteSimulationTest {
 
     private void awaitProblem(SimulatedSite site, SiteProblem.Kind kind) {
         world.await(kind.label(), () -> site.status().problem().kind() == kind);
+    }
+
+    @Test
+    @Extended
+    void shouldLoseNothingAfterAShutdownOfAllShards() {
+        start(14);
+        load.start(TWO);
+
+        promoteAfterShutdown(TWO);
+
+        assertEquals(List.of(), load.violations(load.confirmed()));
+    }
+
+    @ParameterizedTest(name = "isHeard={0}")
+    @ValueSource(booleans = {false, true})
+    @Extended
+    void shouldNotPromoteAtTheShutdownOfAShardThatHasServedSince(boolean isHeard) {
+        start(15);
+        sites.shutDown(1);
+        long stoppedMs = world.scheduler.nowMs();
+        sites.pairs.get(1).partition(isHeard ? 0 : TimeUnit.DAYS.toNanos(1));
+        sites.primary(1).broker().start();
+        world.await("shard serves again", sites.primary(1).broker()::isServing);
+        assertEquals(isHeard, world.scheduler.nowMs() - stoppedMs < SILENCE_MS);
+        sites.pairs.get(1).partition(TimeUnit.DAYS.toNanos(1));
+        load.start(List.of(0));
+        sites.shutDown(0);
+        loseSite();
+
+        sites.finish(TWO, PROMOTE);
+
+        assertEquals(List.of(), load.violations(Set.of()));
     }
 
     @Test

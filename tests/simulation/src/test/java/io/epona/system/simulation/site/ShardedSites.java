@@ -115,6 +115,11 @@ final class ShardedSites {
         pairs.forEach(pair -> pair.partition(TimeUnit.DAYS.toNanos(1)));
     }
 
+    void shutDown(int shard) {
+        primary(shard).shutDown();
+        world.await("primary shuts down", () -> !primary(shard).broker().isRunning());
+    }
+
     /** The primaries fail one after the other. */
     void loseActiveSite() {
         int first = world.random.nextInt(COUNT);

@@ -132,6 +132,8 @@ public final class SimulatedSite {
                 phase = agent.phase();
                 onPhase.accept(phase);
                 enterPhase();
+            } else if (own.isAlive() && agent.isDrained()) {
+                broker.stop(SimulatedBroker.Stop.GRACEFUL);
             }
         } catch (JournalOpenException e) {
             throw new AssertionError("site does not start: " + e, e);
@@ -153,6 +155,15 @@ public final class SimulatedSite {
         } else if (phase.isFinal()) {
             reopen(phase != SitePhase.RESTART);
         }
+    }
+
+    /** Begins the graceful shutdown of a serving site, which stays up while it ships the end of its log. */
+    public void shutDown() {
+        process.after(0, () -> {
+            broker.stopCore();
+            agent.onCoreStopped();
+            tick();
+        });
     }
 
     private void reopen(boolean isEmptied) {
