@@ -139,7 +139,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         return "user=" + userName() + " from=" + socket.address();
     }
 
-    /** Whether the client has the permission. */
+    @Override
     public boolean has(Permission permission, PermissionScope scope) {
         return access.users().decide(user, permission, scope).isAllowed();
     }

@@ -43,6 +43,8 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             new ReportType<>("consumers", ConsumerRow.class, Sharding.CONCATENATED);
     public static final ReportType<ConsumerRow> SLOW_CONSUMERS =
             new ReportType<>("slowConsumers", ConsumerRow.class, Sharding.CONCATENATED);
+    public static final ReportType<PermissionRow> OWN_PERMISSIONS =
+            new ReportType<>("ownPermissions", PermissionRow.class, Sharding.ONE_BROKER);
     public static final ReportType<PromotionRow> PROMOTION =
             new ReportType<>("promotion", PromotionRow.class, Sharding.CONCATENATED);
     public static final ReportType<QuotaRow> QUOTAS = new ReportType<>("quotas", QuotaRow.class, Sharding.CONCATENATED);
@@ -88,6 +90,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             CONNECTION,
             CONSUMERS,
             SLOW_CONSUMERS,
+            OWN_PERMISSIONS,
             PROMOTION,
             QUOTAS,
             SCHEDULES,

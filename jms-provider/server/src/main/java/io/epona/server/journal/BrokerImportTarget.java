@@ -135,6 +135,9 @@ final class BrokerImportTarget implements MessageImportTarget {
         }
         checkDuplicateIds(survey, current, err);
         exact = exactTargets(survey, current);
+        if (exact != null && !mayAddress(survey, err)) {
+            exact = null;
+        }
         List<String> differences = exact == null
                 ? OnlineImportDifferences.ofPlainSends(survey, current)
                 : OnlineImportDifferences.of(survey, exact, session.messageLimit());
@@ -179,6 +182,23 @@ final class BrokerImportTarget implements MessageImportTarget {
         }
         try (BrokerDefinitionsClient client = new BrokerDefinitionsClient(login)) {
             return new ExactTargets(client.read(), survey.state().definitions());
+        }
+    }
+
+    /** A user who may only send can still import a loss report, if plain sends reach the same durable subscriptions. */
+    private boolean mayAddress(ExportFileSurvey survey, PrintWriter err)
+            throws InvalidImportException, IOException, JMSException {
+        try (EponaAdmin admin = login.connectAdmin()) {
+            Optional<String> forbidden = exact.findForbidden(survey.file().newReader(), admin);
+            if (forbidden.isEmpty()) {
+                return true;
+            }
+            String reason = "exact targets need the permission administer: destination=" + forbidden.get();
+            if (wantsExactTargets) {
+                throw new InvalidImportException(reason);
+            }
+            err.println("messages are sent like any others, because " + reason);
+            return false;
         }
     }
 
@@ -241,7 +261,7 @@ final class BrokerImportTarget implements MessageImportTarget {
     public void add(Map<String, Object> entry, long line) throws InvalidImportException, JMSException {
         ImportedMessage message = encoder.write(asSend(entry));
         EncodedMessage headers = message.headers();
-        boolean isQueued = message.branch() == null && !message.history().isConsumed();
+        boolean isQueued = ExactTargets.isQueued(message);
         boolean isCopy = message.isCopyOf(previous);
         if (isCopy && exact == null) {
             return;

@@ -2,17 +2,27 @@ package io.epona.server.journal;
 
 import io.epona.broker.destination.ImportTargets;
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.report.ReportType;
+import io.epona.server.shell.BrokerReports;
 import io.epona.tools.transfer.BrokerDefinitions;
+import io.epona.tools.transfer.DestinationUri;
 import io.epona.tools.transfer.DurableSubscriptionDefinition;
 import io.epona.tools.transfer.ImportedMessage;
 import io.epona.tools.transfer.InvalidImportException;
 import io.epona.tools.transfer.MessageImportEncoder;
+import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 
 /** Addresses the messages of an online import to the subscriptions that the file lists; see {@link ImportTargets}. */
 final class ExactTargets {
@@ -53,6 +63,33 @@ final class ExactTargets {
                 .toList();
     }
 
+    /** Returns the first destination whose messages the user may not address. Blocks. */
+    Optional<String> findForbidden(ExportFileReader reader, EponaAdmin admin)
+            throws IOException, InvalidImportException, JMSException {
+        if (administers(admin, PermissionScope.BROKER.toString())) {
+            return Optional.empty();
+        }
+        Set<String> checked = new HashSet<>();
+        for (Map<String, Object> entry = reader.nextMessage(); entry != null; entry = reader.nextMessage()) {
+            ImportedMessage message = encoder.write(BrokerImportTarget.asSend(entry));
+            String to = DestinationUri.of(message.headers()).toString();
+            if (isQueued(message) && needsProperty(message) && checked.add(to) && !administers(admin, to)) {
+                return Optional.of(to);
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean administers(EponaAdmin admin, String scope) throws JMSException {
+        return BrokerReports.list(admin, ReportType.OWN_PERMISSIONS, scope).stream()
+                .anyMatch(row -> row.isAllowed() && row.permission().equals(Permission.ADMINISTER.label()));
+    }
+
+    /** Whether an online import sends it at all. */
+    static boolean isQueued(ImportedMessage message) {
+        return message.branch() == null && !message.history().isConsumed();
+    }
+
     /** Whether none of the subscriptions that a message lists receives it. */
     boolean isOrphaned(ImportedMessage message) {
         List<SubscriptionKey> listed = listed(message);
@@ -68,7 +105,7 @@ final class ExactTargets {
         long count = 0;
         for (Map<String, Object> entry = reader.nextMessage(); entry != null; entry = reader.nextMessage()) {
             ImportedMessage message = encoder.write(BrokerImportTarget.asSend(entry));
-            if (message.branch() != null || message.history().isConsumed()) {
+            if (!isQueued(message)) {
                 continue;
             }
             int required = address(entry, message).requiredLimit(false);

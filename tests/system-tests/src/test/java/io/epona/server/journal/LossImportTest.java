@@ -155,6 +155,34 @@ class LossImportTest {
         }
     }
 
+    @Test
+    void shouldLetASenderImportOnlyWhereNoSubscriptionGetsADuplicate() throws Exception {
+        Path users = root.resolve("users.txt");
+        HttpBrokerFixture.addUser(users, "shop", "monitor");
+        HttpBrokerFixture.addUser(users, "desk", "desk");
+        Path rights = Files.writeString(
+                root.resolve("rights.txt"),
+                "allow monitor,desk send,create,receive topic://#\nallow desk administer topic://news");
+        Path password = Files.writeString(root.resolve("password.txt"), HttpBrokerFixture.PASSWORD);
+        String file = "--file=" + writeLost(line(1, "slow"));
+        String login = "--password-file=" + password;
+        try (EponaBroker broker = start(EponaBroker.builder().users(users).rights(rights));
+                JMSContext context =
+                        new EponaConnectionFactory(broker.uri()).createContext("shop", HttpBrokerFixture.PASSWORD)) {
+            String url = "--url=" + broker.uri();
+            JMSConsumer slow = subscribe(context, "slow");
+            expect(1, "need the permission", "journal", "import", file, url, login, "--user=shop", "--exact-targets");
+            expect(0, "imported=1", "journal", "import", file, url, login, "--user=shop");
+            JMSConsumer newer = subscribe(context, "newer");
+            expect(1, "need the permission", "journal", "import", file, url, login, "--user=shop");
+            expect(0, "imported=1", "journal", "import", file, url, login, "--user=desk");
+
+            context.createProducer().setJMSType("end").send(context.createTopic("news"), "");
+            assertEquals("mm", typesUpToEnd(slow));
+            assertEquals("", typesUpToEnd(newer));
+        }
+    }
+
     private EponaBroker start(BrokerBuilder builder) throws Exception {
         return builder.dataDirectory(root.resolve("data")).port(0).start();
     }

@@ -77,6 +77,7 @@ public final class ReportRequestHandler {
         with(ReportType.STAGES, new MessageStageLatencyReport(deliveries.stages()));
         with(ReportType.USERS, new UserListReport(access));
         with(ReportType.PERMISSIONS, new EffectivePermissionReport(access));
+        with(ReportType.OWN_PERMISSIONS, new OwnPermissionsReport());
         with(ReportType.CONNECTIONS, new ConnectionReport(connections));
         with(ReportType.CONNECTION, new ConnectionDetailReport(connections));
         with(ReportType.QUOTAS, new QuotaReport(connections.quotaAccounts()));

@@ -18,6 +18,9 @@ public interface ReportAuthorizer {
     /** Whether the client may trace a message, whose id it knows, through a destination. */
     boolean mayTrace(PermissionScope destination);
 
+    /** Whether the client has the permission. A denial is not audited. */
+    boolean has(Permission permission, PermissionScope scope);
+
     /** Rejects the request if the client lacks the permission. */
     void require(Permission permission, PermissionScope scope) throws RequestRejectedException;
 }
