@@ -192,6 +192,23 @@ class ShardedSiteSimulationTest {
         assertEquals(List.of(), load.violations(load.confirmed()));
     }
 
+    @Test
+    @Extended
+    void shouldLoseNothingIfAShardStopsAgainBeforeItsFirstCut() {
+        start(16);
+        load.start(List.of(0));
+        TWO.forEach(sites::shutDown);
+        sites.primary(1).broker().start();
+        world.await("shard serves again", sites.primary(1).broker()::isServing);
+        sites.shutDown(1);
+        load.kill();
+        world.pass(SILENCE_MS);
+
+        sites.finish(TWO, PROMOTE);
+
+        assertEquals(List.of(), load.violations(load.confirmed()));
+    }
+
     @ParameterizedTest(name = "isHeard={0}")
     @ValueSource(booleans = {false, true})
     @Extended
