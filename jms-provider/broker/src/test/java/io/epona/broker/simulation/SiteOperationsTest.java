@@ -156,7 +156,12 @@ class SiteOperationsTest {
         scenario.connect(primary);
         standby.call(agent -> agent.onRequest(SiteCodecRoundTrip.of(SiteRequest.NODE_STOPPING)));
         sites.idle(500);
-        scenario.write(1);
+        // Long transactions get a mark anyway, so the load ends early at one that has none.
+        MarkId mark = MarkId.NONE;
+        for (int left = 30; left > 0 && !mark.equals(primary.status().mark()); left--) {
+            mark = primary.status().mark();
+            scenario.transact();
+        }
 
         // Only the link and the standby run from here on, so nothing more is committed.
         for (int turn = 0; turn < 1_000; turn++) {
