@@ -106,7 +106,7 @@
         <dependency>
             <groupId>org.springframework</groupId>
             <artifactId>spring-context</artifactId>
-            <version>6.2.19</version>
+            <version>${spring-jms.version}</version>
             <scope>test</scope>
         </dependency>
         <dependency>
