@@ -53,9 +53,20 @@ interface LeaderConnection extends AutoCloseable {
         /** Neither a follower nor a standby has a client port, so asking each address would not tell them apart. */
         @Override
         public boolean mayReachAnotherCluster(Collection<String> members) throws JMSException {
-            boolean hasOtherCluster = !rows(ReportType.SITE).isEmpty()
-                    || rows(ReportType.SHARD).stream().anyMatch(this::mayListOtherShard);
-            return hasOtherCluster && !MemberHosts.cover(members, hosts);
+            List<ShardRow> shards = rows(ReportType.SHARD).stream()
+                    .filter(this::mayListOtherShard)
+                    .toList();
+            boolean hasOtherCluster = !rows(ReportType.SITE).isEmpty() || !shards.isEmpty();
+            return shards.stream().anyMatch(this::listsOtherShard)
+                    || hasOtherCluster && !MemberHosts.cover(members, hosts);
+        }
+
+        /** Shards may share their machines, so that only the ports tell them apart. */
+        private boolean listsOtherShard(ShardRow row) {
+            return ShardMap.parse(row.map()).addresses().entrySet().stream()
+                    .filter(shard -> shard.getKey() != row.shard())
+                    .flatMap(shard -> EponaUri.parse(shard.getValue()).hosts().stream())
+                    .anyMatch(hosts::contains);
         }
 
         private boolean mayListOtherShard(ShardRow row) {

@@ -16,6 +16,8 @@ import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.users.SecurityAuditLog;
 import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.admin.MoveOptions;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.server.cli.CliRun;
 import io.epona.server.http.HttpBrokerFixture;
@@ -117,6 +119,35 @@ class ClusterCommandsTest {
             // Either site may respond first, and the standby is no cluster.
             String sitePorts = "--site=127.0.0.1:" + ports.get(0) + "," + partner;
             assertNotEquals(0, CliRun.exitCodeOf("cluster", "can-stop", "1", sitePorts));
+        }
+    }
+
+    @Test
+    void shouldNotChooseBetweenTheShardsOfAUrl() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null);
+                EponaAdmin admin = EponaAdmin.connect(nodes.uri())) {
+            int port = Ports.next();
+            // The other shard stops again, so that the cluster is the one that responds.
+            try (EponaBroker other = EponaBroker.builder()
+                    .dataDirectory(directory.resolve("other"))
+                    .port(port)
+                    .journal(journal -> journal.segmentLength(1 << 20))
+                    .start()) {
+                admin.shards().add("epona://127.0.0.1:" + other.port(), MoveOptions.DEFAULT);
+            }
+            String bothShards = nodes.uri(0) + ",127.0.0.1:" + port;
+            String withUnknown = nodes.uri(0) + ",127.0.0.1:" + Ports.next();
+
+            for (String command : COMMANDS) {
+                assertRun(cluster(bothShards, command), 2, "may be those of several clusters");
+            }
+            assertRun(cluster(withUnknown, "status"), 2, "may be those of several clusters");
+            assertRun(cluster(bothShards, "status" + config("10.0.0")), 0, "node 0 leads");
+            assertRun(cluster(nodes.uri(), "status"), 0, "node 0 leads");
+
+            List<String> onSameMachine = List.of("127.0.0.1:7670", "127.0.0.1:7680", "127.0.0.1:7690");
+            List<EponaUri.Host> hosts = EponaUri.parse(bothShards).hosts();
+            assertTrue(new LeaderConnection.ClientPort(admin, hosts).mayReachAnotherCluster(onSameMachine));
         }
     }
 
