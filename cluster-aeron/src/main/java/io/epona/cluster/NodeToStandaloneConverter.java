@@ -41,6 +41,12 @@ public final class NodeToStandaloneConverter {
         }
         Closeable lock = NodeDataDirectories.lock(cluster);
         try (lock) {
+            // The node's number plays no part in the draft.
+            NodeDataDirectories files = new NodeDataDirectories(0, cluster, journal);
+            if (files.isBeingReplaced()) {
+                throw new IOException("node has stopped while a resync replaced its files; start and stop it once,"
+                        + " which needs no other node: directory=" + data);
+            }
             Path moved = data.resolve("cluster-detached-" + SystemEpochClock.INSTANCE.time());
             Result result;
             try (OfflineReplicationApplier replica = new OfflineReplicationApplier(journal)) {
@@ -51,6 +57,7 @@ public final class NodeToStandaloneConverter {
             } catch (JournalOpenException e) {
                 throw new IOException(e.getMessage(), e);
             }
+            files.deleteDraft();
             new DurableFileOperations().rename(cluster, moved);
             return result;
         }

@@ -153,7 +153,7 @@ public final class NodeDataDirectories {
      * unfinished draft stays if the node still needs a copy.
      */
     public synchronized void open() throws IOException {
-        if (Files.exists(clusterDraft.resolve(COMPLETE))) {
+        if (isBeingReplaced()) {
             replace();
         }
         if (!isMember()) {
@@ -178,6 +178,11 @@ public final class NodeDataDirectories {
         if (reason == null) {
             deleteDraft();
         }
+    }
+
+    /** Whether a verified draft has begun to replace the files, which {@link #open} completes. */
+    public boolean isBeingReplaced() {
+        return Files.exists(clusterDraft.resolve(COMPLETE));
     }
 
     private boolean hasJournal() throws IOException {

@@ -97,7 +97,13 @@ public final class SeedDirectory implements CopyTarget<SeedFile> {
     /** Makes the draft the durable copy of a file, and verifies it if it is a finished segment. */
     @Override
     public void add(SeedFile file) throws IOException {
-        operations.replace(draft(), path(file));
+        try {
+            operations.replace(draft(), path(file));
+        } catch (IOException e) {
+            // After a failed fsync the draft may read correctly, so the next pass would not write what the disk lacks.
+            Files.deleteIfExists(draft());
+            throw e;
+        }
         if (file.isFinished()) {
             FinishedSegmentCheck.run(files, file.name(), file.recordEnd());
             // If a power loss takes the mark, the segment is copied again.

@@ -1,0 +1,74 @@
+package io.epona.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.EponaBroker;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.SeedDirectory;
+import io.epona.cluster.files.SeedFile;
+import io.epona.journal.segment.CheckpointFormat;
+import io.epona.testing.Extended;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A draft that outlives its copy is not trusted later. */
+@Extended
+class LeftoverDraftTest {
+    @TempDir
+    private Path data;
+
+    private NodeDataDirectories files() {
+        return new NodeDataDirectories(0, data.resolve("cluster"), data.resolve("journal"));
+    }
+
+    @Test
+    void shouldNotResumeFromASeedFileThatCouldNotBeMadeDurable() throws IOException {
+        SeedDirectory seed = files().seed();
+        SeedFile file = new SeedFile(CheckpointFormat.FILE, -1, 0);
+        seed.retain(List.of(file));
+        Files.writeString(seed.draftOf(file), "not on the disk");
+        Files.delete(data.resolve("journal.seed/files"));
+
+        assertThrows(IOException.class, () -> seed.add(file));
+
+        assertFalse(Files.exists(seed.draftOf(file)));
+    }
+
+    @Test
+    void shouldDeleteAnUnfinishedDraftWhenANodeIsDetached() throws Exception {
+        createNodeWithDraft();
+
+        NodeToStandaloneConverter.run(data);
+
+        assertFalse(Files.exists(files().journalDraft()));
+    }
+
+    /** The draft would replace the single broker's journal once that starts a new cluster. */
+    @Test
+    void shouldNotDetachANodeWhoseFilesAreBeingReplaced() throws Exception {
+        createNodeWithDraft();
+        Files.createFile(files().clusterDraft().resolve("complete"));
+
+        IOException refusal = assertThrows(IOException.class, () -> NodeToStandaloneConverter.run(data));
+
+        assertTrue(refusal.getMessage().contains("start and stop it once"), refusal::toString);
+        assertTrue(files().isMember());
+    }
+
+    private void createNodeWithDraft() throws Exception {
+        EponaBroker.builder()
+                .dataDirectory(data)
+                .port(0)
+                .journal(journal -> journal.segmentLength(4 << 20))
+                .start()
+                .close();
+        files().claimForNewCluster();
+        files().createDraft();
+    }
+}
