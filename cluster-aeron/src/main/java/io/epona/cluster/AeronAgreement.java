@@ -20,6 +20,7 @@ import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.membership.LifecycleRunner;
 import io.epona.cluster.membership.MemberChangeAgent;
+import io.epona.cluster.membership.SeedNetworkCheck;
 import io.epona.cluster.membership.SeedProgress;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
@@ -138,8 +139,8 @@ public final class AeronAgreement implements Agreement {
 
     /**
      * Lets the other nodes, which are empty, copy the journal of a single broker while that serves, and closes this instance. Blocks
-     * until they have caught up, or the thread is interrupted. When the broker then restarts as this node, they copy only the rest.
-     * Changes nothing in the journal.
+     * until they have caught up and UDP passes between all machines, or the thread is interrupted. When the broker then restarts as
+     * this node, they copy only the rest. Changes nothing in the journal.
      *
      * @param progress gets a line for each node that is behind, every few seconds
      * @throws IOException if this is no single broker's journal, or another node has data
@@ -160,7 +161,9 @@ public final class AeronAgreement implements Agreement {
                                 settings.logLength(),
                                 JournalConfig.builder(journal).build().segmentLength()));
             }
-            new SeedProgress(settings, journal, peers, node.seedStatus().run()).await(progress);
+            SeedNetworkCheck network = new SeedNetworkCheck(settings, sockets, peers);
+            long run = node.seedStatus().run();
+            new SeedProgress(settings, journal, peers, network, run).await(progress);
         } finally {
             close();
         }

@@ -16,6 +16,8 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -182,6 +184,25 @@ class SeedingTest {
         seed(line -> {});
         cluster.send("after");
         assertTrue(cluster.browse().contains("after"));
+    }
+
+    @Test
+    void shouldWaitUntilTheUdpPortsWork() throws Exception {
+        int port = cluster.settings(2).forNode().own().logPort();
+        DatagramSocket taken = new DatagramSocket(port, InetAddress.getLoopbackAddress());
+        try {
+            cluster.start(1, 2);
+
+            seed(line -> {
+                if (line.startsWith("node 2 fails the network check") && line.contains("port=" + port)) {
+                    taken.close();
+                }
+            });
+
+            assertTrue(taken.isClosed());
+        } finally {
+            taken.close();
+        }
     }
 
     @Test

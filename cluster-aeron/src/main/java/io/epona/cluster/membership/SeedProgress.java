@@ -33,18 +33,22 @@ public final class SeedProgress {
     private final NodeSettings settings;
     private final Path journal;
     private final PeerStatusPoller peers;
+    private final SeedNetworkCheck network;
     private final long run;
+    private boolean isNetworkChecked;
 
     /** @param run see {@link SeedStatus#run} */
-    public SeedProgress(NodeSettings settings, Path journal, PeerStatusPoller peers, long run) {
+    public SeedProgress(
+            NodeSettings settings, Path journal, PeerStatusPoller peers, SeedNetworkCheck network, long run) {
         this.settings = settings;
         this.journal = journal;
         this.peers = peers;
+        this.network = network;
         this.run = run;
     }
 
     /**
-     * Blocks until all have caught up, or the thread is interrupted.
+     * Blocks until all have caught up and reach each other over UDP, or the thread is interrupted.
      *
      * @param report gets a line for each node that has not, every few seconds
      * @throws IOException if a node cannot become a member of this cluster
@@ -57,7 +61,7 @@ public final class SeedProgress {
         do {
             startNs = System.nanoTime();
             target = next;
-            for (List<String> waits = waits(target); !waits.isEmpty(); waits = waits(target)) {
+            for (List<String> waits = waits(target, report); !waits.isEmpty(); waits = waits(target, report)) {
                 if (System.nanoTime() - reportDueNs >= 0) {
                     reportDueNs = System.nanoTime() + REPORT_INTERVAL_NS;
                     waits.forEach(report);
@@ -80,7 +84,17 @@ public final class SeedProgress {
                 .collect(Collectors.toCollection(ArrayList::new));
     }
 
-    private List<String> waits(List<Long> target) throws IOException {
+    private List<String> waits(List<Long> target, Consumer<String> report) throws IOException {
+        List<String> copying = waitsForCopies(target);
+        if (!copying.isEmpty() || isNetworkChecked) {
+            return copying;
+        }
+        Optional<String> problem = network.run(report);
+        isNetworkChecked = problem.isEmpty();
+        return problem.stream().toList();
+    }
+
+    private List<String> waitsForCopies(List<Long> target) throws IOException {
         for (NodeStatusReport other : peers.poll(NodeStatusReport.Query.NONE)) {
             if (other.state().phase().hasPast()
                     || other.isParticipating()

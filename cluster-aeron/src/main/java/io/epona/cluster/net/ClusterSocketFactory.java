@@ -92,6 +92,11 @@ public final class ClusterSocketFactory {
                 ClusterUdpSourcePorts.parse(settings.sourcePorts()), cipher, this::memberAt, clock);
     }
 
+    /** Aeron cannot start until the caller has closed them. */
+    public UdpEchoPorts openEchoPorts() throws IOException {
+        return new UdpEchoPorts(settings, datagramLength(settings.mtu()));
+    }
+
     private int memberAt(String endpoint) {
         List<MemberEndpoints> members = settings.members();
         return IntStream.range(0, members.size())

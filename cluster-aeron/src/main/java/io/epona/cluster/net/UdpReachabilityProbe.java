@@ -29,21 +29,26 @@ public final class UdpReachabilityProbe {
     /** Whether anything comes back; blocks for up to 600 ms. */
     public static boolean reaches(InetSocketAddress address, int length) throws IOException {
         try (DatagramSocket socket = new DatagramSocket()) {
-            socket.connect(address);
-            socket.setSoTimeout(TIMEOUT_MS);
-            for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
-                try {
-                    socket.send(new DatagramPacket(Arrays.copyOf(PROBE, length), length));
-                    socket.receive(new DatagramPacket(new byte[ECHO.length], ECHO.length));
-                    return true;
-                } catch (SocketTimeoutException e) {
-                    // Datagrams get lost, so one silence proves nothing.
-                }
-            }
-            return false;
+            return isEchoed(socket, address, length);
         } catch (PortUnreachableException e) {
             return true;
         }
+    }
+
+    /** Like {@link #reaches}, but throws if the probe is rejected, which a firewall may do as well as a closed port. */
+    static boolean isEchoed(DatagramSocket socket, InetSocketAddress address, int length) throws IOException {
+        socket.connect(address);
+        socket.setSoTimeout(TIMEOUT_MS);
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            try {
+                socket.send(new DatagramPacket(Arrays.copyOf(PROBE, length), length));
+                socket.receive(new DatagramPacket(new byte[ECHO.length], ECHO.length));
+                return true;
+            } catch (SocketTimeoutException e) {
+                // Datagrams get lost, so one silence proves nothing.
+            }
+        }
+        return false;
     }
 
     /** Sends a probe on a connected channel, without waiting for the echo. */

@@ -216,6 +216,32 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return SeedStatus.read(request(PeerRequestServer.ASK_SEED));
     }
 
+    /**
+     * Makes the node echo on its UDP ports until the close. False from an earlier release.
+     *
+     * @throws IOException if it cannot open them
+     */
+    public boolean openUdpPorts() throws IOException {
+        return askUdp(PeerRequestServer.ASK_UDP_ECHO);
+    }
+
+    /** Makes the node probe the UDP ports of the other members, and throws if one sends no echo. */
+    public void probeUdpPorts() throws IOException {
+        askUdp(PeerRequestServer.ASK_UDP_PROBE);
+    }
+
+    private boolean askUdp(int code) throws IOException {
+        socket.setSoTimeout(FILES_TIMEOUT_MS);
+        if (request(code).readInt() != PeerRequestServer.UDP_MARK) {
+            return false;
+        }
+        String problem = in.readUTF();
+        if (!problem.isEmpty()) {
+            throw new IOException(problem);
+        }
+        return true;
+    }
+
     /** See {@link SeedFile#list}. */
     public List<SeedFile> seedFiles() throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);

@@ -74,6 +74,16 @@ public final class PeerRequestServer implements AutoCloseable {
     /** The response is whether the pinned files have stayed as they were. */
     static final int ASK_RELEASE = 16;
 
+    /**
+     * Makes a node that is no member yet echo probes on its UDP ports while the connection stays open. The response is
+     * {@link #UDP_MARK}, and a problem or an empty string.
+     */
+    static final int ASK_UDP_ECHO = 17;
+
+    /** Like {@link #ASK_UDP_ECHO}, and the node also probes the ports of the other members. */
+    static final int ASK_UDP_PROBE = 18;
+
+    static final int UDP_MARK = 0x55445053;
     static final int PIN_MARK = 0x50494E53;
 
     /**

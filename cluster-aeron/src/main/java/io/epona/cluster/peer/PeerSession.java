@@ -15,9 +15,12 @@ import static io.epona.cluster.peer.PeerRequestServer.ASK_SCRUB;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_SEED;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_SEED_FILE;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_SEED_FILES;
+import static io.epona.cluster.peer.PeerRequestServer.ASK_UDP_ECHO;
+import static io.epona.cluster.peer.PeerRequestServer.ASK_UDP_PROBE;
 import static io.epona.cluster.peer.PeerRequestServer.CLOCK_MARK;
 import static io.epona.cluster.peer.PeerRequestServer.MAGIC;
 import static io.epona.cluster.peer.PeerRequestServer.PIN_MARK;
+import static io.epona.cluster.peer.PeerRequestServer.UDP_MARK;
 import static io.epona.cluster.peer.PeerRequestServer.VERSION;
 
 import io.epona.broker.replica.NodeResyncRequiredException;
@@ -26,6 +29,7 @@ import io.epona.cluster.files.ResyncedNodeFile;
 import io.epona.cluster.files.SeedFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.net.UdpEchoPorts;
 import io.epona.logging.FileErrors;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -58,7 +62,7 @@ public final class PeerSession implements AutoCloseable {
     private static final int CHUNK = 256 * 1024;
     private static final int STALL_LIMIT_MS = 60_000;
     private static final Set<Integer> KEEP_ALIVE_REQUESTS =
-            Set.of(ASK_REPORT, ASK_REPLICATION, ASK_CLOCK, ASK_PIN, ASK_PINNED_FILE);
+            Set.of(ASK_REPORT, ASK_REPLICATION, ASK_CLOCK, ASK_PIN, ASK_PINNED_FILE, ASK_UDP_ECHO, ASK_UDP_PROBE);
 
     private final Socket caller;
     private final Socket socket;
@@ -71,6 +75,9 @@ public final class PeerSession implements AutoCloseable {
 
     /** Null unless the caller is copying. */
     private ResyncPinnedFiles pinned;
+
+    /** Null unless the caller is checking the network. */
+    private UdpEchoPorts echoPorts;
 
     /** @param socket the caller's, or the TLS socket on top of it */
     public PeerSession(
@@ -110,6 +117,10 @@ public final class PeerSession implements AutoCloseable {
             case ASK_SEED -> node.seedStatus().write(out);
             case ASK_SEED_FILES -> listSeedFiles();
             case ASK_SEED_FILE -> giveSeedFile(SeedFile.read(in), ChangedBlocks.readDescription(in));
+            case ASK_UDP_ECHO, ASK_UDP_PROBE -> {
+                out.writeInt(UDP_MARK);
+                out.writeUTF(checkUdp(request == ASK_UDP_PROBE));
+            }
             case ASK_CLOCK -> {
                 out.writeInt(CLOCK_MARK);
                 out.writeLong(node.timeMs());
@@ -135,6 +146,24 @@ public final class PeerSession implements AutoCloseable {
                 ClusterDatagramCipher.skipKey(in);
             }
             cipher.writeKey(out);
+        }
+    }
+
+    /** Returns the problem, or an empty string. */
+    private String checkUdp(boolean probesOthers) {
+        if (node.seedStatus().stage() == SeedStatus.Stage.MEMBER) {
+            return "is a member of a cluster already";
+        }
+        try {
+            if (echoPorts == null) {
+                echoPorts = sockets.openEchoPorts();
+            }
+            if (probesOthers) {
+                echoPorts.requireEchoes();
+            }
+            return "";
+        } catch (IOException e) {
+            return e.getMessage();
         }
     }
 
@@ -253,9 +282,10 @@ public final class PeerSession implements AutoCloseable {
         }
     }
 
-    /** Releases the pinned files. The socket stays open. */
+    /** Releases the pinned files and the UDP ports. The socket stays open. */
     @Override
     public void close() {
+        CloseHelper.close(echoPorts);
         release();
     }
 }
