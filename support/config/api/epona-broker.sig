@@ -26,6 +26,7 @@ meth public io.epona.broker.BrokerBuilder scrubRate(long)
 meth public io.epona.broker.BrokerBuilder shardRequired(boolean)
 meth public io.epona.broker.BrokerBuilder site(io.epona.broker.settings.SiteSettings)
 meth public io.epona.broker.BrokerBuilder siteLink(int,io.epona.broker.settings.SiteEndpoint)
+meth public io.epona.broker.BrokerBuilder siteSettingHashes(java.util.Map<java.lang.String,java.lang.Integer>)
 meth public io.epona.broker.BrokerBuilder stompIdleTimeout(java.time.Duration)
 meth public io.epona.broker.BrokerBuilder stompOrigins(java.util.List<java.lang.String>)
 meth public io.epona.broker.BrokerBuilder stompPort(int)
@@ -311,6 +312,19 @@ supr java.lang.RuntimeException
 CLSS public final io.epona.broker.replica.NotAMemberException
 cons public init(java.lang.String)
 supr java.io.IOException
+
+CLSS public final io.epona.broker.replica.OfflineBatchDecoder
+cons public init(io.epona.broker.replica.LastCommittedJournalBatch,io.epona.broker.replica.OfflineBatchDecoder$Output)
+innr public abstract interface static Output
+meth public io.epona.broker.replica.LastCommittedJournalBatch head()
+meth public static java.util.Optional<io.epona.broker.replica.LastCommittedJournalBatch> completedBy(io.epona.journal.JournalRecordView)
+meth public void apply(io.epona.broker.replica.BatchId,org.agrona.DirectBuffer,int,long)
+supr java.lang.Object
+
+CLSS public abstract interface static io.epona.broker.replica.OfflineBatchDecoder$Output
+ outer io.epona.broker.replica.OfflineBatchDecoder
+ anno 0 java.lang.FunctionalInterface()
+meth public abstract void append(int,int,org.agrona.DirectBuffer,boolean,long)
 
 CLSS public final io.epona.broker.replica.OfflineReplicationApplier
 cons public init(java.nio.file.Path) throws io.epona.journal.JournalOpenException
@@ -970,6 +984,7 @@ meth public java.util.List<io.epona.broker.users.Permission> permissions()
 meth public java.util.List<io.epona.broker.users.User> all()
 meth public java.util.List<java.lang.String> quotaTexts()
 meth public java.util.Map<io.epona.broker.users.Quota,io.epona.broker.users.QuotaLimit> quotasOf(io.epona.broker.users.User)
+meth public java.util.Map<java.lang.String,java.lang.Integer> siteHashes()
 meth public java.util.Optional<io.epona.broker.users.User> current(io.epona.broker.users.User)
 meth public java.util.Optional<java.lang.String> refusalToCopyJournal(io.epona.broker.users.User,java.lang.String)
 meth public java.util.Optional<java.lang.String> tokenIn(java.lang.String)

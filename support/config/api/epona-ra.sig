@@ -110,7 +110,7 @@ meth public void setUserName(java.lang.String)
 meth public void validate() throws jakarta.resource.spi.InvalidPropertyException
 supr java.lang.Object
 
-CLSS public final io.epona.ra.EponaManagedConnectionFactory
+CLSS public io.epona.ra.EponaManagedConnectionFactory
 cons public init()
 intf jakarta.resource.spi.ManagedConnectionFactory
 intf jakarta.resource.spi.ResourceAdapterAssociation
@@ -121,6 +121,7 @@ meth public jakarta.resource.spi.ManagedConnection createManagedConnection(javax
 meth public jakarta.resource.spi.ManagedConnection matchManagedConnections(java.util.Set,javax.security.auth.Subject,jakarta.resource.spi.ConnectionRequestInfo) throws jakarta.resource.ResourceException
 meth public jakarta.resource.spi.ResourceAdapter getResourceAdapter()
 meth public java.io.PrintWriter getLogWriter()
+meth public java.lang.Boolean getHonorSessionMode()
 meth public java.lang.Object createConnectionFactory() throws jakarta.resource.ResourceException
 meth public java.lang.Object createConnectionFactory(jakarta.resource.spi.ConnectionManager) throws jakarta.resource.ResourceException
 meth public java.lang.String getClientId()
@@ -129,12 +130,21 @@ meth public java.lang.String getUrl()
 meth public java.lang.String getUserName()
 meth public java.util.Set getInvalidConnections(java.util.Set)
 meth public void setClientId(java.lang.String)
+meth public void setHonorSessionMode(java.lang.Boolean)
 meth public void setLogWriter(java.io.PrintWriter)
 meth public void setPassword(java.lang.String)
 meth public void setResourceAdapter(jakarta.resource.spi.ResourceAdapter) throws jakarta.resource.ResourceException
 meth public void setUrl(java.lang.String)
 meth public void setUserName(java.lang.String)
 supr java.lang.Object
+
+CLSS public final io.epona.ra.EponaManagedQueueConnectionFactory
+cons public init()
+supr io.epona.ra.EponaManagedConnectionFactory
+
+CLSS public final io.epona.ra.EponaManagedTopicConnectionFactory
+cons public init()
+supr io.epona.ra.EponaManagedConnectionFactory
 
 CLSS public final io.epona.ra.EponaResourceAdapter
 cons public init()
