@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -25,16 +26,26 @@ import org.agrona.concurrent.UnsafeBuffer;
  * each stream. Every election opens streams, so a node could follow for months and then find that directory deleted or full.
  *
  * <p>Each buffer is a copy-on-write mapping of one open, unlinked file of zeros. Unlike a direct buffer, it takes memory only where
- * it is written, and does not count towards the JVM's limit. Confined to the Raft thread.
+ * it is written, and does not count towards the JVM's limit. 
+ *
+ * <p>The exceptions are the two small streams of {@link #SHARED_CHANNEL}, which the launch opens. Confined to the Raft thread.
  */
 final class PrivateLogBuffers implements LogFactory {
+    /** The driver tells a factory nothing else about a stream, so no other channel may have this term length. */
+    static final int SHARED_TERM_LENGTH = 128 << 10;
+
+    /** The consensus module's control channel. It has files, since {@code cluster status} uses it from another process. */
+    static final String SHARED_CHANNEL = "aeron:ipc?term-length=" + SHARED_TERM_LENGTH;
+
     private static final int FILL_LENGTH = 64 << 10;
 
+    private final Path directory;
     private final FileChannel zeros;
     private final Map<String, Log> byName = new HashMap<>();
 
     /** Creates the file of zeros. It is not sparse, since a memory file system allocates a page even to read a hole. */
     PrivateLogBuffers(Path file) throws IOException {
+        directory = file.getParent();
         zeros = FileChannel.open(
                 file,
                 StandardOpenOption.CREATE_NEW,
@@ -54,14 +65,32 @@ final class PrivateLogBuffers implements LogFactory {
 
     @Override
     public RawLog newPublication(long correlationId, int termLength, boolean isSparse) {
-        Log log = new Log(Long.toString(correlationId), termLength);
+        return termLength == SHARED_TERM_LENGTH ? newShared(correlationId) : newImage(correlationId, termLength, isSparse);
+    }
+
+    /** The file has Aeron's layout: the terms, and then the metadata. */
+    private Log newShared(long correlationId) {
+        Path file = directory.resolve(correlationId + ".logbuffer");
+        int length = LogBufferDescriptor.PARTITION_COUNT * SHARED_TERM_LENGTH + LogBufferDescriptor.LOG_META_DATA_LENGTH;
+        try (FileChannel channel = FileChannel.open(Files.write(file, new byte[length]), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            return add(new Log(file.toString(), SHARED_TERM_LENGTH, (offset, size) -> channel.map(FileChannel.MapMode.READ_WRITE, offset, size)));
+        } catch (IOException e) {
+            throw new UncheckedIOException("shared memory cannot be written: file=" + file, e);
+        }
+    }
+
+    private Log add(Log log) {
         byName.put(log.name, log);
         return log;
     }
 
     @Override
     public RawLog newImage(long correlationId, int termLength, boolean isSparse) {
-        return newPublication(correlationId, termLength, isSparse);
+        try {
+            return add(new Log(Long.toString(correlationId), termLength, (offset, size) -> zeros.map(FileChannel.MapMode.PRIVATE, 0, size)));
+        } catch (IOException e) {
+            throw new UncheckedIOException("no memory for a stream: termLength=" + termLength, e);
+        }
     }
 
     /** Returns a client's view of the buffer with a {@link RawLog#fileName}. */
@@ -85,13 +114,7 @@ final class PrivateLogBuffers implements LogFactory {
         return view.capacity() > 0;
     }
 
-    private ByteBuffer map(int length) {
-        try {
-            return zeros.map(FileChannel.MapMode.PRIVATE, 0, length);
-        } catch (IOException e) {
-            throw new UncheckedIOException("no memory for a stream: length=" + length, e);
-        }
-    }
+    
 
     /** Leaves a buffer that is still open to the garbage collector, since an access to an unmapped one would crash the JVM. */
     @Override
@@ -100,19 +123,27 @@ final class PrivateLogBuffers implements LogFactory {
         CloseHelper.close(zeros);
     }
 
-    private final class Log implements RawLog {
+    private interface Mapper {
+ ByteBuffer map(long offset, int length) throws IOException;
+ }
+
+ private static final class Log implements RawLog {
         private final String name;
         private final ByteBuffer[] mappedTerms = new ByteBuffer[LogBufferDescriptor.PARTITION_COUNT];
-        private final ByteBuffer mappedMetaData = map(LogBufferDescriptor.LOG_META_DATA_LENGTH);
+        private final ByteBuffer mappedMetaData;
         private final UnsafeBuffer[] terms = new UnsafeBuffer[LogBufferDescriptor.PARTITION_COUNT];
-        private final UnsafeBuffer metaData = new UnsafeBuffer(mappedMetaData);
+        private final UnsafeBuffer metaData = new UnsafeBuffer(0, 0);
 
         /** The driver and each client have a view of the metadata, which they empty when they close the buffer. */
         private final List<UnsafeBuffer> views = new ArrayList<>(List.of(metaData));
 
-        Log(String name, int termLength) {
-            this.name = name;
-            Arrays.setAll(mappedTerms, index -> map(termLength));
+        Log(String name, int termLength, Mapper mapper) throws IOException {
+ this.name = name;
+            for (int index = 0; index < mappedTerms.length; index++) {
+ mappedTerms[index] = mapper.map((long) index * termLength, termLength);
+ }
+ mappedMetaData = mapper.map((long) mappedTerms.length * termLength, LogBufferDescriptor.LOG_META_DATA_LENGTH);
+ metaData.wrap(mappedMetaData);
             Arrays.setAll(terms, index -> new UnsafeBuffer(mappedTerms[index]));
         }
 
