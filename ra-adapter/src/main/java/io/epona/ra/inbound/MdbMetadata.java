@@ -37,11 +37,19 @@ public record MdbMetadata(String name, String mappedName, List<String> propertie
             }
         }
         String name = endpoints.getActivationName();
-        // WildFly gives all beans the same activation name: the adapter's name plus the listener interface.
-        if (type != null && (AdapterPropertyValues.isEmpty(name) || name.endsWith(MessageListener.class.getName()))) {
+        if (type != null && (AdapterPropertyValues.isEmpty(name) || isShared(name, endpoints))) {
             name = qualify(ejbName.isEmpty() ? type.getSimpleName() : ejbName);
         }
         return new MdbMetadata(name, mappedName, properties);
+    }
+
+    /**
+     * Whether all beans have this activation name. In WildFly it is the adapter's name plus the listener interface, and in
+     * TomEE the name of the beans' container.
+     */
+    private static boolean isShared(String activationName, MessageEndpointFactory endpoints) {
+        return activationName.endsWith(MessageListener.class.getName())
+                || endpoints.getClass().getName().startsWith("org.apache.openejb.");
     }
 
     /** As in {@code java:global}: application, module if it differs, and bean. */
