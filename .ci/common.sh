@@ -29,7 +29,7 @@ install_conda() {
 
 # Installs the programs that docs/internals/testing.md lists.
 install_programs() {
-    install_debian chromium prometheus nftables iproute2 curl slapd python3-qpid-proton python3-stomp ruby-stomp libnet-stomp-perl
+    install_debian chromium prometheus nftables iproute2 curl postgresql slapd python3-qpid-proton python3-stomp ruby-stomp libnet-stomp-perl
     # Debian's npm would replace a Node.js from elsewhere.
     command -v node >/dev/null || install_debian nodejs npm
     { command -v helm && command -v docker-compose; } >/dev/null || install_conda kubernetes-helm docker-compose
@@ -57,9 +57,9 @@ build_release() {
     esac
 }
 
-# Runs Maven without its summary, which a failed build would not reach.
+# Runs Maven without its summary, which a failed build would not reach. A caller may set only_module.
 maven() {
-    mvn -ntp -pl '!tests/test-summary' "$@" </dev/null
+    mvn -ntp -pl "${only_module:-!tests/test-summary}" "$@" </dev/null
 }
 
 now() {

@@ -14,16 +14,21 @@
 
     <properties>
         <epona.api>io/epona/ra/*.java</epona.api>
-        <!-- A JDK of version 21 or later, for a server that needs it. -->
-        <epona.java21 />
+        <!-- The server of the Arquillian suite. A profile below selects another, together with -Pservers. -->
+        <epona.server>wildfly</epona.server>
+        <epona.server.archive>org.wildfly:wildfly-dist:${wildfly.version}:zip</epona.server.archive>
+        <epona.server.home>${epona.servers}/wildfly-${wildfly.version}</epona.server.home>
         <arquillian.version>1.10.2.Final</arquillian.version>
         <arquillian-jakarta.version>10.0.0.Final</arquillian-jakarta.version>
         <ironjacamar.version>3.0.18.Final</ironjacamar.version>
         <narayana.version>7.3.4.Final</narayana.version>
         <epona.servers>${project.build.directory}/servers</epona.servers>
+        <!-- Kept apart, because the demo takes the first WildFly that it finds. -->
+        <epona.otherServers>${project.build.directory}/other-servers</epona.otherServers>
         <skipTests>false</skipTests>
         <skipITs>${skipServers}</skipITs>
         <wildfly.version>39.0.1.Final</wildfly.version>
+        <wildfly26.version>26.1.3.Final</wildfly26.version>
     </properties>
 
     <dependencies>
@@ -287,15 +292,8 @@
                         </goals>
                         <configuration>
                             <skip>${skipServers}</skip>
-                            <artifactItems>
-                                <artifactItem>
-                                    <groupId>org.wildfly</groupId>
-                                    <artifactId>wildfly-dist</artifactId>
-                                    <version>${wildfly.version}</version>
-                                    <type>zip</type>
-                                    <outputDirectory>${epona.servers}</outputDirectory>
-                                </artifactItem>
-                            </artifactItems>
+                            <artifact>org.wildfly:wildfly-dist:${wildfly.version}:zip</artifact>
+                            <outputDirectory>${epona.servers}</outputDirectory>
                         </configuration>
                     </execution>
                 </executions>
@@ -323,10 +321,9 @@
                         <include>**/WildFly*IT.java</include>
                     </includes>
                     <systemPropertyVariables>
-                        <epona.glassfish7>${epona.servers}/glassfish7</epona.glassfish7>
-                        <epona.glassfish8>${epona.servers}/glassfish8</epona.glassfish8>
-                        <epona.payara>${epona.servers}/payara6</epona.payara>
-                        <epona.liberty>${epona.servers}/wlp</epona.liberty>
+                        <epona.jakartaAdapter>${project.build.directory}/${project.build.finalName}.rar</epona.jakartaAdapter>
+                        <epona.javaxAdapter>${io.epona:epona-ra-javax:rar}</epona.javaxAdapter>
+                        <epona.wildfly26>${epona.otherServers}/wildfly-${wildfly26.version}</epona.wildfly26>
                         <epona.wildfly>${epona.servers}/wildfly-${wildfly.version}</epona.wildfly>
                         <epona.server.logs>${project.build.directory}/server-logs</epona.server.logs>
                         <epona.extension>${io.epona:epona-wildfly:jar}</epona.extension>
@@ -340,9 +337,8 @@
                             <goal>verify</goal>
                         </goals>
                     </execution>
-                    <!-- Arquillian picks its container adapter from the class path. -->
                     <execution>
-                        <id>within-wildfly</id>
+                        <id>matrix</id>
                         <goals>
                             <goal>integration-test</goal>
                         </goals>
@@ -351,53 +347,12 @@
                                 <include>**/arquillian/*IT.java</include>
                             </includes>
                             <excludes combine.self="override" />
-                            <reportNameSuffix>wildfly</reportNameSuffix>
+                            <excludedGroups>${epona.excludedTags}</excludedGroups>
+                            <reportNameSuffix>${epona.server}</reportNameSuffix>
                             <systemPropertyVariables>
-                                <arquillian.launch>wildfly</arquillian.launch>
-                                <epona.home>${epona.servers}/wildfly-${wildfly.version}</epona.home>
-                                <epona.configuration>wildfly.cli</epona.configuration>
+                                <epona.server>${epona.server}</epona.server>
+                                <epona.server.home>${epona.server.home}</epona.server.home>
                             </systemPropertyVariables>
-                            <additionalClasspathDependencies>
-                                <additionalClasspathDependency>
-                                    <groupId>org.wildfly.arquillian</groupId>
-                                    <artifactId>wildfly-arquillian-container-managed</artifactId>
-                                    <version>5.1.0.Final</version>
-                                    <exclusions>
-                                        <exclusion>
-                                            <groupId>org.jboss.arquillian.config</groupId>
-                                            <artifactId>*</artifactId>
-                                        </exclusion>
-                                        <exclusion>
-                                            <groupId>org.jboss.arquillian.container</groupId>
-                                            <artifactId>*</artifactId>
-                                        </exclusion>
-                                        <exclusion>
-                                            <groupId>org.jboss.arquillian.core</groupId>
-                                            <artifactId>*</artifactId>
-                                        </exclusion>
-                                        <exclusion>
-                                            <groupId>org.jboss.arquillian.test</groupId>
-                                            <artifactId>*</artifactId>
-                                        </exclusion>
-                                        <exclusion>
-                                            <groupId>jakarta.annotation</groupId>
-                                            <artifactId>*</artifactId>
-                                        </exclusion>
-                                        <exclusion>
-                                            <groupId>org.jboss.threads</groupId>
-                                            <artifactId>*</artifactId>
-                                        </exclusion>
-                                        <exclusion>
-                                            <groupId>org.slf4j</groupId>
-                                            <artifactId>*</artifactId>
-                                        </exclusion>
-                                        <exclusion>
-                                            <groupId>org.wildfly.common</groupId>
-                                            <artifactId>*</artifactId>
-                                        </exclusion>
-                                    </exclusions>
-                                </additionalClasspathDependency>
-                            </additionalClasspathDependencies>
                         </configuration>
                     </execution>
                 </executions>
@@ -406,7 +361,7 @@
     </build>
 
     <profiles>
-        <!-- Additional application servers, each as large and slow as the default one. -->
+        <!-- All tests in application servers, also those of the javax adapter. -->
         <profile>
             <id>servers</id>
             <properties>
@@ -416,6 +371,21 @@
                 <epona.test.forkTimeout>4h</epona.test.forkTimeout>
                 <surefire.timeout>15000</surefire.timeout>
             </properties>
+            <dependencies>
+                <dependency>
+                    <groupId>io.epona</groupId>
+                    <artifactId>epona-ra-javax</artifactId>
+                    <version>${project.version}</version>
+                    <type>rar</type>
+                    <scope>test</scope>
+                    <exclusions>
+                        <exclusion>
+                            <groupId>*</groupId>
+                            <artifactId>*</artifactId>
+                        </exclusion>
+                    </exclusions>
+                </dependency>
+            </dependencies>
             <build>
                 <plugins>
                     <plugin>
@@ -423,62 +393,27 @@
                         <artifactId>maven-dependency-plugin</artifactId>
                         <executions>
                             <execution>
-                                <id>unpack-servers</id>
+                                <id>unpack-java-ee-8-server</id>
                                 <phase>pre-integration-test</phase>
                                 <goals>
                                     <goal>unpack</goal>
                                 </goals>
                                 <configuration>
                                     <skip>${skipServers}</skip>
-                                    <artifactItems>
-                                        <artifactItem>
-                                            <groupId>io.openliberty</groupId>
-                                            <artifactId>openliberty-runtime</artifactId>
-                                            <version>26.0.0.3</version>
-                                            <type>zip</type>
-                                            <outputDirectory>${epona.servers}</outputDirectory>
-                                        </artifactItem>
-                                        <artifactItem>
-                                            <groupId>org.glassfish.main.distributions</groupId>
-                                            <artifactId>glassfish</artifactId>
-                                            <version>7.0.21</version>
-                                            <type>zip</type>
-                                            <outputDirectory>${epona.servers}</outputDirectory>
-                                        </artifactItem>
-                                        <artifactItem>
-                                            <groupId>org.glassfish.main.distributions</groupId>
-                                            <artifactId>glassfish</artifactId>
-                                            <version>8.0.0</version>
-                                            <type>zip</type>
-                                            <outputDirectory>${epona.servers}</outputDirectory>
-                                        </artifactItem>
-                                        <artifactItem>
-                                            <groupId>fish.payara.distributions</groupId>
-                                            <artifactId>payara</artifactId>
-                                            <version>6.2025.9</version>
-                                            <type>zip</type>
-                                            <outputDirectory>${epona.servers}</outputDirectory>
-                                        </artifactItem>
-                                    </artifactItems>
+                                    <artifact>org.wildfly:wildfly-dist:${wildfly26.version}:zip</artifact>
+                                    <outputDirectory>${epona.otherServers}</outputDirectory>
                                 </configuration>
                             </execution>
-                            <!-- WildFly and Payara bundle this database; the others do not. -->
                             <execution>
-                                <id>copy-database</id>
+                                <id>unpack-selected-server</id>
                                 <phase>pre-integration-test</phase>
                                 <goals>
-                                    <goal>copy</goal>
+                                    <goal>unpack</goal>
                                 </goals>
                                 <configuration>
                                     <skip>${skipServers}</skip>
-                                    <artifactItems>
-                                        <artifactItem>
-                                            <groupId>com.h2database</groupId>
-                                            <artifactId>h2</artifactId>
-                                            <version>2.3.232</version>
-                                            <outputDirectory>${epona.servers}/database</outputDirectory>
-                                        </artifactItem>
-                                    </artifactItems>
+                                    <artifact>${epona.server.archive}</artifact>
+                                    <outputDirectory>${epona.otherServers}</outputDirectory>
                                 </configuration>
                             </execution>
                         </executions>
@@ -494,185 +429,60 @@
                                 <exclude>**/arquillian/*IT.java</exclude>
                             </excludes>
                         </configuration>
-                        <executions>
-                            <execution>
-                                <id>within-liberty</id>
-                                <goals>
-                                    <goal>integration-test</goal>
-                                </goals>
-                                <configuration>
-                                    <includes>
-                                        <include>**/arquillian/*IT.java</include>
-                                    </includes>
-                                    <excludes combine.self="override" />
-                                    <reportNameSuffix>liberty</reportNameSuffix>
-                                    <systemPropertyVariables>
-                                        <arquillian.launch>liberty</arquillian.launch>
-                                        <epona.home>${epona.servers}/wlp</epona.home>
-                                        <epona.configuration>liberty.xml</epona.configuration>
-                                    </systemPropertyVariables>
-                                    <additionalClasspathDependencies>
-                                        <additionalClasspathDependency>
-                                            <groupId>io.openliberty.arquillian</groupId>
-                                            <artifactId>arquillian-liberty-managed-jakarta</artifactId>
-                                            <version>2.1.3</version>
-                                            <exclusions>
-                                                <exclusion>
-                                                    <groupId>*</groupId>
-                                                    <artifactId>*</artifactId>
-                                                </exclusion>
-                                            </exclusions>
-                                        </additionalClasspathDependency>
-                                        <additionalClasspathDependency>
-                                            <groupId>jakarta.servlet</groupId>
-                                            <artifactId>jakarta.servlet-api</artifactId>
-                                            <version>6.0.0</version>
-                                        </additionalClasspathDependency>
-                                        <additionalClasspathDependency>
-                                            <groupId>commons-io</groupId>
-                                            <artifactId>commons-io</artifactId>
-                                            <version>2.11.0</version>
-                                            <exclusions>
-                                                <exclusion>
-                                                    <groupId>*</groupId>
-                                                    <artifactId>*</artifactId>
-                                                </exclusion>
-                                            </exclusions>
-                                        </additionalClasspathDependency>
-                                    </additionalClasspathDependencies>
-                                </configuration>
-                            </execution>
-                            <execution>
-                                <id>within-glassfish7</id>
-                                <goals>
-                                    <goal>integration-test</goal>
-                                </goals>
-                                <configuration>
-                                    <includes>
-                                        <include>**/arquillian/*IT.java</include>
-                                    </includes>
-                                    <excludes combine.self="override" />
-                                    <reportNameSuffix>glassfish7</reportNameSuffix>
-                                    <systemPropertyVariables>
-                                        <arquillian.launch>glassfish</arquillian.launch>
-                                        <epona.home>${epona.servers}/glassfish7</epona.home>
-                                        <epona.configuration>glassfish.asadmin</epona.configuration>
-                                    </systemPropertyVariables>
-                                    <additionalClasspathDependencies>
-                                        <additionalClasspathDependency>
-                                            <groupId>ee.omnifish.arquillian</groupId>
-                                            <artifactId>arquillian-glassfish-server-managed</artifactId>
-                                            <version>2.1.0</version>
-                                            <exclusions>
-                                                <exclusion>
-                                                    <groupId>*</groupId>
-                                                    <artifactId>*</artifactId>
-                                                </exclusion>
-                                            </exclusions>
-                                        </additionalClasspathDependency>
-                                        <additionalClasspathDependency>
-                                            <groupId>ee.omnifish.arquillian</groupId>
-                                            <artifactId>glassfish-container-common</artifactId>
-                                            <version>2.1.0</version>
-                                            <exclusions>
-                                                <exclusion>
-                                                    <groupId>*</groupId>
-                                                    <artifactId>*</artifactId>
-                                                </exclusion>
-                                            </exclusions>
-                                        </additionalClasspathDependency>
-                                    </additionalClasspathDependencies>
-                                </configuration>
-                            </execution>
-                            <execution>
-                                <id>within-glassfish8</id>
-                                <goals>
-                                    <goal>integration-test</goal>
-                                </goals>
-                                <configuration>
-                                    <includes>
-                                        <include>**/arquillian/*IT.java</include>
-                                    </includes>
-                                    <excludes combine.self="override" />
-                                    <reportNameSuffix>glassfish8</reportNameSuffix>
-                                    <systemPropertyVariables>
-                                        <arquillian.launch>glassfish</arquillian.launch>
-                                        <epona.home>${epona.servers}/glassfish8</epona.home>
-                                        <epona.server.java>${epona.java21}</epona.server.java>
-                                        <epona.configuration>glassfish.asadmin</epona.configuration>
-                                    </systemPropertyVariables>
-                                    <additionalClasspathDependencies>
-                                        <additionalClasspathDependency>
-                                            <groupId>ee.omnifish.arquillian</groupId>
-                                            <artifactId>arquillian-glassfish-server-managed</artifactId>
-                                            <version>2.1.0</version>
-                                            <exclusions>
-                                                <exclusion>
-                                                    <groupId>*</groupId>
-                                                    <artifactId>*</artifactId>
-                                                </exclusion>
-                                            </exclusions>
-                                        </additionalClasspathDependency>
-                                        <additionalClasspathDependency>
-                                            <groupId>ee.omnifish.arquillian</groupId>
-                                            <artifactId>glassfish-container-common</artifactId>
-                                            <version>2.1.0</version>
-                                            <exclusions>
-                                                <exclusion>
-                                                    <groupId>*</groupId>
-                                                    <artifactId>*</artifactId>
-                                                </exclusion>
-                                            </exclusions>
-                                        </additionalClasspathDependency>
-                                    </additionalClasspathDependencies>
-                                </configuration>
-                            </execution>
-                            <execution>
-                                <id>within-payara</id>
-                                <goals>
-                                    <goal>integration-test</goal>
-                                </goals>
-                                <configuration>
-                                    <includes>
-                                        <include>**/arquillian/*IT.java</include>
-                                    </includes>
-                                    <excludes combine.self="override" />
-                                    <reportNameSuffix>payara</reportNameSuffix>
-                                    <systemPropertyVariables>
-                                        <arquillian.launch>payara</arquillian.launch>
-                                        <epona.home>${epona.servers}/payara6</epona.home>
-                                        <epona.configuration>glassfish.asadmin</epona.configuration>
-                                    </systemPropertyVariables>
-                                    <additionalClasspathDependencies>
-                                        <additionalClasspathDependency>
-                                            <groupId>fish.payara.arquillian</groupId>
-                                            <artifactId>arquillian-payara-server-managed</artifactId>
-                                            <version>3.0.alpha7</version>
-                                            <exclusions>
-                                                <exclusion>
-                                                    <groupId>*</groupId>
-                                                    <artifactId>*</artifactId>
-                                                </exclusion>
-                                            </exclusions>
-                                        </additionalClasspathDependency>
-                                        <additionalClasspathDependency>
-                                            <groupId>fish.payara.arquillian</groupId>
-                                            <artifactId>payara-container-common</artifactId>
-                                            <version>3.0.alpha7</version>
-                                            <exclusions>
-                                                <exclusion>
-                                                    <groupId>*</groupId>
-                                                    <artifactId>*</artifactId>
-                                                </exclusion>
-                                            </exclusions>
-                                        </additionalClasspathDependency>
-                                    </additionalClasspathDependencies>
-                                </configuration>
-                            </execution>
-                        </executions>
                     </plugin>
                 </plugins>
             </build>
+        </profile>
+        <profile>
+            <id>wildfly</id>
+        </profile>
+        <profile>
+            <id>wildfly26</id>
+            <properties>
+                <epona.server>wildfly26</epona.server>
+                <epona.server.archive>org.wildfly:wildfly-dist:${wildfly26.version}:zip</epona.server.archive>
+                <epona.server.home>${epona.otherServers}/wildfly-${wildfly26.version}</epona.server.home>
+            </properties>
+        </profile>
+        <profile>
+            <id>liberty</id>
+            <properties>
+                <epona.server>liberty</epona.server>
+                <epona.server.archive>io.openliberty:openliberty-runtime:26.0.0.3:zip</epona.server.archive>
+                <epona.server.home>${epona.otherServers}/wlp</epona.server.home>
+            </properties>
+        </profile>
+        <profile>
+            <id>glassfish7</id>
+            <properties>
+                <epona.server>glassfish7</epona.server>
+                <epona.server.archive>org.glassfish.main.distributions:glassfish:7.0.21:zip</epona.server.archive>
+                <epona.server.home>${epona.otherServers}/glassfish7</epona.server.home>
+            </properties>
+        </profile>
+        <profile>
+            <id>glassfish8</id>
+            <properties>
+                <epona.server>glassfish8</epona.server>
+                <epona.server.archive>org.glassfish.main.distributions:glassfish:8.0.0:zip</epona.server.archive>
+                <epona.server.home>${epona.otherServers}/glassfish8</epona.server.home>
+            </properties>
+        </profile>
+        <profile>
+            <id>payara</id>
+            <properties>
+                <epona.server>payara</epona.server>
+                <epona.server.archive>fish.payara.distributions:payara:6.2025.9:zip</epona.server.archive>
+                <epona.server.home>${epona.otherServers}/payara6</epona.server.home>
+            </properties>
+        </profile>
+        <profile>
+            <id>tomee</id>
+            <properties>
+                <epona.server>tomee</epona.server>
+                <epona.server.archive>org.apache.tomee:apache-tomee:9.0.0:zip:plume</epona.server.archive>
+                <epona.server.home>${epona.otherServers}/apache-tomee-plume-9.0.0</epona.server.home>
+            </properties>
         </profile>
     </profiles>
 </project>

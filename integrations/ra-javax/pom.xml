@@ -15,11 +15,6 @@
 
     <properties>
         <epona.api>io/epona/ra/*.java</epona.api>
-        <epona.servers>${project.build.directory}/servers</epona.servers>
-        <skipTests>false</skipTests>
-        <skipServers>${skipTests}</skipServers>
-        <wildfly.version>39.0.1.Final</wildfly.version>
-        <wildfly26.version>26.1.3.Final</wildfly26.version>
     </properties>
 
     <dependencies>
@@ -70,22 +65,6 @@
             <artifactId>slf4j-jdk14</artifactId>
             <version>${slf4j.version}</version>
             <scope>runtime</scope>
-        </dependency>
-
-        <dependency>
-            <groupId>io.epona</groupId>
-            <artifactId>epona-broker</artifactId>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>org.jboss.arquillian.junit5</groupId>
-            <artifactId>arquillian-junit5-container</artifactId>
-            <version>1.10.2.Final</version>
-            <scope>test</scope>
-        </dependency>
-        <dependency>
-            <groupId>io.epona</groupId>
-            <artifactId>epona-test-support</artifactId>
         </dependency>
     </dependencies>
 
@@ -159,98 +138,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <id>servers</id>
-            <properties>
-                <epona.test.timeout>10m</epona.test.timeout>
-            </properties>
-            <dependencies>
-                <dependency>
-                    <groupId>io.epona</groupId>
-                    <artifactId>epona-ra</artifactId>
-                    <version>${project.version}</version>
-                    <type>rar</type>
-                    <scope>test</scope>
-                    <exclusions>
-                        <exclusion>
-                            <groupId>*</groupId>
-                            <artifactId>*</artifactId>
-                        </exclusion>
-                    </exclusions>
-                </dependency>
-                <dependency>
-                    <groupId>org.wildfly.arquillian</groupId>
-                    <artifactId>wildfly-arquillian-container-managed</artifactId>
-                    <version>5.1.0.Final</version>
-                    <scope>test</scope>
-                </dependency>
-            </dependencies>
-            <build>
-                <plugins>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-dependency-plugin</artifactId>
-                        <executions>
-                            <execution>
-                                <id>unpack-servers</id>
-                                <phase>pre-integration-test</phase>
-                                <goals>
-                                    <goal>unpack</goal>
-                                    <goal>properties</goal>
-                                </goals>
-                                <configuration>
-                                    <skip>${skipServers}</skip>
-                                    <outputDirectory>${epona.servers}</outputDirectory>
-                                    <artifactItems>
-                                        <artifactItem>
-                                            <groupId>org.wildfly</groupId>
-                                            <artifactId>wildfly-dist</artifactId>
-                                            <version>${wildfly26.version}</version>
-                                            <type>zip</type>
-                                        </artifactItem>
-                                        <artifactItem>
-                                            <groupId>org.wildfly</groupId>
-                                            <artifactId>wildfly-dist</artifactId>
-                                            <version>${wildfly.version}</version>
-                                            <type>zip</type>
-                                        </artifactItem>
-                                    </artifactItems>
-                                </configuration>
-                            </execution>
-                        </executions>
-                    </plugin>
-                    <plugin>
-                        <groupId>org.apache.maven.plugins</groupId>
-                        <artifactId>maven-failsafe-plugin</artifactId>
-                        <configuration>
-                            <!-- One application server at a time: Arquillian stops its own only when the JVM ends. -->
-                            <forkCount>1</forkCount>
-                            <reuseForks>false</reuseForks>
-                            <argLine>${epona.test.jvm}</argLine>
-                            <trimStackTrace>false</trimStackTrace>
-                            <redirectTestOutputToFile>true</redirectTestOutputToFile>
-                            <reportsDirectory>${project.build.directory}/surefire-reports</reportsDirectory>
-                            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-                            <systemPropertyVariables>
-                                <epona.wildfly>${epona.servers}/wildfly-${wildfly.version}</epona.wildfly>
-                                <epona.wildfly26>${epona.servers}/wildfly-${wildfly26.version}</epona.wildfly26>
-                                <epona.javaxAdapter>${project.build.directory}/${project.build.finalName}.rar</epona.javaxAdapter>
-                                <epona.jakartaAdapter>${io.epona:epona-ra:rar}</epona.jakartaAdapter>
-                            </systemPropertyVariables>
-                        </configuration>
-                        <executions>
-                            <execution>
-                                <goals>
-                                    <goal>integration-test</goal>
-                                    <goal>verify</goal>
-                                </goals>
-                            </execution>
-                        </executions>
-                    </plugin>
-                </plugins>
-            </build>
-        </profile>
-    </profiles>
 </project>

@@ -20,11 +20,9 @@ import org.jboss.shrinkwrap.api.ShrinkWrap;
 import org.jboss.shrinkwrap.api.asset.EmptyAsset;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** Jakarta Messaging 3.1, 12.2 and 12.3: the rules for the web and EJB containers. */
 @ArquillianTest
-@DisabledIfSystemProperty(named = "epona.server.java", matches = "^$", disabledReason = "the server needs another JDK")
 class ContainerRulesIT {
     private static final int RECEIVE_LIMIT_MS = 30_000;
 

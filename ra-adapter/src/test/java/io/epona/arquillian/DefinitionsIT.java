@@ -21,8 +21,8 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 /** JMS definitions in a WildFly that the installer has set up. The broker has a random port, which no definition names. */
 @ArquillianTest
 @DisabledIfSystemProperty(
-        named = "arquillian.launch",
-        matches = "(?!wildfly).*",
+        named = "epona.server",
+        matches = "(?!wildfly$).*",
         disabledReason = "tests the WildFly extension")
 class DefinitionsIT {
     private static final int RECEIVE_LIMIT_MS = 30_000;

@@ -9,11 +9,9 @@ import org.jboss.shrinkwrap.api.ShrinkWrap;
 import org.jboss.shrinkwrap.api.asset.EmptyAsset;
 import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /** Tests an injected JMSContext, in an application deployed beside one with message-driven beans. */
 @ArquillianTest
-@DisabledIfSystemProperty(named = "epona.server.java", matches = "^$", disabledReason = "the server needs another JDK")
 class OrderDeskIT {
     @Inject
     private OrderDesk desk;

@@ -86,8 +86,7 @@ class ExactlyOnceIT {
     void shouldHaveOneRowAndOneReplyForEachOrderWhateverIsKilled() throws Exception {
         StringWriter output = new StringWriter();
         ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-        try (OrderProcessingScenario scenario =
-                new OrderProcessingScenario(WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS))) {
+        try (OrderProcessingScenario scenario = new OrderProcessingScenario(WildFlyIT.settings(ORDERS))) {
             scenario.startBroker();
             scenario.prepare();
             scenario.startServer(FREQUENT_RECOVERY);

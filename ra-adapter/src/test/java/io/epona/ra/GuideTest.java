@@ -5,22 +5,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The guide shows the files with which the adapter is tested in a server. */
 class GuideTest {
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "src/test/resources/wildfly.cli",
-                "src/test/resources/liberty.xml",
-                "src/test/resources/glassfish.asadmin",
-                "../examples/jakarta-ee/src/main/resources/META-INF/glassfish-ejb-jar.xml",
-                "../examples/jakarta-ee/src/main/java/io/epona/sample/OrderBean.java"
-            })
-    void shouldShowWhatIsTested(String file) throws Exception {
-        String guide = Files.readString(Path.of("..", "docs", "guide", "jakarta-ee.md"));
+    @CsvSource({
+        "servers/glassfish.md, resources/META-INF/glassfish-ejb-jar.xml",
+        "jakarta-ee.md, java/io/epona/sample/OrderBean.java"
+    })
+    void shouldShowWhatIsTested(String page, String file) throws Exception {
+        String guide = Files.readString(Path.of("../docs/guide", page));
 
-        assertTrue(guide.contains(Files.readString(Path.of(file))), file);
+        assertTrue(guide.contains(Files.readString(Path.of("../examples/jakarta-ee/src/main", file))), file);
     }
 }

@@ -108,7 +108,7 @@ class RedeploymentIT {
 
     @Test
     void shouldLeakNothingInFiftyRedeployments() throws Exception {
-        ApplicationServerDemoSettings settings = WildFlyIT.settings("epona.wildfly", "wildfly.cli", ORDERS);
+        ApplicationServerDemoSettings settings = WildFlyIT.settings(ORDERS);
         port = Ports.next();
         StringWriter output = new StringWriter();
         try (OrderProcessingScenario scenario = new OrderProcessingScenario(settings)) {

@@ -14,25 +14,20 @@ import org.junit.jupiter.api.Test;
 class WildFlyIT {
     private static final int ORDERS = 1_000;
 
-    @Test
-    void shouldProcessExactlyOnceWhenTheServerIsKilled() throws Exception {
-        run("epona.wildfly", "wildfly.cli");
-    }
-
-    /** @param home the system property with the server's home directory */
-    static ApplicationServerDemoSettings settings(String home, String configuration, int orders) {
+    static ApplicationServerDemoSettings settings(int orders) {
         String archives = System.getProperty("epona.archives");
         return new ApplicationServerDemoSettings(
                 EponaCli.class.getName(),
-                Path.of(System.getProperty(home)),
-                Path.of("src", "test", "resources", configuration).toAbsolutePath(),
+                Path.of(System.getProperty("epona.wildfly")),
+                Path.of("src", "test", "resources", "wildfly.cli").toAbsolutePath(),
                 Path.of(archives + ".rar"),
                 Path.of(archives + "-sample.jar"),
                 orders);
     }
 
-    static void run(String home, String configuration) throws Exception {
-        ApplicationServerDemoSettings settings = settings(home, configuration, ORDERS);
+    @Test
+    void shouldProcessExactlyOnceWhenTheServerIsKilled() throws Exception {
+        ApplicationServerDemoSettings settings = settings(ORDERS);
         StringWriter output = new StringWriter();
         try (ApplicationServerDemo demo = new ApplicationServerDemo(settings, new PrintWriter(output))) {
             boolean isClean = demo.run();

@@ -8,6 +8,7 @@ import io.epona.arquillian.ClientMain;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import jakarta.jms.JMSContext;
+import io.epona.matrix.WildFlyInstaller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

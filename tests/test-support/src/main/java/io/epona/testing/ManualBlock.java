@@ -18,9 +18,13 @@ public record ManualBlock(String section, int line, String language, String text
     private static final Set<String> NOT_COMMANDS = Set.of("text", "ini", "java", "xml", "properties");
 
     public static List<ManualBlock> readAll(String page) throws IOException {
+        return readAll(Path.of("../../docs/operations"), page);
+    }
+
+    /** Reads a page that is relative to another directory. */
+    public static List<ManualBlock> readAll(Path directory, String page) throws IOException {
         List<ManualBlock> blocks = new ArrayList<>();
-        List<String> lines =
-                Files.readAllLines(Path.of("../../docs/operations", page).normalize());
+        List<String> lines = Files.readAllLines(directory.resolve(page).normalize());
         String heading = "";
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i).strip();

@@ -11,7 +11,7 @@ import java.nio.file.Path;
  *
  * @param mainClass the class whose {@code run} command is the broker
  * @param home where the server was unpacked
- * @param configuration a script for WildFly or GlassFish, or the {@code server.xml} of Open Liberty
+ * @param configuration the script that configures WildFly
  * @param adapter the resource adapter archive
  * @param application the application archive, which replies to each message in the queue {@code orders}
  * @param orders how many orders are sent

@@ -18,8 +18,7 @@ final class ApplicationServerProcess {
     private static final long STEP_LIMIT_MS = 180_000;
     private static final int COMPLAINT_LIMIT = 40;
     private static final int LINE_LIMIT = 500;
-    private static final Pattern COMPLAINT =
-            Pattern.compile(" (ERROR|WARN) |^\\[(ERROR|WARNING) *\\]|\\|(SEVERE|WARNING)\\||^Caused by");
+    private static final Pattern COMPLAINT = Pattern.compile(" (ERROR|WARN) |^Caused by");
 
     private final Path directory;
     private final List<Path> logs = new ArrayList<>();
@@ -76,11 +75,6 @@ final class ApplicationServerProcess {
             }
         }
         return found;
-    }
-
-    /** Waits for it to end by itself, and returns whether it has. */
-    boolean awaitEnd() throws InterruptedException {
-        return process.awaitExit(STEP_LIMIT_MS).isPresent();
     }
 
     /** Kills the script and the server with SIGKILL. */

@@ -52,7 +52,7 @@ public final class OrderProcessingScenario implements Closeable {
 
     private final ApplicationServerDemoSettings settings;
     private final Path directory;
-    private final ApplicationServer server;
+    private final WildFlyServer server;
     private final int port;
     private final Map<String, Integer> replies = new HashMap<>();
     private volatile DemoBrokerProcess broker;
@@ -62,7 +62,7 @@ public final class OrderProcessingScenario implements Closeable {
         this.settings = settings;
         port = Ports.next();
         directory = Files.createTempDirectory("epona-demo-");
-        server = ApplicationServer.of(settings.home(), Files.createDirectory(serverDirectory()), port);
+        server = new WildFlyServer(settings.home(), Files.createDirectory(serverDirectory()));
     }
 
     /** Where the server has all its files. */
@@ -74,11 +74,6 @@ public final class OrderProcessingScenario implements Closeable {
     public void prepare() throws IOException, InterruptedException {
         server.prepare(settings);
         server.database().create();
-    }
-
-    /** Hands the server one more archive, before it is configured. */
-    public void add(Path archive) throws IOException {
-        server.add(archive);
     }
 
     /** Starts the broker, also again, on the same port. */
@@ -112,11 +107,6 @@ public final class OrderProcessingScenario implements Closeable {
     /** Kills the server with SIGKILL. */
     public void killServer() throws InterruptedException {
         server.process().kill();
-    }
-
-    /** Waits for the server to end by itself, and returns whether it has. */
-    public boolean awaitServerEnd() throws InterruptedException {
-        return server.process().awaitEnd();
     }
 
     /** Sends all orders at once, so that the server has enough to do. */
@@ -172,7 +162,7 @@ public final class OrderProcessingScenario implements Closeable {
         receive(settings.orders());
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(RECOVERY_LIMIT_MS);
         ConditionPoller.expect("brokerXaRecovery", () -> inDoubt() == 0, RECOVERY_LIMIT_MS);
-        while (server.recoversDatabase() && rows().inDoubt() > 0) {
+        while (rows().inDoubt() > 0) {
             if (System.nanoTime() - endNs >= 0) {
                 WaitTimeouts.warn("databaseXaRecovery", RECOVERY_LIMIT_MS);
                 break;
@@ -211,7 +201,7 @@ public final class OrderProcessingScenario implements Closeable {
         int orders = settings.orders();
         int replied = replies.size();
         int replyCount = replies.values().stream().mapToInt(Integer::intValue).sum();
-        int inDoubt = inDoubt() + (server.recoversDatabase() ? rows.inDoubt() : 0);
+        int inDoubt = inDoubt() + rows.inDoubt();
         out.println();
         line(out, "orders", orders, "");
         line(
@@ -220,11 +210,7 @@ public final class OrderProcessingScenario implements Closeable {
                 rows.count(),
                 rows.count() - rows.orders() + " duplicated, " + (orders - rows.orders()) + " lost");
         line(out, "answers", replyCount, replyCount - replied + " duplicated, " + (orders - replied) + " lost");
-        line(
-                out,
-                "in doubt",
-                inDoubt,
-                server.recoversDatabase() ? "at the broker and in the database" : "at the broker");
+        line(out, "in doubt", inDoubt, "at the broker and in the database");
         boolean isClean = rows.count() == orders
                 && rows.orders() == orders
                 && replied == orders

@@ -16,11 +16,6 @@ record OrdersDatabase(Path driver, Path file) {
 
     private static final String USER = "sa";
 
-    /** The archive of H2 in the directory {@code database} beside that of a server which brings none. */
-    static Path driverBeside(Path home) throws IOException {
-        return ApplicationServerDemoSettings.only(home.resolveSibling("database"), "h2-*.jar");
-    }
-
     void create() throws IOException, InterruptedException {
         execute("CREATE TABLE orders (id VARCHAR(40))");
     }

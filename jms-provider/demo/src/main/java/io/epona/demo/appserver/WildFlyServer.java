@@ -7,8 +7,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Runs WildFly on free ports. */
-final class WildFlyServer implements ApplicationServer {
+/**
+ * A WildFly process with the resource adapter and the sample application. It writes only to its own directory, and
+ * listens on free loopback ports. Confined to one thread, except for killing its process.
+ */
+final class WildFlyServer {
     private static final String APPLICATION = "orders.jar";
     /** WildFly also reports a failed application as deployed, but logs this only on success. */
     private static final String BEAN_STARTED = "WFLYEJB0042";
@@ -29,8 +32,7 @@ final class WildFlyServer implements ApplicationServer {
                 directory.resolve("data").resolve("orders"));
     }
 
-    @Override
-    public void prepare(ApplicationServerDemoSettings settings) throws IOException, InterruptedException {
+    void prepare(ApplicationServerDemoSettings settings) throws IOException, InterruptedException {
         Path configuration = Files.createDirectories(directory.resolve("configuration"));
         try (Stream<Path> files = Files.list(home.resolve("standalone").resolve("configuration"))) {
             for (Path file : files.toList()) {
@@ -47,7 +49,7 @@ final class WildFlyServer implements ApplicationServer {
         ProcessBuilder builder = new ProcessBuilder(
                 Stream.concat(Stream.of(home.resolve("bin").resolve(script).toString()), Stream.of(arguments))
                         .toList());
-        builder.environment().put("JAVA_HOME", ApplicationServer.javaHome());
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment()
                 .put(
                         "JAVA_OPTS",
@@ -55,14 +57,7 @@ final class WildFlyServer implements ApplicationServer {
         return builder;
     }
 
-    @Override
-    public void add(Path archive) throws IOException {
-        Path deployments = Files.createDirectories(directory.resolve("deployments"));
-        Files.copy(archive, deployments.resolve(archive.getFileName()));
-    }
-
-    @Override
-    public void start(String brokerUri, List<String> further) throws IOException, InterruptedException {
+    void start(String brokerUri, List<String> further) throws IOException, InterruptedException {
         for (String mark : List.of(".deployed", ".failed")) {
             Files.deleteIfExists(directory.resolve("deployments").resolve(APPLICATION + mark));
         }
@@ -76,18 +71,11 @@ final class WildFlyServer implements ApplicationServer {
                 line -> line.contains(BEAN_STARTED));
     }
 
-    @Override
-    public boolean recoversDatabase() {
-        return true;
-    }
-
-    @Override
-    public ApplicationServerProcess process() {
+    ApplicationServerProcess process() {
         return process;
     }
 
-    @Override
-    public OrdersDatabase database() {
+    OrdersDatabase database() {
         return database;
     }
 }
