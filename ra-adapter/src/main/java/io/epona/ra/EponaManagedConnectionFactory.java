@@ -196,7 +196,8 @@ public class EponaManagedConnectionFactory
                     new PooledConnectionMetaData(account.userName()),
                     () -> account.withConnectionName(PooledConnectionName.name())
                             .xaFactory(runtime())
-                            .createXAContext());
+                            .createXAContext(),
+                    resource -> adapter == null ? resource : adapter.retrier().watch(resource, account));
         } catch (JMSSecurityRuntimeException e) {
             throw new SecurityException(e.getMessage(), e);
         } catch (JMSRuntimeException | IllegalArgumentException e) {

@@ -9,6 +9,7 @@ import io.epona.ra.inbound.MdbDeliveryFailureLog;
 import io.epona.ra.inbound.MdbEndpointActivation;
 import io.epona.ra.inbound.MdbMetadata;
 import io.epona.ra.recovery.MdbXaResourceFactory;
+import io.epona.ra.recovery.XaDecisionRetrier;
 import io.epona.ra.recovery.XaRecoveryConnections;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
@@ -48,8 +49,9 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
      */
     private final EponaRuntime runtime = new EponaRuntime();
 
-    private final MdbXaResourceFactory beanResources = new MdbXaResourceFactory();
     private final XaRecoveryConnections recovery = new XaRecoveryConnections(runtime);
+    private final XaDecisionRetrier retrier = new XaDecisionRetrier(recovery);
+    private final MdbXaResourceFactory beanResources = new MdbXaResourceFactory(retrier);
     private final MdbDeliveryFailureLog recoveryFailures = new MdbDeliveryFailureLog("any");
 
     /** The pair by which the server identifies an activation. */
@@ -95,6 +97,10 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
         return runtime;
     }
 
+    XaDecisionRetrier retrier() {
+        return retrier;
+    }
+
     MdbXaResourceFactory beanResources() {
         return beanResources;
     }
@@ -113,6 +119,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
     public void stop() {
         beans.values().forEach(MdbEndpointActivation::stop);
         beans.clear();
+        retrier.close();
         recovery.close();
         transactions = null;
         try {

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import javax.security.auth.Subject;
 import javax.transaction.xa.XAResource;
 
@@ -39,13 +40,18 @@ public final class EponaManagedConnection implements ManagedConnection {
      * Connects. Blocks for the connect timeout at most, for each host.
      *
      * @param account equal for connections that are interchangeable
+     * @param wrapper is applied to the XA resource of each physical connection
      * @throws JMSRuntimeException as the connector does
      */
     public EponaManagedConnection(
-            Object account, ManagedConnectionMetaData metaData, Supplier<PoolableXAContext> connector) {
+            Object account,
+            ManagedConnectionMetaData metaData,
+            Supplier<PoolableXAContext> connector,
+            UnaryOperator<XAResource> wrapper) {
         this.account = account;
         this.metaData = metaData;
-        this.xaResource = new ManagedConnectionXaResource(() -> new PhysicalConnection(connector.get(), this::fail));
+        this.xaResource =
+                new ManagedConnectionXaResource(() -> new PhysicalConnection(connector.get(), wrapper, this::fail));
         this.local = new OnePhaseLocalTransaction(xaResource);
     }
 

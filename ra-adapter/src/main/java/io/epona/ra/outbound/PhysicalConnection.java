@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -73,13 +74,13 @@ final class PhysicalConnection {
     }
 
     /** Takes over the context, and closes it on failure. */
-    PhysicalConnection(PoolableXAContext context, Consumer<JMSException> onFailure) {
+    PhysicalConnection(PoolableXAContext context, UnaryOperator<XAResource> wrapper, Consumer<JMSException> onFailure) {
         this.context = context;
         this.onFailure = onFailure;
         try {
             context.setAutoStart(false);
             hasClientId = context.getClientID() != null;
-            resource = context.getXAResource();
+            resource = wrapper.apply(context.getXAResource());
             context.setExceptionListener(this::fail);
         } catch (JMSRuntimeException e) {
             close(context);

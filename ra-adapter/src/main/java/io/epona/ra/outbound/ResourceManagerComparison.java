@@ -18,7 +18,7 @@ public final class ResourceManagerComparison {
      * of the server. Only they can reach what they wrap, so it is asked in turn. The client's resource never asks back,
      * which ends the recursion; for the same reason, the adapter never hands it out unwrapped.
      *
-     * @param own the client's resource, unwrapped
+     * @param own the client's resource, or one of the adapter's wrappers around it
      */
     public static boolean isSame(XAResource own, XAResource other) {
         try {

@@ -16,6 +16,12 @@ public final class MdbXaResourceFactory {
     /** Keyed by connection URI. */
     private final Map<String, ConnectionManager> pools = new ConcurrentHashMap<>();
 
+    private final XaDecisionRetrier retrier;
+
+    public MdbXaResourceFactory(XaDecisionRetrier retrier) {
+        this.retrier = retrier;
+    }
+
     /** Registers the pool of a connection factory. Its JNDI name is available once the factory is bound. */
     public void addPool(ConnectionParameters parameters, ConnectionManager pool) {
         pools.put(parameters.url(), pool);
@@ -29,12 +35,12 @@ public final class MdbXaResourceFactory {
     public UnaryOperator<XAResource> wrapperFor(ConnectionParameters parameters, ClassLoader server) {
         Class<?> type = WildFlyBridgeClassLoader.namedResource(server);
         if (type == null) {
-            return MdbXaResource::new;
+            return resource -> retrier.watch(resource, parameters);
         }
         Supplier<String> name = () -> nameOf(pools.get(parameters.url()));
         return resource -> {
             try {
-                return (XAResource) type.getConstructors()[0].newInstance(resource, name);
+                return (XAResource) type.getConstructors()[0].newInstance(retrier.watch(resource, parameters), name);
             } catch (ReflectiveOperationException e) {
                 throw new IllegalStateException("XA resource wrapper cannot be created: class=" + type, e);
             }
