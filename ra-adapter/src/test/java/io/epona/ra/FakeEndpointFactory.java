@@ -20,6 +20,7 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
     private final int instanceLimit;
     private final Code code;
     private final AtomicInteger instances = new AtomicInteger();
+    private final AtomicInteger rejections = new AtomicInteger();
     private volatile XAResource newest;
     private Class<?> type = FakeEndpointFactory.class;
     private String activationName = "test";
@@ -40,6 +41,11 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
     void declare(Class<?> beanClass, String name) {
         type = beanClass;
         activationName = name;
+    }
+
+    /** Fails the next delivery before it reaches the bean, and leaves its transaction active. */
+    void rejectNextDelivery() {
+        rejections.set(1);
     }
 
     int instances() {
@@ -106,6 +112,9 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
 
         @Override
         public void onMessage(Message message) {
+            if (rejections.compareAndSet(1, 0)) {
+                throw new IllegalStateException("component is shutting down");
+            }
             try {
                 code.onMessage(message);
             } catch (JMSException | RuntimeException e) {

@@ -217,6 +217,18 @@ class InboundTest {
     }
 
     @Test
+    @Extended
+    void shouldRedeliverWhenTheServerRejectsTheCallWithoutARollback() throws Exception {
+        FakeEndpointFactory bean = new FakeEndpointFactory(server.transactions(), MANY, this::note);
+        bean.rejectNextDelivery();
+        deploy(bean);
+
+        send("in", "order");
+
+        assertEquals("order", nextReceived());
+    }
+
+    @Test
     void shouldRedeliverAfterAFailureWithoutATransaction() throws Exception {
         deploy(new FakeEndpointFactory(null, MANY, this::reply));
 

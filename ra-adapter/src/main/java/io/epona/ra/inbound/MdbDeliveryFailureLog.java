@@ -22,6 +22,10 @@ public final class MdbDeliveryFailureLog {
         this.bean = bean;
     }
 
+    String bean() {
+        return bean;
+    }
+
     /** @param problem constant text that identifies repetitions; the cause's message may differ each time */
     public synchronized void report(String problem, Exception cause) {
         String fault = problem + " " + kind(cause);

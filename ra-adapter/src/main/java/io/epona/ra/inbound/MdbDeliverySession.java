@@ -11,6 +11,8 @@ import jakarta.resource.ResourceException;
 import jakarta.resource.spi.UnavailableException;
 import jakarta.resource.spi.endpoint.MessageEndpoint;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
+import jakarta.transaction.Status;
+import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.lang.reflect.Method;
 import java.util.function.UnaryOperator;
 import javax.transaction.xa.XAResource;
@@ -23,7 +25,7 @@ final class MdbDeliverySession implements MessageListener {
     static final Method ON_MESSAGE = onMessageMethod();
 
     private final MessageEndpointFactory endpoints;
-    private final String bean;
+    private final TransactionSynchronizationRegistry transactions;
     private final MdbStopSignal stop;
     private final MdbDeliveryFailureLog failures;
     private final Session session;
@@ -34,13 +36,13 @@ final class MdbDeliverySession implements MessageListener {
 
     private MdbDeliverySession(
             MessageEndpointFactory endpoints,
-            String bean,
+            TransactionSynchronizationRegistry transactions,
             MdbStopSignal stop,
             MdbDeliveryFailureLog failures,
             Session session,
             XAResource resource) {
         this.endpoints = endpoints;
-        this.bean = bean;
+        this.transactions = transactions;
         this.stop = stop;
         this.failures = failures;
         this.session = session;
@@ -73,7 +75,7 @@ final class MdbDeliverySession implements MessageListener {
             XAConnection connection,
             MdbDestination destination,
             MessageEndpointFactory endpoints,
-            String bean,
+            TransactionSynchronizationRegistry transactions,
             MdbStopSignal stop,
             MdbDeliveryFailureLog failures,
             UnaryOperator<XAResource> resources)
@@ -85,7 +87,7 @@ final class MdbDeliverySession implements MessageListener {
                 ? connection.createXASession()
                 : connection.createSession(isDupsOk ? Session.DUPS_OK_ACKNOWLEDGE : Session.AUTO_ACKNOWLEDGE);
         XAResource resource = isTransacted ? resources.apply(((XASession) session).getXAResource()) : null;
-        MdbDeliverySession opened = new MdbDeliverySession(endpoints, bean, stop, failures, session, resource);
+        MdbDeliverySession opened = new MdbDeliverySession(endpoints, transactions, stop, failures, session, resource);
         boolean isOpen = false;
         try {
             opened.endpoint = endpoints.createEndpoint(resource);
@@ -114,7 +116,7 @@ final class MdbDeliverySession implements MessageListener {
     public void onMessage(Message message) {
         Thread thread = Thread.currentThread();
         String former = thread.getName();
-        thread.setName(bean);
+        thread.setName(failures.bean());
         try {
             deliver(message);
         } finally {
@@ -128,13 +130,22 @@ final class MdbDeliverySession implements MessageListener {
             return;
         }
         begin();
+        boolean hasReturned = false;
         try {
             ((MessageListener) endpoint).onMessage(message);
+            hasReturned = true;
         } catch (RuntimeException e) {
-            // The server has logged the exception and rolls back, which redelivers the message.
+            // Servers wrap a bean's exception. Their own rejection would recur at once, and use up maxDeliveries.
+            if (e.getCause() == null && canCommit() && stop.awaitRetry()) {
+                failures.report("delivery is rolled back", e);
+            }
         } finally {
-            end();
+            end(hasReturned);
         }
+    }
+
+    private boolean canCommit() {
+        return transactions != null && transactions.getTransactionStatus() == Status.STATUS_ACTIVE;
     }
 
     /** Without a transaction, an exception makes the client redeliver. The server has logged the bean's exception. */
@@ -172,7 +183,18 @@ final class MdbDeliverySession implements MessageListener {
         }
     }
 
-    private void end() {
+    /**
+     * A server rolls back if the bean fails, but not always if it rejects the call itself, as WildFly does while it
+     * undeploys the bean. It would then commit, which acknowledges a message that nobody has processed.
+     */
+    private void end(boolean hasReturned) {
+        try {
+            if (!hasReturned && canCommit()) {
+                transactions.setRollbackOnly();
+            }
+        } catch (IllegalStateException e) {
+            // The transaction has just timed out, which rolls it back as well.
+        }
         try {
             endpoint.afterDelivery();
         } catch (ResourceException | RuntimeException e) {

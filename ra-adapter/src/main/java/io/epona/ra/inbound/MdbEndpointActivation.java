@@ -14,6 +14,7 @@ import jakarta.resource.spi.InvalidPropertyException;
 import jakarta.resource.spi.UnavailableException;
 import jakarta.resource.spi.endpoint.MessageEndpoint;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
+import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
@@ -38,6 +39,7 @@ public final class MdbEndpointActivation {
 
     private final EponaRuntime runtime;
     private final MdbXaResourceFactory xaResources;
+    private final TransactionSynchronizationRegistry transactions;
     private final MessageEndpointFactory endpoints;
     private final MdbActivationConfig config;
     private final MdbMetadata declared;
@@ -58,11 +60,13 @@ public final class MdbEndpointActivation {
     public MdbEndpointActivation(
             EponaRuntime runtime,
             MdbXaResourceFactory xaResources,
+            TransactionSynchronizationRegistry transactions,
             MessageEndpointFactory endpoints,
             MdbActivationConfig config,
             MdbMetadata declared) {
         this.runtime = runtime;
         this.xaResources = xaResources;
+        this.transactions = transactions;
         this.endpoints = endpoints;
         this.config = config;
         this.declared = declared;
@@ -204,7 +208,7 @@ public final class MdbEndpointActivation {
     }
 
     private void addSession() throws JMSException, ResourceException, NamingException {
-        sessions.add(MdbDeliverySession.open(connection, destination, endpoints, name, stop, failures, resources));
+        sessions.add(MdbDeliverySession.open(connection, destination, endpoints, transactions, stop, failures, resources));
         if (sessions.size() == 1) {
             LOG.info(
                     "bean is connected: bean={} destination={} {}",
