@@ -118,6 +118,21 @@ class XaDecisionRetryTest {
     }
 
     @Test
+    void shouldRollBackOnceAJoinedResourceHasEnded() throws Exception {
+        XAResource first = poolResource();
+        XAResource joined = poolResource();
+        Xid xid = BranchXid.of(port, new byte[] {1}, new byte[] {1});
+        first.start(xid, XAResource.TMNOFLAGS);
+        joined.start(xid, XAResource.TMJOIN);
+        first.end(xid, XAResource.TMSUCCESS);
+
+        first.rollback(xid);
+        joined.end(xid, XAResource.TMSUCCESS);
+
+        assertThrows(XAException.class, () -> first.commit(xid, true));
+    }
+
+    @Test
     void shouldStopRetryingWhenTheAdapterStops() throws Exception {
         XAResource resource = poolResource();
         Xid xid = prepare("abandoned");

@@ -28,6 +28,7 @@ public final class XaDecisionRetrier {
     private static final int PENDING_LIMIT = 10_000;
 
     private final XaRecoveryConnections connections;
+    private final XaRollbackDeferrer rollbacks = new XaRollbackDeferrer();
     private final Set<Decision> pending = new LinkedHashSet<>();
     private boolean isRunning;
     private volatile boolean isClosed;
@@ -38,9 +39,12 @@ public final class XaDecisionRetrier {
         this.connections = connections;
     }
 
-    /** Wraps the client's XA resource of a connection with these parameters. */
+    /** Wraps the client's XA resource of a connection with these parameters, also in a {@link XaRollbackDeferrer}. */
     public XAResource watch(XAResource resource, ConnectionParameters parameters) {
-        ConnectionParameters account = parameters.withClientId(null);
+        return rollbacks.wrap(withRetries(resource, parameters.withClientId(null)));
+    }
+
+    private XAResource withRetries(XAResource resource, ConnectionParameters account) {
         return new MdbXaResource(resource) {
             /** A branch whose vote did not arrive cannot commit. It may be prepared, but not every server rolls it back. */
             @Override
