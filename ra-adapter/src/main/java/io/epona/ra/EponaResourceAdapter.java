@@ -139,7 +139,8 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
         ActivationSpecValidator.checkDeclared(declared, own);
         own.validate();
         MdbActivationConfig config = new ActivationSpecAdapter(own, this);
-        MdbEndpointActivation bean = new MdbEndpointActivation(runtime, beanResources, transactions, endpoints, config, declared);
+        MdbEndpointActivation bean =
+                new MdbEndpointActivation(runtime, beanResources, transactions, endpoints, config, declared);
         bean.resolve();
         beans.put(new ActivationKey(endpoints, own), bean);
         bean.start();

@@ -38,8 +38,7 @@ class ApplicationRedeploymentIT {
         int connections = testbed.cluster().serverConnections().size();
         String bean = OrderBean.class.getName();
         String jvm = testbed.server().diagnose("GC.run", "GC.run", "Thread.print", "VM.class_hierarchy " + bean);
-        return new Usage(
-                count(jvm, "(?m)^\""), count(jvm, "(?m)^\"epona"), connections, count(jvm, "--" + bean + "/"));
+        return new Usage(count(jvm, "(?m)^\""), count(jvm, "(?m)^\"epona"), connections, count(jvm, "--" + bean + "/"));
     }
 
     private static long count(String text, String expression) {

@@ -60,7 +60,8 @@ public final class InstalledServer implements Closeable {
         new WildFlyInstaller(directory);
         if (IS_JAVAX) {
             Path adapter = Path.of(System.getProperty("epona.javaxAdapter"));
-            Files.copy(adapter, Files.createDirectory(directory.resolve("javax")).resolve(adapter.getFileName()));
+            Files.copy(
+                    adapter, Files.createDirectory(directory.resolve("javax")).resolve(adapter.getFileName()));
         }
         // Soft references would keep class loaders until memory is short.
         String options = QUICK_JVM + " -Xms256m -Xmx768m -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m"
@@ -184,7 +185,8 @@ public final class InstalledServer implements Closeable {
 
     /** Runs diagnostic commands of {@code jcmd} in the server's JVM, and returns their output. */
     public String diagnose(String... commands) throws Exception {
-        ProcessHandle jvm = Stream.concat(Stream.of(process.handle()), process.handle().descendants())
+        ProcessHandle jvm = Stream.concat(
+                        Stream.of(process.handle()), process.handle().descendants())
                 .filter(each -> each.children().findAny().isEmpty())
                 .findFirst()
                 .orElseThrow();

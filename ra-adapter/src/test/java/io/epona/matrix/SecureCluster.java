@@ -136,7 +136,8 @@ public final class SecureCluster implements Closeable {
     /** The application server's connections, without those of a killed server, which the broker keeps for a while. */
     public List<Map<String, Object>> serverConnections() throws JMSException {
         return report("connections").stream()
-                .filter(row -> !row.get("name").equals("test") && row.get("lost").equals(false))
+                .filter(row ->
+                        !row.get("name").equals("test") && row.get("lost").equals(false))
                 .toList();
     }
 

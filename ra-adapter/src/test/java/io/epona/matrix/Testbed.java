@@ -1,9 +1,9 @@
 package io.epona.matrix;
 
 import io.epona.demo.DirectoryTreeOperations;
+import io.epona.harness.PostgresServer;
 import io.epona.sample.OrderBean;
 import io.epona.testing.production.Login;
-import io.epona.harness.PostgresServer;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,15 +60,24 @@ public final class Testbed implements Closeable {
 
     private Map<String, String> variables() throws SQLException {
         return Map.of(
-                "EPONA_URL", cluster.uri() + "&connectTimeoutMs=20000&resumeTimeoutMs=" + RESUME_TIMEOUT_MS,
-                "EPONA_USER", Login.APPLICATION.user(),
-                "EPONA_PASSWORD", Login.PASSWORD,
-                "PGHOST", "127.0.0.1",
-                "PGPORT", Integer.toString(database.port()),
-                "PGDATABASE", PostgresServer.DATABASE,
-                "PGUSER", PostgresServer.USER,
-                "PGPASSWORD", PostgresServer.PASSWORD,
-                "JDBC_DRIVER", database.driverJar().toString());
+                "EPONA_URL",
+                cluster.uri() + "&connectTimeoutMs=20000&resumeTimeoutMs=" + RESUME_TIMEOUT_MS,
+                "EPONA_USER",
+                Login.APPLICATION.user(),
+                "EPONA_PASSWORD",
+                Login.PASSWORD,
+                "PGHOST",
+                "127.0.0.1",
+                "PGPORT",
+                Integer.toString(database.port()),
+                "PGDATABASE",
+                PostgresServer.DATABASE,
+                "PGUSER",
+                PostgresServer.USER,
+                "PGPASSWORD",
+                PostgresServer.PASSWORD,
+                "JDBC_DRIVER",
+                database.driverJar().toString());
     }
 
     public SecureCluster cluster() {

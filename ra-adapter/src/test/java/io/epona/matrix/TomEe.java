@@ -43,6 +43,8 @@ final class TomEe implements ServerProduct {
     @Override
     public LogPatterns logPatterns() {
         return new LogPatterns(
-                "Server startup in", "Deployment of web application archive .*%s.* has finished", "Undeploying app.*%s");
+                "Server startup in",
+                "Deployment of web application archive .*%s.* has finished",
+                "Undeploying app.*%s");
     }
 }

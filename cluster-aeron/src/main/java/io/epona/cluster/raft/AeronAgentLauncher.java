@@ -272,7 +272,7 @@ final class AeronAgentLauncher {
                 .epochClock(clock)
                 .nanoClock(clock)
                 .clusteredService(log)
-.controlChannel(PrivateLogBuffers.SHARED_CHANNEL)
+                .controlChannel(PrivateLogBuffers.SHARED_CHANNEL)
                 .idleStrategySupplier(() -> loop)
                 .errorHandler(errors));
         IntSupplier work = dutyCycle(service);
@@ -302,7 +302,7 @@ final class AeronAgentLauncher {
                 // Shares a socket, which lets no ingress through.
                 .ingressChannel(udp(settings.own().archive()) + "|term-length=16m")
                 .isIpcIngressAllowed(true)
-.controlChannel(PrivateLogBuffers.SHARED_CHANNEL)
+                .controlChannel(PrivateLogBuffers.SHARED_CHANNEL)
                 .logChannel("aeron:udp?term-length=16m|mtu=" + settings.mtu())
                 .consensusChannel("aeron:udp?term-length=64k")
                 .replicationChannel(udp(settings.own().text()))

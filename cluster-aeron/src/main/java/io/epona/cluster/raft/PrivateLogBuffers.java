@@ -26,7 +26,7 @@ import org.agrona.concurrent.UnsafeBuffer;
  * each stream. Every election opens streams, so a node could follow for months and then find that directory deleted or full.
  *
  * <p>Each buffer is a copy-on-write mapping of one open, unlinked file of zeros. Unlike a direct buffer, it takes memory only where
- * it is written, and does not count towards the JVM's limit. 
+ * it is written, and does not count towards the JVM's limit.
  *
  * <p>The exceptions are the two small streams of {@link #SHARED_CHANNEL}, which the launch opens. Confined to the Raft thread.
  */
@@ -65,15 +65,22 @@ final class PrivateLogBuffers implements LogFactory {
 
     @Override
     public RawLog newPublication(long correlationId, int termLength, boolean isSparse) {
-        return termLength == SHARED_TERM_LENGTH ? newShared(correlationId) : newImage(correlationId, termLength, isSparse);
+        return termLength == SHARED_TERM_LENGTH
+                ? newShared(correlationId)
+                : newImage(correlationId, termLength, isSparse);
     }
 
     /** The file has Aeron's layout: the terms, and then the metadata. */
     private Log newShared(long correlationId) {
         Path file = directory.resolve(correlationId + ".logbuffer");
-        int length = LogBufferDescriptor.PARTITION_COUNT * SHARED_TERM_LENGTH + LogBufferDescriptor.LOG_META_DATA_LENGTH;
-        try (FileChannel channel = FileChannel.open(Files.write(file, new byte[length]), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            return add(new Log(file.toString(), SHARED_TERM_LENGTH, (offset, size) -> channel.map(FileChannel.MapMode.READ_WRITE, offset, size)));
+        int length =
+                LogBufferDescriptor.PARTITION_COUNT * SHARED_TERM_LENGTH + LogBufferDescriptor.LOG_META_DATA_LENGTH;
+        try (FileChannel channel = FileChannel.open(
+                Files.write(file, new byte[length]), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            return add(new Log(
+                    file.toString(),
+                    SHARED_TERM_LENGTH,
+                    (offset, size) -> channel.map(FileChannel.MapMode.READ_WRITE, offset, size)));
         } catch (IOException e) {
             throw new UncheckedIOException("shared memory cannot be written: file=" + file, e);
         }
@@ -87,7 +94,10 @@ final class PrivateLogBuffers implements LogFactory {
     @Override
     public RawLog newImage(long correlationId, int termLength, boolean isSparse) {
         try {
-            return add(new Log(Long.toString(correlationId), termLength, (offset, size) -> zeros.map(FileChannel.MapMode.PRIVATE, 0, size)));
+            return add(new Log(
+                    Long.toString(correlationId),
+                    termLength,
+                    (offset, size) -> zeros.map(FileChannel.MapMode.PRIVATE, 0, size)));
         } catch (IOException e) {
             throw new UncheckedIOException("no memory for a stream: termLength=" + termLength, e);
         }
@@ -114,8 +124,6 @@ final class PrivateLogBuffers implements LogFactory {
         return view.capacity() > 0;
     }
 
-    
-
     /** Leaves a buffer that is still open to the garbage collector, since an access to an unmapped one would crash the JVM. */
     @Override
     public void close() {
@@ -124,10 +132,10 @@ final class PrivateLogBuffers implements LogFactory {
     }
 
     private interface Mapper {
- ByteBuffer map(long offset, int length) throws IOException;
- }
+        ByteBuffer map(long offset, int length) throws IOException;
+    }
 
- private static final class Log implements RawLog {
+    private static final class Log implements RawLog {
         private final String name;
         private final ByteBuffer[] mappedTerms = new ByteBuffer[LogBufferDescriptor.PARTITION_COUNT];
         private final ByteBuffer mappedMetaData;
@@ -138,12 +146,13 @@ final class PrivateLogBuffers implements LogFactory {
         private final List<UnsafeBuffer> views = new ArrayList<>(List.of(metaData));
 
         Log(String name, int termLength, Mapper mapper) throws IOException {
- this.name = name;
+            this.name = name;
             for (int index = 0; index < mappedTerms.length; index++) {
- mappedTerms[index] = mapper.map((long) index * termLength, termLength);
- }
- mappedMetaData = mapper.map((long) mappedTerms.length * termLength, LogBufferDescriptor.LOG_META_DATA_LENGTH);
- metaData.wrap(mappedMetaData);
+                mappedTerms[index] = mapper.map((long) index * termLength, termLength);
+            }
+            mappedMetaData =
+                    mapper.map((long) mappedTerms.length * termLength, LogBufferDescriptor.LOG_META_DATA_LENGTH);
+            metaData.wrap(mappedMetaData);
             Arrays.setAll(terms, index -> new UnsafeBuffer(mappedTerms[index]));
         }
 

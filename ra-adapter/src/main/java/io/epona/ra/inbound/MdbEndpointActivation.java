@@ -208,7 +208,8 @@ public final class MdbEndpointActivation {
     }
 
     private void addSession() throws JMSException, ResourceException, NamingException {
-        sessions.add(MdbDeliverySession.open(connection, destination, endpoints, transactions, stop, failures, resources));
+        sessions.add(
+                MdbDeliverySession.open(connection, destination, endpoints, transactions, stop, failures, resources));
         if (sessions.size() == 1) {
             LOG.info(
                     "bean is connected: bean={} destination={} {}",
