@@ -45,7 +45,7 @@ class ReleasedConfigurationIT {
             bin/jboss-cli.sh --file=commands
             """;
 
-    /** Has no test for WildFly, or for TomEE, which that manual did not describe. */
+    /** There is no test for WildFly, or for TomEE, which that manual did not describe. */
     @TestFactory
     Stream<DynamicTest> shouldDeliverAndSend(@TempDir Path directory) {
         String setup =

@@ -88,7 +88,7 @@ final class PooledSessionMode {
         }
     }
 
-    /** Has no effect in the automatic modes, where each message is acknowledged as it is received. */
+    /** Does nothing in the automatic modes, where each message is acknowledged as it is received. */
     void recover() throws JMSException {
         if (current() == Session.SESSION_TRANSACTED) {
             throw new IllegalStateException("session is transacted: method=recover");

@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * which a forwarded message loses.
  */
 public final class ImportTargets {
-    /** Has digests, because consumers see it, and must not learn each other's names. Empty for all subscriptions. */
+    /** Holds digests, because consumers see it, and must not learn each other's names. Empty for all subscriptions. */
     public static final String PROPERTY = "JMS_Epona_ImportTargets";
 
     private static final String SEPARATOR = ",";
