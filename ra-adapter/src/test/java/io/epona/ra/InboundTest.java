@@ -19,6 +19,7 @@ import jakarta.jms.Message;
 import jakarta.jms.TemporaryQueue;
 import jakarta.jms.XAJMSContext;
 import jakarta.resource.spi.ActivationSpec;
+import jakarta.resource.spi.TransactionSupport.TransactionSupportLevel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -39,6 +40,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Message-driven beans in a fake container. */
 @Extended
@@ -472,5 +475,44 @@ class InboundTest {
         public byte[] getBranchQualifier() {
             return new byte[] {3};
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldUseNoAttemptForAFailureDuringUndeployment(boolean isTransacted) throws Exception {
+        Thread deployer = Thread.currentThread();
+        spec.setMaxDeliveries(1);
+        FakeEndpointFactory bean = deploy(new FakeEndpointFactory(isTransacted ? server.transactions() : null, MANY, message -> {
+            note(message);
+            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+            while (!Arrays.toString(deployer.getStackTrace()).contains("EponaConnection.close")) {
+                assertTrue(System.nanoTime() - deadlineNs < 0, "bean is not being stopped");
+            }
+            throw new IllegalStateException("component is shutting down");
+        }));
+        send("in", "order");
+        assertEquals("order", nextReceived());
+
+        server.adapter().endpointDeactivation(bean, spec);
+
+        assertEquals("order", receive("in", TIMEOUT_MS));
+    }
+
+    @Test
+    void shouldUseNoAttemptIfThePoolCannotConnect() throws Exception {
+        EponaManagedConnectionFactory managed = server.newFactory();
+        managed.setUrl("epona://127.0.0.1:" + Ports.next() + "?connectTimeoutMs=100");
+        ServerConnectionFactory unreachable = server.pool(managed, TransactionSupportLevel.XATransaction);
+        spec.setMaxDeliveries(1);
+        deploy(new FakeEndpointFactory(null, MANY, message -> {
+            if (!message.getJMSRedelivered()) {
+                unreachable.createContext().close();
+            }
+            received.add("redelivered=" + message.getJMSRedelivered());
+        }));
+
+        send("in", "order");
+
+        assertEquals("redelivered=true", nextReceived());
     }
 }

@@ -4,6 +4,7 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
+import jakarta.jms.JMSSecurityException;
 import jakarta.resource.spi.UnavailableException;
 import java.util.Arrays;
 
@@ -28,7 +29,8 @@ public final class MdbDeliveryFailureLog {
 
     /** @param problem constant text that identifies repetitions; the cause's message may differ each time */
     public synchronized void report(String problem, Exception cause) {
-        String fault = problem + " " + kind(cause);
+        // Another missing permission needs another remedy.
+        String fault = problem + " " + (cause instanceof JMSSecurityException ? cause.getMessage() : kind(cause));
         if (!fault.equals(last)) {
             last = fault;
             count = 0;

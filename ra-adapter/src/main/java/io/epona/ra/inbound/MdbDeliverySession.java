@@ -1,5 +1,6 @@
 package io.epona.ra.inbound;
 
+import io.epona.jms.errors.Backpressure;
 import io.epona.ra.config.AdapterPropertyValues;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -135,12 +136,24 @@ final class MdbDeliverySession implements MessageListener {
             ((MessageListener) endpoint).onMessage(message);
             hasReturned = true;
         } catch (RuntimeException e) {
-            // Servers wrap a bean's exception. Their own rejection would recur at once, and use up maxDeliveries.
-            if (e.getCause() == null && canCommit() && stop.awaitRetry()) {
-                failures.report("delivery is rolled back", e);
-            }
+            // Servers wrap a bean's exception, and mark its transaction for rollback.
+ onFailure(e, e.getCause() == null && canCommit());
         } finally {
             end(hasReturned);
+        }
+    }
+
+    /**
+     * Keeps an undeployment from using up a delivery attempt. WildFly rejects calls shortly before it stops the bean,
+     * so a rejection first waits for that stop.
+     */
+    private void onFailure(RuntimeException failure, boolean isRejection) {
+        boolean isUnavailable = failure.getClass().getName().endsWith(".EJBComponentUnavailableException");
+        if ((isRejection || isUnavailable) && stop.awaitRetry()) {
+            failures.report("server has rejected a delivery", failure);
+        }
+        if (isUnavailable || stop.isRequested()) {
+            Backpressure.onBlocked();
         }
     }
 
@@ -153,7 +166,8 @@ final class MdbDeliverySession implements MessageListener {
         try {
             ((MessageListener) endpoint).onMessage(message);
         } catch (RuntimeException e) {
-            throw new MdbRedeliveryException("bean failed: cause=" + e.getMessage());
+            onFailure(e, false);
+throw new MdbRedeliveryException("bean failed: cause=" + e.getMessage());
         }
     }
 
@@ -167,7 +181,8 @@ final class MdbDeliverySession implements MessageListener {
                 failures.report("server cannot begin a transaction", e);
             }
             if (!stop.awaitRetry()) {
-                throw new MdbRedeliveryException("bean is being stopped");
+                Backpressure.onBlocked();
+throw new MdbRedeliveryException("bean is being stopped");
             }
             renewEndpoint();
         }

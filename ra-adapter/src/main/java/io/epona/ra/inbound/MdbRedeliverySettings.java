@@ -67,7 +67,7 @@ final class MdbRedeliverySettings {
             denied = destination;
             LOG.warn(
                     "bean's user may not change redelivery settings, so those of the broker apply: bean={} user={};"
-                            + " unless an administrator has done so already, run: {}",
+                            + " unless it was done already, run with --url and an administrator's --user: {}",
                     bean,
                     parameters.userName(),
                     command(destination, wanted));

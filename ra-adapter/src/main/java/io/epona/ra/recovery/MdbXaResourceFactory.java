@@ -22,9 +22,9 @@ public final class MdbXaResourceFactory {
         this.retrier = retrier;
     }
 
-    /** Registers the pool of a connection factory. Its JNDI name is available once the factory is bound. */
+    /** Registers the pool of a connection factory. The first for a URI counts, so that adding a factory does not affect recovery. */
     public void addPool(ConnectionParameters parameters, ConnectionManager pool) {
-        pools.put(parameters.url(), pool);
+        pools.putIfAbsent(parameters.url(), pool);
     }
 
     /**

@@ -23,7 +23,7 @@ public final class Backpressure {
 
     /** Called for each error that the current thread is given. */
     public static void onError(ErrorCode code, String text) {
-        if (code.isBackpressure(text)) {
+        if (code.isBackpressure(text) || code == ErrorCode.CONNECT_FAILED) {
             onBlocked();
         }
     }
