@@ -142,7 +142,8 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
         MdbEndpointActivation bean =
                 new MdbEndpointActivation(runtime, beanResources, transactions, endpoints, config, declared);
         bean.resolve();
-        beans.put(new ActivationKey(endpoints, own), bean);
+        beans.values().removeIf(MdbEndpointActivation::stopIfUndeployed);
+beans.put(new ActivationKey(endpoints, own), bean);
         bean.start();
     }
 

@@ -148,7 +148,8 @@ final class MdbDeliverySession implements MessageListener {
      * so a rejection first waits for that stop.
      */
     private void onFailure(RuntimeException failure, boolean isRejection) {
-        boolean isUnavailable = failure.getClass().getName().endsWith(".EJBComponentUnavailableException");
+        stop.onFailure();
+boolean isUnavailable = failure.getClass().getName().endsWith(".EJBComponentUnavailableException");
         if ((isRejection || isUnavailable) && stop.awaitRetry()) {
             failures.report("server has rejected a delivery", failure);
         }

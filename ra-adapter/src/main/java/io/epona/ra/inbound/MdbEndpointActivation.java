@@ -49,13 +49,14 @@ public final class MdbEndpointActivation {
 
     private final MdbDeliveryFailureLog failures;
     private final MdbRedeliverySettings redelivery;
-    private final MdbStopSignal stop = new MdbStopSignal();
+    private final MdbStopSignal stop = new MdbStopSignal(this::stopIfUndeployed);
     private final List<MdbDeliverySession> sessions = new ArrayList<>();
     private XAConnection connection;
     private MdbDestination destination;
     private UnaryOperator<XAResource> resources;
     private boolean isOpening;
     private int lookupsLeft;
+ private volatile boolean hasHadSession;
 
     public MdbEndpointActivation(
             EponaRuntime runtime,
@@ -210,7 +211,8 @@ public final class MdbEndpointActivation {
     private void addSession() throws JMSException, ResourceException, NamingException {
         sessions.add(
                 MdbDeliverySession.open(connection, destination, endpoints, transactions, stop, failures, resources));
-        if (sessions.size() == 1) {
+        hasHadSession = true;
+if (sessions.size() == 1) {
             LOG.info(
                     "bean is connected: bean={} destination={} {}",
                     name,
@@ -226,6 +228,16 @@ public final class MdbEndpointActivation {
             close();
             start();
         }
+    }
+
+    /** Stops in the background after a {@link GlassFishUndeployment}, and returns whether the bean is stopping. */
+    public boolean stopIfUndeployed() {
+        if (hasHadSession && !stop.isRequested() && GlassFishUndeployment.hasHappened(endpoints)) {
+            stop.request();
+            LOG.info("bean was undeployed: bean={}", name);
+            runInNewThread(this::stop);
+        }
+        return stop.isRequested();
     }
 
     /** Blocks until deliveries in progress have completed. */

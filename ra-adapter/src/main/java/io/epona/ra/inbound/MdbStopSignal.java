@@ -9,6 +9,18 @@ final class MdbStopSignal {
 
     private final CountDownLatch latch = new CountDownLatch(1);
 
+    private final Runnable undeploymentCheck;
+
+    /** @param undeploymentCheck requests the stop if the server has undeployed the bean without saying so */
+    MdbStopSignal(Runnable undeploymentCheck) {
+        this.undeploymentCheck = undeploymentCheck;
+    }
+
+    /** Called when a delivery has failed, which may be the only sign of an undeployment. */
+    void onFailure() {
+        undeploymentCheck.run();
+    }
+
     void request() {
         latch.countDown();
     }
@@ -19,6 +31,7 @@ final class MdbStopSignal {
 
     /** Waits for the retry interval; returns false if the bean is stopped or the thread is interrupted. */
     boolean awaitRetry() {
+ undeploymentCheck.run();
         try {
             return !latch.await(RETRY_INTERVAL_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
