@@ -143,7 +143,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
                 new MdbEndpointActivation(runtime, beanResources, transactions, endpoints, config, declared);
         bean.resolve();
         beans.values().removeIf(MdbEndpointActivation::stopIfUndeployed);
-beans.put(new ActivationKey(endpoints, own), bean);
+        beans.put(new ActivationKey(endpoints, own), bean);
         bean.start();
     }
 

@@ -482,14 +482,15 @@ class InboundTest {
     void shouldUseNoAttemptForAFailureDuringUndeployment(boolean isTransacted) throws Exception {
         Thread deployer = Thread.currentThread();
         spec.setMaxDeliveries(1);
-        FakeEndpointFactory bean = deploy(new FakeEndpointFactory(isTransacted ? server.transactions() : null, MANY, message -> {
-            note(message);
-            long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
-            while (!Arrays.toString(deployer.getStackTrace()).contains("EponaConnection.close")) {
-                assertTrue(System.nanoTime() - deadlineNs < 0, "bean is not being stopped");
-            }
-            throw new IllegalStateException("component is shutting down");
-        }));
+        FakeEndpointFactory bean =
+                deploy(new FakeEndpointFactory(isTransacted ? server.transactions() : null, MANY, message -> {
+                    note(message);
+                    long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MS);
+                    while (!Arrays.toString(deployer.getStackTrace()).contains("EponaConnection.close")) {
+                        assertTrue(System.nanoTime() - deadlineNs < 0, "bean is not being stopped");
+                    }
+                    throw new IllegalStateException("component is shutting down");
+                }));
         send("in", "order");
         assertEquals("order", nextReceived());
 

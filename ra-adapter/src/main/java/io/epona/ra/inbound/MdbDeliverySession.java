@@ -137,7 +137,7 @@ final class MdbDeliverySession implements MessageListener {
             hasReturned = true;
         } catch (RuntimeException e) {
             // Servers wrap a bean's exception, and mark its transaction for rollback.
- onFailure(e, e.getCause() == null && canCommit());
+            onFailure(e, e.getCause() == null && canCommit());
         } finally {
             end(hasReturned);
         }
@@ -149,7 +149,7 @@ final class MdbDeliverySession implements MessageListener {
      */
     private void onFailure(RuntimeException failure, boolean isRejection) {
         stop.onFailure();
-boolean isUnavailable = failure.getClass().getName().endsWith(".EJBComponentUnavailableException");
+        boolean isUnavailable = failure.getClass().getName().endsWith(".EJBComponentUnavailableException");
         if ((isRejection || isUnavailable) && stop.awaitRetry()) {
             failures.report("server has rejected a delivery", failure);
         }
@@ -168,7 +168,7 @@ boolean isUnavailable = failure.getClass().getName().endsWith(".EJBComponentUnav
             ((MessageListener) endpoint).onMessage(message);
         } catch (RuntimeException e) {
             onFailure(e, false);
-throw new MdbRedeliveryException("bean failed: cause=" + e.getMessage());
+            throw new MdbRedeliveryException("bean failed: cause=" + e.getMessage());
         }
     }
 
@@ -183,7 +183,7 @@ throw new MdbRedeliveryException("bean failed: cause=" + e.getMessage());
             }
             if (!stop.awaitRetry()) {
                 Backpressure.onBlocked();
-throw new MdbRedeliveryException("bean is being stopped");
+                throw new MdbRedeliveryException("bean is being stopped");
             }
             renewEndpoint();
         }

@@ -56,7 +56,7 @@ public final class MdbEndpointActivation {
     private UnaryOperator<XAResource> resources;
     private boolean isOpening;
     private int lookupsLeft;
- private volatile boolean hasHadSession;
+    private volatile boolean hasHadSession;
 
     public MdbEndpointActivation(
             EponaRuntime runtime,
@@ -212,7 +212,7 @@ public final class MdbEndpointActivation {
         sessions.add(
                 MdbDeliverySession.open(connection, destination, endpoints, transactions, stop, failures, resources));
         hasHadSession = true;
-if (sessions.size() == 1) {
+        if (sessions.size() == 1) {
             LOG.info(
                     "bean is connected: bean={} destination={} {}",
                     name,

@@ -31,7 +31,7 @@ final class MdbStopSignal {
 
     /** Waits for the retry interval; returns false if the bean is stopped or the thread is interrupted. */
     boolean awaitRetry() {
- undeploymentCheck.run();
+        undeploymentCheck.run();
         try {
             return !latch.await(RETRY_INTERVAL_MS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
