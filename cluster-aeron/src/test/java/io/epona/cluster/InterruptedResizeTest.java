@@ -62,8 +62,11 @@ class InterruptedResizeTest {
             beginGrowth(cluster);
             cluster.start(3);
             cluster.await(() -> resyncs(cluster, 3) == 1, "it has its copy");
-            cluster.sendBulk(3 * logMib, false);
-            cluster.await(() -> resyncs(cluster, 3) == 2, "it has copied again");
+            // A running learner would follow the log. The restart also resets its counters.
+ cluster.stop(3);
+ cluster.sendBulk(3 * logMib, false);
+ cluster.start(3);
+ cluster.await(() -> resyncs(cluster, 3) == 1, "it has copied again");
             assertEquals(1, version(cluster, 0));
 
             cluster.sendBulk(logMib + logMib / 2, false);
@@ -73,7 +76,7 @@ class InterruptedResizeTest {
             cluster.send("2");
 
             cluster.awaitHealthy();
-            assertEquals(2, resyncs(cluster, 3));
+            assertEquals(1, resyncs(cluster, 3));
             assertEquals(List.of("1", "2"), cluster.browse());
         }
     }
