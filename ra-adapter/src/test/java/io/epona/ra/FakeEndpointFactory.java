@@ -21,7 +21,8 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
     private final Code code;
     private final AtomicInteger instances = new AtomicInteger();
     private final AtomicInteger rejections = new AtomicInteger();
-    private volatile XAResource newest;
+    private volatile boolean isSkipping;
+private volatile XAResource newest;
     private Class<?> type = FakeEndpointFactory.class;
     private String activationName = "test";
 
@@ -48,7 +49,12 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
         rejections.set(1);
     }
 
-    int instances() {
+    /** Ignores the next delivery without an exception or a transaction. */
+ void skipNextDelivery() {
+ isSkipping = true;
+ }
+
+int instances() {
         return instances.get();
     }
 
@@ -97,7 +103,7 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
         @Override
         public void beforeDelivery(Method method) throws ResourceException {
             FakeServerJndi.enterBean();
-            if (transactions == null) {
+            if (transactions == null || isSkipping) {
                 return;
             }
             try {
@@ -112,7 +118,9 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
 
         @Override
         public void onMessage(Message message) {
-            if (rejections.compareAndSet(1, 0)) {
+            if (isSkipping) {
+ return;
+ } else if (rejections.compareAndSet(1, 0)) {
                 throw new IllegalStateException("component is shutting down");
             }
             try {
@@ -136,7 +144,8 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
         @Override
         public void afterDelivery() throws ResourceException {
             FakeServerJndi.leaveBean();
-            if (transactions == null) {
+ if (transactions == null || isSkipping) {
+ isSkipping = false;
                 return;
             }
             try {

@@ -516,4 +516,16 @@ class InboundTest {
 
         assertEquals("redelivered=true", nextReceived());
     }
+
+    @Test
+    void shouldRedeliverWhatTheServerSkipsSilently() throws Exception {
+        FakeEndpointFactory bean = new FakeEndpointFactory(server.transactions(), MANY, this::note);
+        bean.skipNextDelivery();
+        spec.setMaxDeliveries(1);
+        deploy(bean);
+
+        send("in", "order");
+
+        assertEquals("order", nextReceived());
+    }
 }

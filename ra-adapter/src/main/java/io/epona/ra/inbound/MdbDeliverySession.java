@@ -2,6 +2,7 @@ package io.epona.ra.inbound;
 
 import io.epona.jms.errors.Backpressure;
 import io.epona.ra.config.AdapterPropertyValues;
+import io.epona.ra.recovery.MdbXaResource;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageListener;
@@ -16,7 +17,9 @@ import jakarta.transaction.Status;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.lang.reflect.Method;
 import java.util.function.UnaryOperator;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 
 /**
  * Delivers messages serially to one bean instance, on the client's listener thread for the session. If delivery is
@@ -35,19 +38,31 @@ final class MdbDeliverySession implements MessageListener {
 
     private MessageEndpoint endpoint;
 
+ /** Whether the server has enlisted the session during the current delivery. */
+ private volatile boolean wasEnlisted;
+
     private MdbDeliverySession(
             MessageEndpointFactory endpoints,
             TransactionSynchronizationRegistry transactions,
             MdbStopSignal stop,
             MdbDeliveryFailureLog failures,
-            Session session,
-            XAResource resource) {
+            Session session, UnaryOperator<XAResource> resources) {
         this.endpoints = endpoints;
         this.transactions = transactions;
         this.stop = stop;
         this.failures = failures;
         this.session = session;
-        this.resource = resource;
+        this.resource = resources == null ? null : resources.apply(observed(((XASession) session).getXAResource()));
+    }
+
+    private XAResource observed(XAResource own) {
+        return new MdbXaResource(own) {
+            @Override
+            public void start(Xid xid, int flags) throws XAException {
+                super.start(xid, flags);
+                wasEnlisted = true;
+            }
+        };
     }
 
     private static Method onMessageMethod() {
@@ -87,11 +102,11 @@ final class MdbDeliverySession implements MessageListener {
         Session session = isTransacted
                 ? connection.createXASession()
                 : connection.createSession(isDupsOk ? Session.DUPS_OK_ACKNOWLEDGE : Session.AUTO_ACKNOWLEDGE);
-        XAResource resource = isTransacted ? resources.apply(((XASession) session).getXAResource()) : null;
-        MdbDeliverySession opened = new MdbDeliverySession(endpoints, transactions, stop, failures, session, resource);
+        
+        MdbDeliverySession opened = new MdbDeliverySession(endpoints, transactions, stop, failures, session, isTransacted ? resources : null);
         boolean isOpen = false;
         try {
-            opened.endpoint = endpoints.createEndpoint(resource);
+            opened.endpoint = endpoints.createEndpoint(opened.resource);
             destination
                     .createConsumer(session, connection.getClientID() != null)
                     .setMessageListener(opened);
@@ -130,7 +145,8 @@ final class MdbDeliverySession implements MessageListener {
             deliverWithoutTransaction(message);
             return;
         }
-        begin();
+        wasEnlisted = false;
+begin();
         boolean hasReturned = false;
         try {
             ((MessageListener) endpoint).onMessage(message);
@@ -140,6 +156,21 @@ final class MdbDeliverySession implements MessageListener {
             onFailure(e, e.getCause() == null && canCommit());
         } finally {
             end(hasReturned);
+        }
+        requireEnlistment();
+    }
+
+    /**
+     * If GlassFish or Payara cannot create the bean, they skip it and its transaction, and return normally. Outside a
+     * branch, the session would acknowledge the message.
+     */
+    private void requireEnlistment() {
+        if (!wasEnlisted) {
+            MdbRedeliveryException skipped = new MdbRedeliveryException("it began no transaction; see its log");
+            failures.report("server has rejected a delivery", skipped);
+            stop.awaitRetry();
+            Backpressure.onBlocked();
+            throw skipped;
         }
     }
 
