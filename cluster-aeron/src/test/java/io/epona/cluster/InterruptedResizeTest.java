@@ -63,10 +63,10 @@ class InterruptedResizeTest {
             cluster.start(3);
             cluster.await(() -> resyncs(cluster, 3) == 1, "it has its copy");
             // A running learner would follow the log. The restart also resets its counters.
- cluster.stop(3);
- cluster.sendBulk(3 * logMib, false);
- cluster.start(3);
- cluster.await(() -> resyncs(cluster, 3) == 1, "it has copied again");
+            cluster.stop(3);
+            cluster.sendBulk(3 * logMib, false);
+            cluster.start(3);
+            cluster.await(() -> resyncs(cluster, 3) == 1, "it has copied again");
             assertEquals(1, version(cluster, 0));
 
             cluster.sendBulk(logMib + logMib / 2, false);

@@ -29,9 +29,9 @@ class ApplicationRedeploymentIT {
     private Testbed testbed;
 
     /**
- * @param classLoaders those that have loaded the bean
- * @param activations the adapter's, each of which refers to a class loader
- */
+     * @param classLoaders those that have loaded the bean
+     * @param activations the adapter's, each of which refers to a class loader
+     */
     private record Usage(long threads, long adapterThreads, long connections, long classLoaders, long activations) {
         /** The margins allow for pools and caches. A leak in each round exceeds them. */
         boolean isWithinMarginOf(Usage first) {
@@ -39,7 +39,7 @@ class ApplicationRedeploymentIT {
                     && adapterThreads <= first.adapterThreads + 2
                     && connections <= first.connections + 2
                     && activations <= first.activations + 2
- && (KEEPS_CLASS_LOADERS || classLoaders <= first.classLoaders + 2);
+                    && (KEEPS_CLASS_LOADERS || classLoaders <= first.classLoaders + 2);
         }
     }
 
@@ -47,9 +47,19 @@ class ApplicationRedeploymentIT {
         // Counted first, because the pause of a full collection can interrupt them.
         int connections = testbed.cluster().serverConnections().size();
         String bean = OrderBean.class.getName();
-        String jvm = testbed.server().diagnose("GC.run", "GC.class_histogram", "Thread.print", "VM.class_hierarchy " + bean);
-        long activations = Pattern.compile("(?m)(\\d+) +\\d+ +\\S+\\.MdbEndpointActivation$").matcher(jvm).results().mapToLong(match -> Long.parseLong(match.group(1))).sum();
-        return new Usage(count(jvm, THREAD), count(jvm, "(?m)^\"epona"), connections, count(jvm, "--" + bean + "/"), activations);
+        String jvm =
+                testbed.server().diagnose("GC.run", "GC.class_histogram", "Thread.print", "VM.class_hierarchy " + bean);
+        long activations = Pattern.compile("(?m)(\\d+) +\\d+ +\\S+\\.MdbEndpointActivation$")
+                .matcher(jvm)
+                .results()
+                .mapToLong(match -> Long.parseLong(match.group(1)))
+                .sum();
+        return new Usage(
+                count(jvm, THREAD),
+                count(jvm, "(?m)^\"epona"),
+                connections,
+                count(jvm, "--" + bean + "/"),
+                activations);
     }
 
     private static long count(String text, String expression) {
@@ -65,7 +75,7 @@ class ApplicationRedeploymentIT {
             orders.assertBalanced();
             Usage first = Eventually.await("idle threads to exit", this::measure, usage -> usage.adapterThreads < 6);
             assertTrue(first.adapterThreads > 0 && first.connections > 0 && first.classLoaders > 0, first::toString);
- assertTrue(first.activations > 0, first::toString);
+            assertTrue(first.activations > 0, first::toString);
 
             for (int round = 0; round < ROUNDS; round++) {
                 orders.send(30);

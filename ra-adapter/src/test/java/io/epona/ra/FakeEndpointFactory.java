@@ -22,7 +22,7 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
     private final AtomicInteger instances = new AtomicInteger();
     private final AtomicInteger rejections = new AtomicInteger();
     private volatile boolean isSkipping;
-private volatile XAResource newest;
+    private volatile XAResource newest;
     private Class<?> type = FakeEndpointFactory.class;
     private String activationName = "test";
 
@@ -50,11 +50,11 @@ private volatile XAResource newest;
     }
 
     /** Ignores the next delivery without an exception or a transaction. */
- void skipNextDelivery() {
- isSkipping = true;
- }
+    void skipNextDelivery() {
+        isSkipping = true;
+    }
 
-int instances() {
+    int instances() {
         return instances.get();
     }
 
@@ -119,8 +119,8 @@ int instances() {
         @Override
         public void onMessage(Message message) {
             if (isSkipping) {
- return;
- } else if (rejections.compareAndSet(1, 0)) {
+                return;
+            } else if (rejections.compareAndSet(1, 0)) {
                 throw new IllegalStateException("component is shutting down");
             }
             try {
@@ -144,8 +144,8 @@ int instances() {
         @Override
         public void afterDelivery() throws ResourceException {
             FakeServerJndi.leaveBean();
- if (transactions == null || isSkipping) {
- isSkipping = false;
+            if (transactions == null || isSkipping) {
+                isSkipping = false;
                 return;
             }
             try {

@@ -38,15 +38,16 @@ final class MdbDeliverySession implements MessageListener {
 
     private MessageEndpoint endpoint;
 
- /** Whether the server has enlisted the session during the current delivery. */
- private volatile boolean wasEnlisted;
+    /** Whether the server has enlisted the session during the current delivery. */
+    private volatile boolean wasEnlisted;
 
     private MdbDeliverySession(
             MessageEndpointFactory endpoints,
             TransactionSynchronizationRegistry transactions,
             MdbStopSignal stop,
             MdbDeliveryFailureLog failures,
-            Session session, UnaryOperator<XAResource> resources) {
+            Session session,
+            UnaryOperator<XAResource> resources) {
         this.endpoints = endpoints;
         this.transactions = transactions;
         this.stop = stop;
@@ -102,8 +103,9 @@ final class MdbDeliverySession implements MessageListener {
         Session session = isTransacted
                 ? connection.createXASession()
                 : connection.createSession(isDupsOk ? Session.DUPS_OK_ACKNOWLEDGE : Session.AUTO_ACKNOWLEDGE);
-        
-        MdbDeliverySession opened = new MdbDeliverySession(endpoints, transactions, stop, failures, session, isTransacted ? resources : null);
+
+        MdbDeliverySession opened = new MdbDeliverySession(
+                endpoints, transactions, stop, failures, session, isTransacted ? resources : null);
         boolean isOpen = false;
         try {
             opened.endpoint = endpoints.createEndpoint(opened.resource);
@@ -146,7 +148,7 @@ final class MdbDeliverySession implements MessageListener {
             return;
         }
         wasEnlisted = false;
-begin();
+        begin();
         boolean hasReturned = false;
         try {
             ((MessageListener) endpoint).onMessage(message);
