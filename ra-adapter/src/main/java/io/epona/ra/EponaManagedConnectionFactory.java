@@ -1,6 +1,7 @@
 package io.epona.ra;
 
 import io.epona.jms.EponaRuntime;
+import io.epona.jms.PoolableXAContext;
 import io.epona.ra.config.AdapterPropertyValues;
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.outbound.EponaManagedConnection;
@@ -194,14 +195,41 @@ public class EponaManagedConnectionFactory
             return new EponaManagedConnection(
                     account,
                     new PooledConnectionMetaData(account.userName()),
-                    () -> account.withConnectionName(PooledConnectionName.name())
-                            .xaFactory(runtime())
-                            .createXAContext(),
+                    () -> connect(account.withConnectionName(PooledConnectionName.name())),
                     resource -> adapter == null ? resource : adapter.retrier().watch(resource, account));
         } catch (JMSSecurityRuntimeException e) {
             throw new SecurityException(e.getMessage(), e);
         } catch (JMSRuntimeException | IllegalArgumentException e) {
             throw new ResourceException("no connection: " + account + " cause=" + e.getMessage(), e);
+        }
+    }
+
+    /** A connection keeps its creator's context class loader for listeners, and the pool outlives an application. */
+    private PoolableXAContext connect(ConnectionParameters account) {
+        Thread thread = Thread.currentThread();
+        ClassLoader application = thread.getContextClassLoader();
+        thread.setContextClassLoader(EponaManagedConnectionFactory.class.getClassLoader());
+        PoolableXAContext context = null;
+        try {
+            context = account.xaFactory(runtime()).createXAContext();
+            // This opens the session, which keeps the loader too.
+            context.getXAResource();
+            return context;
+        } catch (JMSRuntimeException e) {
+            closeAfter(e, context);
+            throw e;
+        } finally {
+            thread.setContextClassLoader(application);
+        }
+    }
+
+    private static void closeAfter(JMSRuntimeException failure, PoolableXAContext context) {
+        try {
+            if (context != null) {
+                context.close();
+            }
+        } catch (JMSRuntimeException e) {
+            failure.addSuppressed(e);
         }
     }
 

@@ -22,8 +22,8 @@ class ApplicationRedeploymentIT {
     /** GlassFish itself keeps each deployment's context among its event listeners, and its loader in a pooled thread. */
     private static final boolean KEEPS_CLASS_LOADERS = InstalledServer.NAME.startsWith("glassfish");
 
-    /** Leaves out the EJB pool of GlassFish and Payara, to which each undeployment adds a thread until it has 16. */
-    private static final String THREAD = "(?m)^\"(?!__ejb-thread-pool)";
+    /** Leaves out the pools of GlassFish and Payara that grow with deployments. The adapter uses none of them. */
+    private static final String THREAD = "(?m)^\"(?!__ejb-thread-pool|GF Domain XML|Executor-Service-)";
 
     @ArquillianResource
     private Testbed testbed;

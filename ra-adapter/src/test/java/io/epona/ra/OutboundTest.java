@@ -10,8 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.demo.ConditionPoller;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.testing.Extended;
 import jakarta.jms.Connection;
 import jakarta.jms.IllegalStateException;
 import jakarta.jms.IllegalStateRuntimeException;
@@ -28,6 +30,9 @@ import jakarta.jms.Session;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ManagedConnection;
 import jakarta.resource.spi.TransactionSupport.TransactionSupportLevel;
+import java.lang.ref.WeakReference;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.util.List;
 import java.util.Set;
 import javax.transaction.xa.XAResource;
@@ -335,5 +340,29 @@ class OutboundTest {
         send(factory, "out", "3");
 
         assertEquals(List.of("1", "2", "3"), List.of(receive("out"), receive("out"), receive("out")));
+    }
+
+    @Test
+    @Extended
+    void shouldNotKeepTheClassLoaderOfTheFirstUser() throws Exception {
+        send(server.pool(), "out", "starts the shared threads");
+        Thread thread = Thread.currentThread();
+        ClassLoader own = thread.getContextClassLoader();
+        thread.setContextClassLoader(new URLClassLoader(new URL[0], own));
+        WeakReference<ClassLoader> application = new WeakReference<>(thread.getContextClassLoader());
+        ManagedConnection pooled;
+        try {
+            pooled = server.newFactory().createManagedConnection(null, null);
+        } finally {
+            thread.setContextClassLoader(own);
+        }
+
+        assertTrue(ConditionPoller.await(
+                () -> {
+                    System.gc();
+                    return application.refersTo(null);
+                },
+                TIMEOUT_MS));
+        pooled.destroy();
     }
 }
