@@ -40,7 +40,7 @@ class MessageDrivenBeanIT {
     @Deployment(testable = false)
     static WebArchive application() {
         return ShrinkWrap.create(WebArchive.class, "beans.war")
-                .addClasses(RequestBean.class, NewsBean.class)
+                .addClasses(RequestBean.class, NewsBean.class, LateBean.class)
                 .addAsWebInfResource(EmptyAsset.INSTANCE, "beans.xml");
     }
 
@@ -69,6 +69,17 @@ class MessageDrivenBeanIT {
         producer.setProperty("rollback", true).send(context.createQueue("requests"), "a cart");
 
         assertEquals("a cart delivery=2 jms=" + JMS_VERSION, replies.receiveBody(String.class, TIMEOUT_MS));
+    }
+
+    @Test
+    void shouldRedeliverWithoutATransactionIfTheBeanCannotBeCreatedOrFails() {
+        Queue late = context.createQueue("late");
+
+        producer.send(late, "a saddle");
+        assertEquals("a saddle", replies.receiveBody(String.class, TIMEOUT_MS));
+
+        producer.setProperty("fail", true).send(late, "a bridle");
+        assertEquals("a bridle", replies.receiveBody(String.class, TIMEOUT_MS));
     }
 
     @Test

@@ -1,7 +1,9 @@
 package io.epona.ra.inbound;
 
 import io.epona.jms.errors.Backpressure;
+import io.epona.logging.AsyncLogger;
 import io.epona.ra.config.AdapterPropertyValues;
+import io.epona.ra.config.GlassFishFamily;
 import io.epona.ra.recovery.MdbXaResource;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -27,6 +29,8 @@ import javax.transaction.xa.Xid;
  */
 final class MdbDeliverySession implements MessageListener {
     static final Method ON_MESSAGE = onMessageMethod();
+
+    private static final AsyncLogger LOG = AsyncLogger.of(MdbDeliverySession.class);
 
     private final MessageEndpointFactory endpoints;
     private final TransactionSynchronizationRegistry transactions;
@@ -143,10 +147,16 @@ final class MdbDeliverySession implements MessageListener {
     }
 
     private void deliver(Message message) {
-        if (resource == null) {
+        if (resource != null) {
+            deliverInTransaction(message);
+        } else if (GlassFishFamily.owns(endpoints)) {
+            deliverIfBeanExists(message);
+        } else {
             deliverWithoutTransaction(message);
-            return;
         }
+    }
+
+    private void deliverInTransaction(Message message) {
         wasEnlisted = false;
         begin();
         boolean hasReturned = false;
@@ -159,21 +169,42 @@ final class MdbDeliverySession implements MessageListener {
         } finally {
             end(hasReturned);
         }
-        requireEnlistment();
+        if (!wasEnlisted) {
+            throw skipped("it began no transaction; see its log");
+        }
+    }
+
+    /** Without a transaction, the only sign of a bean instance is that the server switches to its class loader. */
+    private void deliverIfBeanExists(Message message) {
+        Thread thread = Thread.currentThread();
+        ClassLoader former = thread.getContextClassLoader();
+        ClassLoader server = endpoints.getClass().getClassLoader();
+        thread.setContextClassLoader(server);
+        try {
+            begin();
+            try {
+                if (thread.getContextClassLoader() == server) {
+                    throw skipped("it could not create the bean; see its log");
+                }
+                deliverWithoutTransaction(message);
+            } finally {
+                afterDelivery();
+            }
+        } finally {
+            thread.setContextClassLoader(former);
+        }
     }
 
     /**
-     * If GlassFish or Payara cannot create the bean, they skip it and its transaction, and return normally. Outside a
-     * branch, the session would acknowledge the message.
+     * If GlassFish or Payara cannot create the bean, they skip it and its transaction, and return normally, so the session
+     * would acknowledge the message. This pauses, and returns the exception that redelivers it without using an attempt.
      */
-    private void requireEnlistment() {
-        if (!wasEnlisted) {
-            MdbRedeliveryException skipped = new MdbRedeliveryException("it began no transaction; see its log");
-            failures.report("server has rejected a delivery", skipped);
-            stop.awaitRetry();
-            Backpressure.onBlocked();
-            throw skipped;
-        }
+    private MdbRedeliveryException skipped(String sign) {
+        MdbRedeliveryException skipped = new MdbRedeliveryException(sign);
+        failures.report("server has rejected a delivery", skipped);
+        stop.awaitRetry();
+        Backpressure.onBlocked();
+        return skipped;
     }
 
     /**
@@ -228,7 +259,8 @@ final class MdbDeliverySession implements MessageListener {
             endpoint = endpoints.createEndpoint(resource);
             former.release();
         } catch (UnavailableException | RuntimeException e) {
-            failures.report("server has no instance of the bean", e);
+            // A second kind of report would alternate with that of begin(), and defeat the throttling of both.
+            LOG.debug("endpoint was not renewed: bean={} cause={}", failures.bean(), e.getMessage());
         }
     }
 
@@ -244,6 +276,10 @@ final class MdbDeliverySession implements MessageListener {
         } catch (IllegalStateException e) {
             // The transaction has just timed out, which rolls it back as well.
         }
+        afterDelivery();
+    }
+
+    private void afterDelivery() {
         try {
             endpoint.afterDelivery();
         } catch (ResourceException | RuntimeException e) {

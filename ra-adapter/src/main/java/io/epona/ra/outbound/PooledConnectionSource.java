@@ -1,12 +1,14 @@
 package io.epona.ra.outbound;
 
 import io.epona.logging.AsyncLogger;
+import io.epona.ra.config.GlassFishFamily;
 import jakarta.jms.JMSException;
 import jakarta.resource.ResourceException;
 import jakarta.resource.spi.ConnectionManager;
 import jakarta.resource.spi.ConnectionRequestInfo;
 import jakarta.resource.spi.ManagedConnectionFactory;
 import jakarta.transaction.Status;
+import jakarta.transaction.Synchronization;
 import jakarta.transaction.TransactionSynchronizationRegistry;
 import java.lang.ref.Reference;
 import java.lang.ref.ReferenceQueue;
@@ -45,6 +47,36 @@ public final class PooledConnectionSource {
             return handle.unwrap(handle);
         } catch (ResourceException e) {
             throw JmsExceptionTranslator.unwrapped(e);
+        }
+    }
+
+    /**
+     * Runs a cleanup when the calling thread completes its transaction, in the servers that need it. GlassFish and Payara
+     * stop an application's CDI container before its beans, and then do not close the injected contexts of the transactions in
+     * progress. A completion by another thread is ignored, since the application may still be using the connection.
+     */
+    void guardAgainstLeak(Runnable cleanup) {
+        TransactionSynchronizationRegistry registry = transactions.get();
+        if (registry == null || !GlassFishFamily.owns(pool)) {
+            return;
+        }
+        Thread owner = Thread.currentThread();
+        try {
+            registry.registerInterposedSynchronization(new Synchronization() {
+                @Override
+                public void beforeCompletion() {
+                    // The application may still send.
+                }
+
+                @Override
+                public void afterCompletion(int status) {
+                    if (Thread.currentThread() == owner) {
+                        cleanup.run();
+                    }
+                }
+            });
+        } catch (IllegalStateException e) {
+            LOG.debug("transaction is already completing: cause={}", e.getMessage());
         }
     }
 

@@ -117,6 +117,17 @@ final class PooledSessionBinding {
         }
         transaction = key;
         wasEnlisted = physical.branch() != null;
+        if (wasEnlisted) {
+            Lease taken = lease;
+            source.guardAgainstLeak(() -> releaseUnlessPinned(taken));
+        }
+    }
+
+    /** The session's next use would release the lease anyway. */
+    private synchronized void releaseUnlessPinned(Lease taken) {
+        if (pin == null) {
+            taken.release();
+        }
     }
 
     private Lease allocate() throws JMSException {
