@@ -64,7 +64,8 @@ class InterruptedResizeTest {
             cluster.await(() -> resyncs(cluster, 3) == 1, "it has its copy");
             // A running learner would follow the log. The restart also resets its counters.
             cluster.stop(3);
-            cluster.sendBulk(3 * logMib, false);
+            // The members keep four log lengths for a learner, and purge whole files before a snapshot.
+            cluster.sendBulk(5 * logMib, false);
             cluster.start(3);
             cluster.await(() -> resyncs(cluster, 3) == 1, "it has copied again");
             assertEquals(1, version(cluster, 0));
