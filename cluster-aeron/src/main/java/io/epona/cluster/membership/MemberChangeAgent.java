@@ -35,6 +35,11 @@ public final class MemberChangeAgent implements AutoCloseable {
 
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** The cluster lacks a voter during a handover, so the leader checks more often whether it can end that. */
+    private static final long HANDOVER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
+
+    private static final int HANDOVER_ROUNDS = 40;
+
     private final NodeSettings settings;
     private final PeerStatusPoller peers;
     private final ClusterParticipation participation;
@@ -43,6 +48,7 @@ public final class MemberChangeAgent implements AutoCloseable {
     private final Thread thread = ClusterNodeThreads.daemon("epona-members", this::run);
     private final ChangedConditionLogger conditions = new ChangedConditionLogger();
     private long polledVersion;
+    private int handoverRoundsLeft;
 
     /** The version that an operator has asked this leader for, or null. */
     private Membership requested;
@@ -134,7 +140,8 @@ public final class MemberChangeAgent implements AutoCloseable {
                 }
             }
             if (!isClosed) {
-                LockSupport.parkNanos(INTERVAL_NS);
+                LockSupport.parkNanos(handoverRoundsLeft > 0 ? HANDOVER_INTERVAL_NS : INTERVAL_NS);
+                handoverRoundsLeft = Math.max(0, handoverRoundsLeft - 1);
             }
         }
     }
@@ -185,6 +192,7 @@ public final class MemberChangeAgent implements AutoCloseable {
         waitReason = step instanceof MemberChangeRule.Wait wait ? wait.reason() : "";
         if (step instanceof MemberChangeRule.Propose propose) {
             participation.propose(propose.next());
+            handoverRoundsLeft = propose.next().stage() == Membership.Stage.HANDOVER ? HANDOVER_ROUNDS : 0;
         } else if (step instanceof MemberChangeRule.StepDown) {
             LOGGER.info("leader steps down, since it is to be replaced: node={}", settings.node());
             participation.stepDown();
