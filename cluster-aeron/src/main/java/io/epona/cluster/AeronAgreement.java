@@ -330,7 +330,7 @@ public final class AeronAgreement implements Agreement {
                 RaftLogStartupRepair.Recovered log, Runnable onChange, Consumer<BatchId> onCommitted)
                 throws IOException {
             AeronNodeLifecycle run = new AeronNodeLifecycle(
-                    settings, sockets, errors, counters, peers::echoesProbes, log, onChange, onCommitted);
+                    settings, sockets, errors, counters, peers::probeSupport, log, onChange, onCommitted);
             run.start();
             return run;
         }

@@ -55,6 +55,11 @@ public record MemberEndpoints(String host, int port) {
         return port + LOG;
     }
 
+    /** All ports but that for consensus. A failover or a catch-up may need any of them. */
+    public IntStream failoverPorts() {
+        return IntStream.range(port, port + PORTS).filter(each -> each != port + CONSENSUS);
+    }
+
     public String archive() {
         return endpoint(ARCHIVE);
     }

@@ -13,18 +13,24 @@ import io.aeron.driver.media.ReceiveDestinationTransport;
 import io.aeron.driver.media.SendChannelEndpoint;
 import io.aeron.driver.media.UdpChannel;
 import io.aeron.driver.media.UdpChannelTransport;
+import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
+import io.aeron.protocol.HeaderFlyweight;
 import io.aeron.protocol.NakFlyweight;
+import io.aeron.protocol.RttMeasurementFlyweight;
 import io.aeron.protocol.SetupFlyweight;
 import io.aeron.protocol.StatusMessageFlyweight;
+import io.epona.cluster.base.MemberEndpoints;
 import io.epona.shaded.io.aeron.cluster.client.AeronCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -48,6 +54,9 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private final ClusterUdpSourcePorts sourcePorts;
     private final ToIntFunction<String> memberAt;
     private final NanoClock clock;
+    private final int logPort;
+    private final IdleUdpPorts idlePorts;
+    private final FailoverPortProber failoverPorts;
     private final Set<Integer> takenPorts = new HashSet<>();
 
     /** The open sending sockets by the {@code HOST:PORT} to which they send. */
@@ -57,7 +66,6 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private final ClusterDatagramCipher cipher;
 
     private int nextPort;
-    private int logPort;
     private boolean hasLiveLog;
     private volatile boolean isWoken;
 
@@ -73,6 +81,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
      * @param memberAt the number of the member with a {@code HOST:PORT}, or {@link ClusterDatagramCipher#ANY_RECEIVER}
      */
     public AeronUdpSocketSelector(
+            MemberEndpoints own,
             ClusterUdpSourcePorts sourcePorts,
             ClusterDatagramCipher cipher,
             ToIntFunction<String> memberAt,
@@ -82,6 +91,9 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         this.cipher = cipher;
         this.memberAt = memberAt;
         this.clock = clock;
+        logPort = own.logPort();
+        idlePorts = new IdleUdpPorts(own.port());
+        failoverPorts = new FailoverPortProber(this, clock);
     }
 
     /** Makes a driver use these sockets. */
@@ -129,9 +141,28 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         }
     }
 
-    /** Sets the port for {@link #hasLiveLog}. */
-    public void watchLogPort(int port) {
-        logPort = port;
+    /** Probes a peer's {@link MemberEndpoints#failoverPorts} as they are due, at the address that Aeron has resolved. */
+    public void probeFailoverPorts(MemberEndpoints peer, int length) {
+        Outbound socket = outbound.get(peer.consensus());
+        if (socket != null && socket.host() != null) {
+            failoverPorts.probe(peer, socket.host(), length);
+        }
+    }
+
+    /** Echoes the probes on the ports that Aeron does not hold, and reads the echoes of {@link #probeFailoverPorts}. */
+    public void pollFailoverPorts() {
+        idlePorts.poll();
+        failoverPorts.poll();
+    }
+
+    /** The time since which each of a peer's failover ports has echoed; empty if one never has. */
+    public OptionalLong failoverEchoNs(MemberEndpoints peer) {
+        return failoverPorts.echoNs(peer);
+    }
+
+    /** Forgets the failover ports of all other machines. */
+    public void retainPeers(Collection<MemberEndpoints> peers) {
+        failoverPorts.retain(peers);
     }
 
     /** Whether a frame or heartbeat of the leader's log has arrived since Aeron last opened the log port. */
@@ -159,6 +190,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
 
     @Override
     public InetSocketAddress getManagedPort(UdpChannel channel, InetSocketAddress wanted) throws BindException {
+        idlePorts.onTaken(wanted);
         // A closed socket keeps its port until the selector has dropped its key.
         await(0);
         if (wanted.getPort() != 0 || sourcePorts.first() == 0) {
@@ -178,6 +210,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     public void freeManagedPort(InetSocketAddress address) {
         if (address != null) {
             takenPorts.remove(address.getPort());
+            idlePorts.onReleased(address.getPort());
         }
     }
 
@@ -191,6 +224,8 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
 
     @Override
     public void close() throws IOException {
+        idlePorts.close();
+        failoverPorts.close();
         selector.close();
     }
 
@@ -219,6 +254,11 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         public void close() {
             outbound.remove(endpoint, this);
             super.close();
+        }
+
+        /** Null while the name is not resolved. */
+        InetAddress host() {
+            return connectAddress == null ? null : connectAddress.getAddress();
         }
 
         void probe(int length) {
@@ -354,6 +394,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         /** Of the datagram that is being dispatched. */
         private int plainLength;
 
+        private boolean isProbe;
         private int logPortIndex = -1;
 
         Inbound(UdpChannel channel, DataPacketDispatcher dispatcher, AtomicCounter status, MediaDriver.Context driver) {
@@ -390,8 +431,24 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         /** Sees every datagram first, also those of destinations. */
         @Override
         public boolean isValidFrame(UnsafeBuffer buffer, int length) {
+            isProbe = hasDestinationControl() && UdpReachabilityProbe.isProbe(buffer.byteBuffer());
+            if (isProbe) {
+                // Aeron names the source and the destination only for a type of frame that it knows.
+                FrameDescriptor.frameType(buffer, 0, HeaderFlyweight.HDR_TYPE_RTTM);
+                return true;
+            }
             plainLength = open(buffer, length);
             return super.isValidFrame(buffer, plainLength);
+        }
+
+        @Override
+        public void onRttMeasurement(
+                RttMeasurementFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress from, int index) {
+            if (isProbe) {
+                UdpReachabilityProbe.sendEcho(destination(index).receiveDatagramChannel(), from);
+            } else {
+                super.onRttMeasurement(header, buffer, length, from, index);
+            }
         }
 
         /** The consensus module insists on a UDP ingress, but only this node may propose, and it does so through IPC. */

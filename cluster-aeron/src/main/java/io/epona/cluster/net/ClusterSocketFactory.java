@@ -89,7 +89,7 @@ public final class ClusterSocketFactory {
 
     public AeronUdpSocketSelector openSockets(NanoClock clock) throws IOException {
         return new AeronUdpSocketSelector(
-                ClusterUdpSourcePorts.parse(settings.sourcePorts()), cipher, this::memberAt, clock);
+                settings.own(), ClusterUdpSourcePorts.parse(settings.sourcePorts()), cipher, this::memberAt, clock);
     }
 
     /** Aeron cannot start until the caller has closed them. */

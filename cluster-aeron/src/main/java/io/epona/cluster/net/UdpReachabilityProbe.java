@@ -54,10 +54,19 @@ public final class UdpReachabilityProbe {
     /** Sends a probe on a connected channel, without waiting for the echo. */
     static void send(DatagramChannel channel, int length) {
         try {
-            channel.write(ByteBuffer.wrap(Arrays.copyOf(PROBE, length)));
+            channel.write(probe(length));
         } catch (IOException e) {
             // No echo comes, as for a probe that is lost.
         }
+    }
+
+    static ByteBuffer probe(int length) {
+        return ByteBuffer.wrap(Arrays.copyOf(PROBE, length));
+    }
+
+    /** Whether a datagram that was just received is a probe. */
+    static boolean isProbe(ByteBuffer received) {
+        return startsWith(received, PROBE);
     }
 
     /** Whether a datagram that was just received is an echo. */
@@ -67,15 +76,19 @@ public final class UdpReachabilityProbe {
 
     /** Echoes a datagram that was just received if it is a probe. The echo is no probe, so two nodes cannot be made to loop. */
     static boolean echo(DatagramChannel channel, ByteBuffer received, InetSocketAddress from) {
-        if (!startsWith(received, PROBE)) {
-            return false;
+        boolean isProbe = isProbe(received);
+        if (isProbe) {
+            sendEcho(channel, from);
         }
+        return isProbe;
+    }
+
+    static void sendEcho(DatagramChannel channel, InetSocketAddress to) {
         try {
-            channel.send(ByteBuffer.wrap(ECHO), from);
+            channel.send(ByteBuffer.wrap(ECHO), to);
         } catch (IOException e) {
             // The prober then reports the port as unreachable.
         }
-        return true;
     }
 
     /** Every datagram passes here, so it allocates nothing. */

@@ -9,6 +9,7 @@ import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.progress.ReplicationStatus;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
 /** Asks the other members for their reports, and remembers the last ones. Thread-safe. */
 public final class PeerStatusPoller implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerStatusPoller.class);
+
+    /** Releases that support this effects version echo probes on all their ports. Every learner runs one. */
+    private static final int ALL_PORTS_EFFECTS_VERSION = 22;
 
     private final NodeSettings settings;
     private final ClusterSocketFactory sockets;
@@ -280,9 +284,21 @@ public final class PeerStatusPoller implements AutoCloseable {
 
     /** Whether a member runs a release that echoes full-size probes, as far as is known. */
     public boolean echoesProbes(int node) {
+        return probeSupport(node) != ProbeSupport.NONE;
+    }
+
+    /** For a {@link Membership#id}. A member that does not respond may come back with an earlier release. */
+    public ProbeSupport probeSupport(int id) {
         List<MemberEndpoints> members = settings.members();
-        Peer peer = node < members.size() ? byAddress.get(members.get(node)) : null;
-        return peer == null || peer.echoesProbes;
+        Peer peer = id < members.size() ? byAddress.get(members.get(id)) : null;
+        if (peer == null) {
+            return Membership.isLearnerId(id) ? ProbeSupport.ALL_PORTS : ProbeSupport.CONSENSUS_PORT;
+        }
+        Contact contact = peer.contact;
+        if (contact.isCurrent() && contact.report().format().supported() >= ALL_PORTS_EFFECTS_VERSION) {
+            return ProbeSupport.ALL_PORTS;
+        }
+        return peer.echoesProbes ? ProbeSupport.CONSENSUS_PORT : ProbeSupport.NONE;
     }
 
     /**

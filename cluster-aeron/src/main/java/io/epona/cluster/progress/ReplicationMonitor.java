@@ -15,7 +15,7 @@ import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
@@ -30,7 +30,7 @@ public final class ReplicationMonitor {
 
     private final AeronUdpSocketSelector sockets;
     private final int datagramLength;
-    private final IntPredicate echoesProbes;
+    private final IntFunction<ProbeSupport> probeSupport;
     private final Subscription consensus;
 
     private final FragmentHandler handler = this::onFragment;
@@ -44,12 +44,12 @@ public final class ReplicationMonitor {
     /** By {@link Membership#id}. */
     private Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
 
-    private record Peer(String endpoint, FollowerProgress progress) {}
+    private record Peer(MemberEndpoints address, FollowerProgress progress) {}
 
     /**
      * Subscribes; the subscription ends with the client.
      *
-     * @param echoesProbes by member; an earlier release would count a full-size probe as a foreign datagram
+     * @param probeSupport by {@link Membership#id}
      */
     public ReplicationMonitor(
             Aeron client,
@@ -57,13 +57,13 @@ public final class ReplicationMonitor {
             NodeSettings settings,
             AeronUdpSocketSelector sockets,
             int datagramLength,
-            IntPredicate echoesProbes) {
+            IntFunction<ProbeSupport> probeSupport) {
         clock = client.context().nanoClock();
         unconfirmedNs = PeerProgress.unconfirmed(clock.nanoTime());
         probeDueNs = clock.nanoTime();
         this.sockets = sockets;
         this.datagramLength = datagramLength;
-        this.echoesProbes = echoesProbes;
+        this.probeSupport = probeSupport;
         changeMembers(0, settings.peers(settings.membership().current()));
         consensus = client.addSubscription(
                 module.consensusChannel() + "|endpoint=" + settings.own().consensus(), module.consensusStreamId());
@@ -72,16 +72,17 @@ public final class ReplicationMonitor {
     /** Keeps the evidence of the members that stay. */
     public void changeMembers(long nextVersion, Map<Integer, MemberEndpoints> byId) {
         Int2ObjectHashMap<Peer> next = new Int2ObjectHashMap<>();
-        byId.forEach((id, address) -> next.put(id, knownOrNew(address.consensus())));
+        byId.forEach((id, address) -> next.put(id, knownOrNew(address)));
         peers = next;
+        sockets.retainPeers(byId.values());
         membershipVersion = nextVersion;
     }
 
-    private Peer knownOrNew(String endpoint) {
+    private Peer knownOrNew(MemberEndpoints address) {
         return peers.values().stream()
-                .filter(peer -> peer.endpoint().equals(endpoint))
+                .filter(peer -> peer.address().equals(address))
                 .findFirst()
-                .orElseGet(() -> new Peer(endpoint, new FollowerProgress()));
+                .orElseGet(() -> new Peer(address, new FollowerProgress()));
     }
 
     /** Must be called in each duty cycle, or flow control would stall the consensus stream. */
@@ -105,16 +106,33 @@ public final class ReplicationMonitor {
     /** Sends the probes that are due, and returns the evidence so far. */
     public List<PeerProgress> update(long term, long logEnd) {
         long nowNs = clock.nanoTime();
+        if (peers().anyMatch(id -> probeSupport.apply(id) != ProbeSupport.NONE)) {
+            sockets.pollFailoverPorts();
+        }
         if (nowNs - probeDueNs >= 0) {
             probeDueNs = nowNs + PROBE_INTERVAL_NS;
-            peers().filter(echoesProbes)
-                    .forEach(peer -> sockets.probe(peers.get(peer).endpoint(), datagramLength));
+            peers().forEach(this::probe);
         }
-        return peers().mapToObj(peer -> new PeerProgress(
-                        peer,
-                        peers.get(peer).progress().update(term, logEnd, nowNs),
-                        sockets.echoNs(peers.get(peer).endpoint()).orElse(unconfirmedNs)))
-                .toList();
+        return peers().mapToObj(id -> progressOf(id, term, logEnd, nowNs)).toList();
+    }
+
+    private void probe(int id) {
+        ProbeSupport support = probeSupport.apply(id);
+        if (support != ProbeSupport.NONE) {
+            sockets.probe(peers.get(id).address().consensus(), datagramLength);
+        }
+        if (support == ProbeSupport.ALL_PORTS) {
+            sockets.probeFailoverPorts(peers.get(id).address(), datagramLength);
+        }
+    }
+
+    private PeerProgress progressOf(int id, long term, long logEnd, long nowNs) {
+        Peer peer = peers.get(id);
+        long echoNs = sockets.echoNs(peer.address().consensus()).orElse(unconfirmedNs);
+        long failoverEchoNs = probeSupport.apply(id) == ProbeSupport.ALL_PORTS
+                ? sockets.failoverEchoNs(peer.address()).orElse(unconfirmedNs)
+                : echoNs;
+        return new PeerProgress(id, peer.progress().update(term, logEnd, nowNs), echoNs, failoverEchoNs);
     }
 
     private IntStream peers() {

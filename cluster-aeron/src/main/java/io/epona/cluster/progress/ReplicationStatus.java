@@ -28,7 +28,11 @@ public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> ec
                 Map.of(),
                 peers.stream()
                         .filter(peer -> echoesProbes.test(peer.node()))
-                        .collect(Collectors.toMap(PeerProgress::node, peer -> ageMs(peer.echoNs(), nowNs))));
+                        .collect(Collectors.toMap(PeerProgress::node, peer -> echoAgeMs(peer, nowNs))));
+    }
+
+    private static long echoAgeMs(PeerProgress peer, long nowNs) {
+        return Math.max(ageMs(peer.echoNs(), nowNs), ageMs(peer.failoverEchoNs(), nowNs));
     }
 
     /** The leader's own lag is that of the slowest follower that a quorum needs, but no older than its term. */
@@ -37,8 +41,9 @@ public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> ec
         Map<Integer, Long> echoAgesMs = ofFollower(peers, echoesProbes, nowNs).echoAgesMs();
         Map<Integer, Long> lagsMs = new HashMap<>();
         for (PeerProgress peer : peers) {
-            lagsMs.put(
-                    peer.node(), Math.max(ageMs(peer.caughtUpNs(), nowNs), echoAgesMs.getOrDefault(peer.node(), 0L)));
+            // A silent failover port is no lag, since the present quorum works without it.
+            long echoAgeMs = echoesProbes.test(peer.node()) ? ageMs(peer.echoNs(), nowNs) : 0;
+            lagsMs.put(peer.node(), Math.max(ageMs(peer.caughtUpNs(), nowNs), echoAgeMs));
         }
         List<Long> ranked = withoutLearners(lagsMs).values().stream().sorted().toList();
         long quorumLagMs = ranked.get((ranked.size() - 1) / 2);

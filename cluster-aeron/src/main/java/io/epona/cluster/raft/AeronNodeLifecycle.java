@@ -14,6 +14,7 @@ import io.epona.cluster.log.RaftLogRoom.Pressure;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.AeronUdpSocketSelector;
 import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.progress.ReplicationMonitor;
 import io.epona.consensus.CorrectedContext;
 import io.epona.shaded.io.aeron.cluster.ClusterControl;
@@ -26,7 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.IntPredicate;
+import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
@@ -54,7 +55,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private final ClusterSocketFactory clusterSocketFactory;
     private final AeronErrorLogger errors;
     private final ClusterNodeCounters counters;
-    private final IntPredicate echoesProbes;
+    private final IntFunction<ProbeSupport> probeSupport;
     private final RaftCommittedEventQueue events;
     private final Runnable onChange;
     private final Consumer<BatchId> onCommitted;
@@ -98,7 +99,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             ClusterSocketFactory clusterSocketFactory,
             AeronErrorLogger errors,
             ClusterNodeCounters counters,
-            IntPredicate echoesProbes,
+            IntFunction<ProbeSupport> probeSupport,
             RaftLogStartupRepair.Recovered log,
             Runnable onChange,
             Consumer<BatchId> onCommitted)
@@ -108,7 +109,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
                 clusterSocketFactory,
                 errors,
                 counters,
-                echoesProbes,
+                probeSupport,
                 log,
                 onChange,
                 onCommitted,
@@ -120,7 +121,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             ClusterSocketFactory clusterSocketFactory,
             AeronErrorLogger errors,
             ClusterNodeCounters counters,
-            IntPredicate echoesProbes,
+            IntFunction<ProbeSupport> probeSupport,
             RaftLogStartupRepair.Recovered log,
             Runnable onChange,
             Consumer<BatchId> onCommitted,
@@ -136,7 +137,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         this.clusterSocketFactory = clusterSocketFactory;
         this.errors = errors;
         this.counters = counters;
-        this.echoesProbes = echoesProbes;
+        this.probeSupport = probeSupport;
         this.onChange = onChange;
         this.onCommitted = onCommitted;
         events = new RaftCommittedEventQueue(onChange);
@@ -206,7 +207,6 @@ public final class AeronNodeLifecycle implements AutoCloseable {
 
     void launch() throws IOException {
         wasVoter = settings.isVoter();
-        sockets.watchLogPort(settings.own().logPort());
         MediaDriver.Context driver =
                 sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
         receiver = new RaftCommitReceiver(
@@ -215,7 +215,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         client = agents.connect();
         archive = new RaftLogArchive(settings, agents, client, status.log());
 
-        replication = new ReplicationMonitor(client, module, settings, sockets, datagramLength, echoesProbes);
+        replication = new ReplicationMonitor(client, module, settings, sockets, datagramLength, probeSupport);
         IntSupplier consensus = agents.consensusCycle();
         loop.consensus.set(() -> {
             followMembership();

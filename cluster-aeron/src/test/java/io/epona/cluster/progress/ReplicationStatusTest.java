@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 
 class ReplicationStatusTest {
     private static final List<PeerProgress> PEERS = List.of(
-            new PeerProgress(1, ago(10), ago(20)),
-            new PeerProgress(2, ago(40), ago(30)),
-            new PeerProgress(3, ago(50), ago(9_000)),
-            new PeerProgress(4, ago(8_000), ago(60)));
+            new PeerProgress(1, ago(10), ago(20), ago(20)),
+            new PeerProgress(2, ago(40), ago(30), ago(30)),
+            new PeerProgress(3, ago(50), ago(9_000), ago(9_000)),
+            new PeerProgress(4, ago(8_000), ago(60), ago(60)));
 
     private static long ago(long ageMs) {
         return -TimeUnit.MILLISECONDS.toNanos(ageMs);

@@ -62,7 +62,8 @@ class MemberChangeSimulationTest {
         "LOG_PORT,false",
         "LOG_PORT,true",
         "ONE_MEMBER,false",
-        "ONE_MEMBER,true"
+        "ONE_MEMBER,true",
+        "LOG_PORT_OF_ONE_MEMBER,false"
     })
     @Full
     void shouldGiveNoVoteToAMachineBehindAFirewall(SimulatedFirewall.Rule rule, boolean isGrowth) throws Exception {

@@ -21,7 +21,9 @@ final class SimulatedFirewall {
         /** The machine can replay the log, but not join its live stream. */
         LOG_PORT,
         /** The machine can follow any leader but that member. */
-        ONE_MEMBER
+        ONE_MEMBER,
+        /** The machine can vote for that member, but not receive its log. */
+        LOG_PORT_OF_ONE_MEMBER
     }
 
     SimulatedFirewall(SimulatedCluster cluster) {
@@ -39,6 +41,7 @@ final class SimulatedFirewall {
                             case ALL_UDP -> true;
                             case LOG_PORT -> channel == LOG;
                             case ONE_MEMBER -> channel == CONSENSUS && other.id == member;
+                            case LOG_PORT_OF_ONE_MEMBER -> channel == LOG && other.id == member;
                         };
                 if (isBlocked) {
                     cluster.network().block(machine, other.id, channel);

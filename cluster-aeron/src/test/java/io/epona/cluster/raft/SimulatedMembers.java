@@ -235,7 +235,7 @@ final class SimulatedMembers {
             coverage.add("firewall");
             // Among more than three, a step may be taken while any one member is down.
             SimulatedFirewall.Rule rule = SimulatedFirewall.Rule.values()[
-                    random.nextInt(latest.members().size() == 3 ? 3 : 2)];
+                    random.nextInt(latest.members().size() == 3 ? 4 : 2)];
             firewall.close(learner.node.id, rule, stayingFollower(latest.target()));
         }
     }

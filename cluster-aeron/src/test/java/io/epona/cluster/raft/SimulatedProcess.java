@@ -6,6 +6,7 @@ import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.simulation.SimulatedHost;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
@@ -58,7 +59,9 @@ final class SimulatedProcess {
                             onUnreadableLog, cluster::nowNs, cause -> cluster.trace(node, "error " + cause)),
                     new ClusterNodeCounters(),
                     peer -> cluster.isMonitored()
-                            || settings.membership().current().isChanging(),
+                                    || settings.membership().current().isChanging()
+                            ? ProbeSupport.ALL_PORTS
+                            : ProbeSupport.NONE,
                     log,
                     onChange,
                     batchId -> {},

@@ -11,6 +11,7 @@ import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.progress.ProbeSupport;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
@@ -48,7 +49,7 @@ class UncorrectedAeronTest {
                     new ClusterSocketFactory(settings),
                     new AeronErrorLogger(() -> {}, System::nanoTime),
                     new ClusterNodeCounters(),
-                    peer -> false,
+                    peer -> ProbeSupport.NONE,
                     new RaftLogStartupRepair(directory).recover(BatchId.START, 0),
                     () -> {},
                     batchId -> {})) {

@@ -48,7 +48,7 @@ final class SimulatedSocket extends DatagramChannel {
             return null;
         }
         receivedLength -= datagram.content().length;
-        buffer.put(datagram.content());
+        buffer.put(datagram.content(), 0, Math.min(buffer.remaining(), datagram.content().length));
         return datagram.source();
     }
 

@@ -61,8 +61,8 @@ public record ClusterView(
      * @param alarm empty unless it keeps committed data that the quorum lacks; then the directory of that data
      * @param lagMs the time since it had last acknowledged all of the leader's log and answered a full-size datagram; for the
      *     leader, since a quorum had; 0 if that is not known
-     * @param echoAgesMs for each member that it probes, the time since that one answered a full-size datagram, as of its last
-     *     response
+     * @param echoAgesMs for each member that it probes, the time since that one answered a full-size datagram on each
+     *     probed port, as of its last response
      * @param reloadError why it cannot load a changed file, and so may not start again; empty if it can, or is unreachable
      */
     public record Member(

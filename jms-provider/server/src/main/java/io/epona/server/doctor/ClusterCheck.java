@@ -32,7 +32,7 @@ final class ClusterCheck {
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     private static final int EXPIRY_WARNING_DAYS = 14;
 
-    /** Port offsets on which a follower receives the Raft log. Their sockets cannot echo a probe. */
+    /** Port offsets on which a follower receives the Raft log. Earlier releases echo no probe on them. */
     private static final Set<Integer> UNPROBED_PORT_OFFSETS = Set.of(2, 3);
 
     private final Path root;

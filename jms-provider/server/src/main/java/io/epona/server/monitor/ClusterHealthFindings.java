@@ -66,13 +66,13 @@ public final class ClusterHealthFindings {
                 "Node " + member.node() + " " + state + ". " + FindingPhrases.sentence(remedy));
     }
 
-    /** Followers need the links between them only after a failover, so nothing else shows that one is broken. */
+    /** Members need most paths between them only after a failover, so nothing else shows that one is broken. */
     private static List<HealthFinding> ofLinks(ClusterView view) {
-        List<Member> followers = view.members().stream()
-                .filter(member -> member.role() == ClusterView.Role.FOLLOWER)
+        List<Member> healthy = view.members().stream()
+                .filter(member -> member.role().isHealthy())
                 .toList();
-        return followers.stream()
-                .flatMap(one -> followers.stream()
+        return healthy.stream()
+                .flatMap(one -> healthy.stream()
                         .filter(other -> one.node() < other.node() && !one.isConnectedTo(other))
                         .map(other -> brokenLink(one, other)))
                 .toList();
@@ -80,7 +80,7 @@ public final class ClusterHealthFindings {
 
     private static HealthFinding brokenLink(Member one, Member other) {
         String state = "cannot exchange full-size datagrams with node " + other.node() + ", so a failover may fail";
-        String remedy = "run epona doctor on both, and check the firewall and the MTU between them";
+        String remedy = "run epona doctor on both, and check the firewall and the MTU for all five UDP ports";
         return new HealthFinding(
                 subject(one),
                 state + ": address=" + one.address() + " other=" + other.address(),

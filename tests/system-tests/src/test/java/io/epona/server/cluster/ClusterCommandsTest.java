@@ -173,6 +173,17 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void shouldReportAPortOfTheLeaderThatAFollowerCannotReach() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            nodes.cluster().reportBlocked(2, 0);
+
+            CliRun status = CliRun.run("", "status", "--url", nodes.uri());
+
+            assertRun(status, 4, "node 0 cannot exchange full-size datagrams with node 2");
+        }
+    }
+
+    @Test
     void shouldReportAFollowersInvalidUsersFileAndNotLetItStop() throws Exception {
         Path users = directory.resolve("users");
         HttpBrokerFixture.addUser(users, "ops", "admin");
