@@ -5,9 +5,8 @@ import jakarta.resource.spi.UnavailableException;
 import jakarta.resource.spi.endpoint.MessageEndpointFactory;
 
 /**
- * Detects an undeployment that GlassFish or Payara has not reported. After a start with transaction recovery, they do
- * not deactivate a bean that has its adapter from the JVM option {@code com.sun.enterprise.connectors.inbound.ramid},
- * so it would keep taking messages.
+ * Detects an undeployment that GlassFish or Payara has not reported. Payara does not always deactivate a bean, for
+ * example one that it loaded at startup, which would then keep taking messages.
  */
 final class GlassFishUndeployment {
     /** The server does not translate this text. It has another for an exhausted pool. */
