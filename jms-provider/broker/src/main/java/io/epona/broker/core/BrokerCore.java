@@ -188,6 +188,7 @@ public final class BrokerCore {
      */
     public void start() {
         gracePeriod.start();
+        effects.versions().onServing(effects);
         activateFormat();
         site.ifPresent(SiteAgent::beforeCycle);
         site.ifPresent(agent -> dutyCycle.beforeEachFlush(agent::beforeFlush));

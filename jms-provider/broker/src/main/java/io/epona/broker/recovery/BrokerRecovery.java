@@ -82,6 +82,11 @@ public final class BrokerRecovery implements JournalRecoveryHandler {
         return state.site().acknowledgedPosition(logStart);
     }
 
+    /** Whether the journal was restored from a backup, and no broker has served it since. */
+    public boolean isNewlyRestored() {
+        return state.versions().isNewlyRestored();
+    }
+
     /** Whether a broker has ever written to the journal. */
     public boolean hasEffects() {
         return hasEffects;

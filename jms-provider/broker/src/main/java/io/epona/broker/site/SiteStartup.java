@@ -21,6 +21,7 @@ final class SiteStartup {
 
     private final boolean startsAsStandby;
     private final boolean isEmpty;
+    private final boolean isNewlyRestored;
     private final boolean isCluster;
     private final boolean isCompacted;
     private final long logLength;
@@ -59,6 +60,7 @@ final class SiteStartup {
             throws JournalOpenException {
         this.startsAsStandby = settings.startsAsStandby();
         this.isEmpty = !recovery.hasEffects();
+        this.isNewlyRestored = recovery.isNewlyRestored();
         this.isCluster = journal.isReplicated();
         this.isCompacted = journal.oldestPosition() > 0;
         this.logLength = journal.logLength();
@@ -133,8 +135,10 @@ final class SiteStartup {
             return Decision.SEED;
         }
         // A restored copy of a site's journal keeps its marks, and the start of its epoch.
-        boolean isNewToSites =
-                !isEmpty && store.lastMark().sequence() == 0 && store.epoch().startedMs() == 0;
+        boolean isNewToSites = !isEmpty
+                && !isNewlyRestored
+                && store.lastMark().sequence() == 0
+                && store.epoch().startedMs() == 0;
         return mayBeginDeployment() || isNewToSites && partner.hasBeenAsked() && !hasOtherClaimant
                 ? Decision.SERVE
                 : Decision.WAIT;

@@ -1,7 +1,6 @@
 package io.epona.tools.backup;
 
 import io.epona.broker.admin.backup.DataDirectoryLayout;
-import io.epona.broker.storage.site.SiteRole;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.FileSystemDirectory;
@@ -38,9 +37,7 @@ public final class DataDirectoryRestore {
             BackupReader reader = backup.open();
             requireSpace(journal, reader.length());
             BackupReader.Recovered restored = reader.copyTo(FileSystemDirectory.withPrivateFiles(journal));
-            if (restored.site().role() != SiteRole.NONE) {
-                CopiedSite.leaveDeployment(journal, restored.site());
-            }
+            CopiedSite.leaveDeployment(journal, restored.site());
             amendment.applyTo(journal);
             return restored.summary();
         });

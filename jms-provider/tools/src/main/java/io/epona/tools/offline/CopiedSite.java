@@ -1,5 +1,6 @@
 package io.epona.tools.offline;
 
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteEpoch;
 import io.epona.broker.storage.site.SiteMark;
@@ -18,18 +19,28 @@ import java.util.Optional;
 
 /** Decides the site's state in a copy of a journal that lacks some of the original's records, and so must not pass for it at the other site. */
 public final class CopiedSite {
+    /** A restore needs hardly more space than its backup. */
+    private static final int SEGMENT_LENGTH = 64 * 1024;
+
     private CopiedSite() {}
 
     /**
      * Takes a restored backup out of its deployment, whose standby and clients know a later state. Its marks stay, and those of a new deployment
-     * count on from them. Blocks.
+     * count on from them. A backup from before any deployment is only flagged, since the original may have got a standby later. Blocks.
      *
      * @param directory the directory of the segments
      */
     public static void leaveDeployment(Path directory, SiteState original) throws IOException {
-        try (BlockingJournalWriter writer =
-                BlockingJournalWriter.open(JournalConfig.builder(directory).build(), view -> {})) {
-            SiteStore.override(original.restored(), writer.journal());
+        JournalConfig config = JournalConfig.builder(directory)
+                .segmentLength(SEGMENT_LENGTH)
+                .spareSegments(0)
+                .build();
+        try (BlockingJournalWriter writer = BlockingJournalWriter.open(config, view -> {})) {
+            if (original.role() == SiteRole.NONE) {
+                EffectsSchemaVersions.flagAsRestored(writer.journal());
+            } else {
+                SiteStore.override(original.restored(), writer.journal());
+            }
             writer.sync();
         } catch (JournalOpenException | JournalFailedException e) {
             throw new IOException(e.getMessage(), e);

@@ -3,6 +3,7 @@ package io.epona.broker.storage.effect;
 import io.epona.broker.effects.FormatActivatedDecoder;
 import io.epona.broker.effects.FormatActivatedEncoder;
 import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.journal.Journal;
 import io.epona.protocol.Durability;
 import java.util.List;
 import java.util.function.Consumer;
@@ -59,8 +60,17 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version with the property for sticky message groups. */
     public static final int STICKY_GROUPS = 22;
 
+    /** The first version with the seal of a shard's shutdown, and the limit of what a primary has shipped. */
+    public static final int SITE_LOG_ENDS = 22;
+
+    /** These two are journaled as activations, which every release ignores below its active version. */
+    private static final int RESTORED = 0;
+
+    private static final int SERVED_SINCE_RESTORE = 1;
+
     private int active = BASELINE;
     private long recordedAt;
+    private boolean isNewlyRestored;
 
     /** Whether effects and fields with this {@code sinceVersion} may be written now. Once true, it stays true. */
     public boolean allows(int version) {
@@ -90,19 +100,51 @@ public final class EffectsSchemaVersions implements JournaledState {
         }
     }
 
+    /** Whether the journal was restored from a backup, and no broker has served it since. */
+    public boolean isNewlyRestored() {
+        return isNewlyRestored;
+    }
+
+    /** Flags a journal that no broker has open as {@linkplain #isNewlyRestored restored}. The release of its backup can still read it. */
+    public static void flagAsRestored(Journal journal) {
+        EffectsSchemaVersions versions = new EffectsSchemaVersions();
+        versions.active = EffectType.FORMAT_ACTIVATED.sinceVersion();
+        JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC, versions);
+        effects.open(journal);
+        write(RESTORED, effects);
+    }
+
+    /** Called when a broker starts to serve. */
+    public void onServing(JournalEffectWriter effects) {
+        if (isNewlyRestored) {
+            isNewlyRestored = false;
+            write(SERVED_SINCE_RESTORE, effects);
+        }
+    }
+
     private void write(JournalEffectWriter effects) {
+        write(active, effects);
+        if (isNewlyRestored) {
+            write(RESTORED, effects);
+        }
+    }
+
+    private static void write(int version, JournalEffectWriter effects) {
         MutableDirectBuffer buffer = effects.claim(
                 EffectType.FORMAT_ACTIVATED, MessageHeaderEncoder.ENCODED_LENGTH + FormatActivatedEncoder.BLOCK_LENGTH);
         new FormatActivatedEncoder()
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
-                .effectsVersion(active);
+                .effectsVersion(version);
         effects.commit();
     }
 
     /** Applies an activation during recovery. */
     public void restore(FormatActivatedDecoder effect, long position) {
         int version = effect.effectsVersion();
-        if (version >= active) {
+        if (version == RESTORED || version == SERVED_SINCE_RESTORE) {
+            isNewlyRestored = version == RESTORED;
+            active = Math.max(active, EffectType.FORMAT_ACTIVATED.sinceVersion());
+        } else if (version >= active) {
             active = version;
             recordedAt = position;
         }
