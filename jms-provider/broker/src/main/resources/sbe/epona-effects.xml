@@ -508,6 +508,8 @@
         <field name="indexed" id="7" type="uint8" />
         <!-- The writer's number if it is one of several shards; otherwise -1 -->
         <field name="shard" id="8" type="int8" />
+        <!-- Unless it is 0, the standby has been sent no mark with a higher sequence -->
+        <field name="shippedSequence" id="9" type="int64" sinceVersion="22" />
     </sbe:message>
     <!-- On a shard's standby: a fragment of the shipped records up to a mark. Only a checkpoint sets the position. -->
     <sbe:message name="LogSpooled" id="112" sinceVersion="21">

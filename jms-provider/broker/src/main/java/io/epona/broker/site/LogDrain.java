@@ -13,18 +13,25 @@ final class LogDrain {
     /** A cluster's clients wait for the next leader meanwhile, which ships the rest. */
     private static final long CLUSTER_TIMEOUT_MS = 2_000;
 
-    /** A standby that refuses connections, and has sent no request for this long, is down. */
-    private static final long STOPPED_MS = 500;
-
     private final SiteStore store;
+    private final SiteJournal siteJournal;
+    private final MarkWriter marks;
     private final PartnerSite partner;
     private final long timeoutMs;
     private boolean isOver;
 
-    LogDrain(SiteStore store, PartnerSite partner, boolean isCluster) {
+    LogDrain(SiteStore store, SiteJournal siteJournal, MarkWriter marks, PartnerSite partner, boolean isCluster) {
         this.store = store;
+        this.siteJournal = siteJournal;
+        this.marks = marks;
         this.partner = partner;
         this.timeoutMs = isCluster ? CLUSTER_TIMEOUT_MS : TIMEOUT_MS;
+    }
+
+    /** Ends the log with a durable mark. */
+    void markEnd() {
+        marks.writeLast();
+        siteJournal.sync();
     }
 
     /** @param refusal of the standby's last fetch */
@@ -32,18 +39,16 @@ final class LogDrain {
         long last = store.lastMark().sequence();
         if (isOver || store.role() != SiteRole.PRIMARY || partner.standbySequence(store.epoch()) == last) {
             isOver = true;
-        } else if (elapsedMs >= timeoutMs || refusal.exists() || !isFollowed()) {
+        } else if (elapsedMs >= timeoutMs || refusal.exists() || !partner.is(SiteRole.STANDBY) || partner.isAway()) {
             isOver = true;
+            marks.suspendShipping();
+            markEnd();
             LOGGER.warn(
                     "primary stops, and the standby has not confirmed the end of the log: mark={} standbyMark={} waitedMs={}",
                     last,
                     partner.status().mark().sequence(),
                     elapsedMs);
         }
-    }
-
-    private boolean isFollowed() {
-        return partner.is(SiteRole.STANDBY) && (partner.hasResponded() || partner.silentMs() < STOPPED_MS);
     }
 
     boolean isOver() {

@@ -2,6 +2,7 @@ package io.epona.broker.site;
 
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.MarkIndex;
+import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.Journal;
@@ -69,6 +70,7 @@ final class LogShipper {
 
     /** Takes a standby's acknowledgement, and returns the first chunk that it lacks. */
     LogChunk fetch(SiteRequest.Fetch fetch, SiteStatus standby, ShippedRecords records) throws SiteProblemException {
+        marks.resumeShipping();
         syncLastMark();
         seenAppended = journal.appendPosition();
         boolean isSeed = fetch.after().equals(MarkId.NONE);
@@ -138,18 +140,23 @@ final class LogShipper {
     private LogChunk read(SiteRequest.Fetch start, long position, long seedSequence, ShippedRecords records)
             throws SiteProblemException {
         records.clear();
-        long limit = siteJournal.durablePosition();
+        boolean mayShip = marks.mayShip(siteJournal.durablePosition());
+        long limit = mayShip ? siteJournal.durablePosition() : position;
         long length =
                 Math.min(MAX_CHUNK_LENGTH, MIN_CHUNK_LENGTH + RATE_FACTOR * (journal.appendPosition() - seenAppended));
         seenAppended = journal.appendPosition();
         JournalCursor reading =
                 cursor != null && cursor.position() == position ? cursor : journal.cursor(position, limit);
-        boolean hasNext = true;
+        boolean hasNext = mayShip;
         try {
             while (hasNext && reading.position() - position < length) {
                 hasNext = reading.next(view);
                 if (hasNext && SiteStore.isShipped(view.type())) {
                     records.add(view);
+                }
+                if (hasNext && view.type() == SiteMark.TYPE) {
+                    marks.onShipped(
+                            SiteMark.decode(view.buffer(), view.offset()).sequence());
                 }
             }
         } catch (JournalFailedException e) {

@@ -1,6 +1,7 @@
 package io.epona.broker.site;
 
 import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.MarkIndex;
@@ -14,6 +15,8 @@ import org.agrona.concurrent.EpochClock;
 /**
  * Writes the primary's marks. A mark joins the flush of the duty cycle that writes it, and needs no timer, since each request of the standby causes
  * a duty cycle. Confined to the journal's owner.
+ *
+ * <p>While the standby is away, shipping is <em>suspended</em>, and each mark names the last one that was shipped. The loss report rejects a higher one.
  */
 final class MarkWriter {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -42,6 +45,12 @@ final class MarkWriter {
      */
     private long afterDropSequence;
 
+    private long shippedSequence;
+    private boolean isSuspended;
+
+    /** The position of the mark that has ended the last suspension. */
+    private long resumedPosition = -1;
+
     MarkWriter(
             Journal journal,
             SiteStore store,
@@ -59,6 +68,39 @@ final class MarkWriter {
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.runId = runId;
+    }
+
+    /** Takes over from the last run, or from the last leader. */
+    void recover() {
+        shippedSequence = store.lastMark().maxStandbySequence();
+        isSuspended = store.lastMark().shippedSequence() != 0;
+    }
+
+    void onShipped(long sequence) {
+        shippedSequence = Math.max(shippedSequence, sequence);
+    }
+
+    /** Does nothing while all marks are shipped, so that an idle primary stays idle. */
+    void suspendShipping() {
+        if (!isSuspended
+                && shippedSequence > 0
+                && shippedSequence < store.lastMark().sequence()
+                && effects.versions().allows(EffectsSchemaVersions.SITE_LOG_ENDS)) {
+            isSuspended = true;
+            request();
+        }
+    }
+
+    void resumeShipping() {
+        if (isSuspended) {
+            isSuspended = false;
+            request();
+        }
+    }
+
+    /** Whether a crash could not undo the end of the last suspension. A full disk must not stop the replication, though. */
+    boolean mayShip(long durablePosition) {
+        return store.lastMark().shippedSequence() == 0 && resumedPosition < durablePosition || !hasRoom();
     }
 
     /** Requests a mark even if no effect is written, and returns its sequence. */
@@ -114,8 +156,12 @@ final class MarkWriter {
                         dropped,
                         progress.keptSequence(dropped),
                         isIndexed,
-                        ShardSite.numberOf(membership)),
+                        ShardSite.numberOf(membership),
+                        isSuspended ? shippedSequence : 0),
                 journal);
+        if (last.shippedSequence() != 0) {
+            resumedPosition = index.last().position();
+        }
         markedLength = effects.writtenLength();
         markedNs = nanoTime.getAsLong();
         progress.onMarked(index.last());

@@ -11,6 +11,9 @@ final class PartnerSite {
     /** A site counts as reachable for this long after it was heard. */
     static final long TIMEOUT_MS = 3_000;
 
+    /** A site that refuses connections, and has sent no request for this long, is down. */
+    private static final long STOPPED_MS = 500;
+
     /** A follower has left its cluster this long after its last notice. */
     private static final long NODE_STOP_NS = TimeUnit.SECONDS.toNanos(5);
 
@@ -131,6 +134,10 @@ final class PartnerSite {
 
     boolean isReachable() {
         return status.role() != SiteRole.NONE && silentMs() < TIMEOUT_MS;
+    }
+
+    boolean isAway() {
+        return !isReachable() || !hasResponded && silentMs() >= STOPPED_MS;
     }
 
     /** Whether it is reachable, and has this role. */

@@ -114,7 +114,7 @@ public final class SiteAgent {
         dialed = new DialedSite(store, shard, nanoTime);
         startup = new SiteStartup(settings, recovery, journal, store, partner, dialed);
         scrub = new StandbyScrub(journal, nanoTime);
-        drain = new LogDrain(store, partner, journal.isReplicated());
+        drain = new LogDrain(store, siteJournal, marks, partner, journal.isReplicated());
         diagnosis = new SiteDiagnosis(store, partner, progress, shard, startup, scrub);
         checks = new RoleChangeChecks(store, partner, dialed, diagnosis);
         checkedNs = nanoTime.getAsLong();
@@ -160,6 +160,7 @@ public final class SiteAgent {
             diagnosis.setStreamProblem(SiteProblem.NONE);
             shard.beforeServing(clock.time());
             progress.recover();
+            marks.recover();
         }
     }
 
@@ -239,6 +240,9 @@ public final class SiteAgent {
                     0));
         }
         if (role() == SiteRole.PRIMARY) {
+            if (partner.isAway()) {
+                marks.suspendShipping();
+            }
             marks.writeIfDue();
         }
         if (nanoTime.getAsLong() - checkedNs >= CHECK_INTERVAL_NS) {
@@ -262,6 +266,7 @@ public final class SiteAgent {
 
     /** Called once the core can write nothing more: in the phase {@link SitePhase#STOPPING}, or else for a graceful shutdown. */
     public void onCoreStopped() {
+        marks.resumeShipping();
         if (phase == SitePhase.SERVING) {
             beginDrain();
             return;
@@ -277,8 +282,7 @@ public final class SiteAgent {
     private void beginDrain() {
         if (role() == SiteRole.PRIMARY) {
             shard.onShutDown(clock.time());
-            marks.writeLast();
-            siteJournal.sync();
+            drain.markEnd();
         }
         transitionTo(SitePhase.DRAINING);
     }

@@ -113,6 +113,7 @@ public final class LossReportCommand implements Callable<Integer> {
                     others,
                     opened.stream().flatMap(each -> each.problem().stream()).toList(),
                     files,
+                    warning -> spec.commandLine().getErr().println("warning: " + warning),
                     InstantSource.system().millis());
             files.finish();
             Map<String, Object> counts = new LinkedHashMap<>(summary.toMap());

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /** The states of one broker or shard that a loss report compares. Not thread-safe. */
@@ -26,7 +27,8 @@ final class ComparedSites implements Closeable {
     private Map<Integer, MessageQueue> queuesAtEnd;
 
     /** Called once, before all other methods. Blocks. */
-    void read(LossReport.Journals journals, long nowMs) throws IOException, JournalOpenException {
+    void read(LossReport.Journals journals, Consumer<String> warnings, long nowMs)
+            throws IOException, JournalOpenException {
         oldSite = new SiteLog(journals.oldSite());
         oldSite.survey();
         if (journals.newSite() != null) {
@@ -36,7 +38,7 @@ final class ComparedSites implements Closeable {
                 throw newSite.failure("the new site's journal is damaged, see epona journal verify", "");
             }
         }
-        mark = PromotionMark.find(oldSite, newSite, journals.mark());
+        mark = PromotionMark.find(oldSite, newSite, journals.mark(), warnings);
         oldSite.read(atEnd::onRecord);
         if (atEnd.unknownCount() > 0) {
             throw oldSite.failure("journal was written by a newer version", " unknownRecords=" + atEnd.unknownCount());

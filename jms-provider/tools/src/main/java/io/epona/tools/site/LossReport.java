@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
@@ -97,9 +98,15 @@ public final class LossReport {
      *
      * @param otherShards only to follow the messages that were handed over
      * @param gaps the known reasons why a journal may be incomplete
+     * @param warnings learns of each given mark that the journals can neither prove nor rule out
      */
     public static Summary write(
-            Journals journals, List<Journals> otherShards, List<String> gaps, Output output, long nowMs)
+            Journals journals,
+            List<Journals> otherShards,
+            List<String> gaps,
+            Output output,
+            Consumer<String> warnings,
+            long nowMs)
             throws IOException, JournalOpenException {
         List<ComparedSites> shards = new ArrayList<>();
         try {
@@ -107,7 +114,7 @@ public final class LossReport {
                     Stream.concat(Stream.of(journals), otherShards.stream()).toList()) {
                 ComparedSites shard = new ComparedSites();
                 shards.add(shard);
-                shard.read(each, nowMs);
+                shard.read(each, warnings, nowMs);
             }
             LossReport report = new LossReport(shards.get(0), shards.subList(1, shards.size()), output, nowMs);
             report.lost.findArrived(shards);

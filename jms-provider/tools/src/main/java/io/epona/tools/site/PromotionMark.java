@@ -5,6 +5,7 @@ import io.epona.broker.storage.site.SiteEpoch;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import java.io.IOException;
+import java.util.function.Consumer;
 
 /** Finds the mark at which two sites have diverged, and rejects journals whose comparison would be wrong. */
 final class PromotionMark {
@@ -16,8 +17,9 @@ final class PromotionMark {
     /**
      * @param newSite null if its journal is not available
      * @param sequence as the operator gives it, or 0
+     * @param warnings learns of a given sequence that may be too high
      */
-    static MarkId find(SiteLog oldSite, SiteLog newSite, long sequence) throws IOException {
+    static MarkId find(SiteLog oldSite, SiteLog newSite, long sequence, Consumer<String> warnings) throws IOException {
         SiteState state = oldSite.state();
         if (state.role() != SiteRole.PRIMARY && state.role() != SiteRole.FENCED) {
             throw oldSite.failure(
@@ -45,7 +47,7 @@ final class PromotionMark {
         boolean knowsMark = newSite != null && newSite.state().epoch().supersedes(oldSite.servedEpoch());
         MarkId mark = state.role() == SiteRole.FENCED
                 ? recorded(oldSite, state.epoch())
-                : knowsMark ? recorded(oldSite, newSite.state().epoch()) : given(oldSite, newSite, sequence);
+                : knowsMark ? recorded(oldSite, newSite.state().epoch()) : given(oldSite, sequence);
         if (sequence != 0 && sequence != mark.sequence()) {
             throw oldSite.failure("the promotion was at another mark, omit --mark", " mark=" + mark.sequence());
         } else if (mark.sequence() > oldSite.lastMark().sequence()) {
@@ -53,6 +55,8 @@ final class PromotionMark {
                     "the journal ends before the mark; check the mark, and in a cluster use the last leader's directory",
                     " mark=" + mark.sequence() + " lastMark="
                             + oldSite.lastMark().sequence());
+        } else if (mark.runId() == ANY_RUN) {
+            checkRange(oldSite, newSite, mark.sequence(), warnings);
         }
         return mark;
     }
@@ -67,7 +71,7 @@ final class PromotionMark {
         return later.forced().mark();
     }
 
-    private static MarkId given(SiteLog oldSite, SiteLog newSite, long sequence) throws IOException {
+    private static MarkId given(SiteLog oldSite, long sequence) throws IOException {
         if (sequence == 0) {
             throw oldSite.failure(
                     "this site has not met the new primary; give --mark with the forcedMark of epona site status there, or DIR=N for --other-shard",
@@ -77,15 +81,29 @@ final class PromotionMark {
                     "this site has served since that promotion; name the former primary's directory",
                     " mark=" + sequence);
         }
+        return new MarkId(sequence, ANY_RUN);
+    }
+
+    private static void checkRange(SiteLog oldSite, SiteLog newSite, long sequence, Consumer<String> warnings)
+            throws IOException {
         // A copy of the standby is better evidence than its acknowledgements, since it may run on an older snapshot.
         long reached = newSite == null
                 ? oldSite.lastMark().acknowledgedSequence()
                 : newSite.lastMark().sequence();
+        long shipped = Math.max(reached, oldSite.lastMark().maxStandbySequence());
         if (sequence < reached) {
             throw oldSite.failure(
                     "the standby had got beyond this mark; give this shard's forcedMark, or --new-site",
                     " mark=" + sequence + " standbyMark=" + reached);
+        } else if (sequence > shipped) {
+            throw oldSite.failure(
+                    "the standby was never sent this mark; give this shard's forcedMark, or --new-site",
+                    " mark=" + sequence + " shippedMark=" + shipped);
+        } else if (sequence > reached) {
+            warnings.accept(oldSite.describe(
+                    "the old site cannot prove that the standby has got this mark, and the report lacks messages if it"
+                            + " has not; compare it with this shard's forcedMark, or give --new-site",
+                    " mark=" + sequence + " standbyMark=" + reached + " shippedMark=" + shipped));
         }
-        return new MarkId(sequence, ANY_RUN);
     }
 }

@@ -118,7 +118,11 @@ final class SiteLog implements Closeable {
 
     /** @param values empty, or key=value pairs that each follow a space */
     IOException failure(String problem, String values) {
-        return new IOException(problem + ":" + values + " directory=" + directory);
+        return new IOException(describe(problem, values));
+    }
+
+    String describe(String problem, String values) {
+        return problem + ":" + values + " directory=" + directory;
     }
 
     SiteState state() {

@@ -127,6 +127,7 @@ class HandoverLossReportTest {
                 List.of(new LossReport.Journals(other, null, mark.mark())),
                 List.of(),
                 new Discarded(),
+                warning -> {},
                 NOW_MS);
     }
 

@@ -57,7 +57,8 @@ public final class LogSpool {
         for (int offset = start; offset < end; offset += maxLength) {
             int length = Math.min(maxLength, end - offset);
             DirectBuffer effect = encode(mark.id(), mark.shard(), 0, records, offset, length);
-            add(mark.id(), mark.shard(), SiteStore.append(TYPE, effect, offset + length == end, journal));
+            long position = SiteStore.append(TYPE, SiteStore.SINCE_VERSION, effect, offset + length == end, journal);
+            add(mark.id(), mark.shard(), position);
         }
     }
 

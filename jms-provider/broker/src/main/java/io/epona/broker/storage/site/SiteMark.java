@@ -15,9 +15,16 @@ import org.agrona.DirectBuffer;
  * @param acknowledgedSequence the mark from which the primary keeps the log for its standby; 0 for none
  * @param isIndexed whether it has an entry in the {@link MarkIndex}
  * @param shard the primary's number if it is one of several shards; otherwise {@link #NO_SHARD}
+ * @param shippedSequence if the primary ships nothing until a later mark, the highest that it may have shipped; otherwise 0
  */
 public record SiteMark(
-        MarkId id, long timeMs, long droppedSequence, long acknowledgedSequence, boolean isIndexed, int shard) {
+        MarkId id,
+        long timeMs,
+        long droppedSequence,
+        long acknowledgedSequence,
+        boolean isIndexed,
+        int shard,
+        long shippedSequence) {
     public static final int NO_SHARD = -1;
 
     /** Before all marks. */
@@ -25,6 +32,17 @@ public record SiteMark(
 
     /** The record type. */
     public static final int TYPE = SiteMarkedEncoder.TEMPLATE_ID;
+
+    /** A mark that sets no limit to what has been shipped. */
+    public SiteMark(
+            MarkId id, long timeMs, long droppedSequence, long acknowledgedSequence, boolean isIndexed, int shard) {
+        this(id, timeMs, droppedSequence, acknowledgedSequence, isIndexed, shard, 0);
+    }
+
+    /** If this is the primary's last mark, the highest sequence that its standby can have. */
+    public long maxStandbySequence() {
+        return shippedSequence == 0 ? sequence() : shippedSequence;
+    }
 
     public long sequence() {
         return id.sequence();
@@ -42,7 +60,8 @@ public record SiteMark(
                 effect.droppedSequence(),
                 effect.acknowledgedSequence(),
                 effect.indexed() == 1,
-                effect.shard());
+                effect.shard(),
+                Math.max(0, effect.shippedSequence()));
     }
 
     /** @param position in a checkpoint, that of the mark's record; otherwise 0 */
@@ -56,6 +75,7 @@ public record SiteMark(
                 .timeMs(timeMs)
                 .droppedSequence(droppedSequence)
                 .acknowledgedSequence(acknowledgedSequence)
+                .shippedSequence(shippedSequence)
                 .position(position)
                 .shard((byte) shard)
                 .indexed((short) (isIndexed ? 1 : 0));

@@ -6,6 +6,7 @@ import io.epona.broker.effects.ShardCutSetDecoder;
 import io.epona.broker.effects.SiteMarkedDecoder;
 import io.epona.broker.effects.SiteStateSetDecoder;
 import io.epona.broker.storage.effect.EffectType;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
@@ -162,17 +163,18 @@ public final class SiteStore implements JournaledState {
 
     /** Appends the next mark. No group may be open. */
     public void append(SiteMark mark, Journal journal) {
-        marks.add(mark, append(SiteMark.TYPE, mark.encode(0), journal));
+        int version = mark.shippedSequence() == 0 ? SINCE_VERSION : EffectsSchemaVersions.SITE_LOG_ENDS;
+        marks.add(mark, append(SiteMark.TYPE, version, mark.encode(0), true, journal));
     }
 
     private static long append(int type, DirectBuffer effect, Journal journal) {
-        return append(type, effect, true, journal);
+        return append(type, SINCE_VERSION, effect, true, journal);
     }
 
-    static long append(int type, DirectBuffer effect, boolean endsGroup, Journal journal) {
-        MutableDirectBuffer record = journal.claim(type, SINCE_VERSION, effect.capacity());
+    static long append(int type, int version, DirectBuffer effect, boolean endsGroup, Journal journal) {
+        MutableDirectBuffer record = journal.claim(type, version, effect.capacity());
         record.putBytes(journal.claimOffset(), effect, 0, effect.capacity());
-        new MessageHeaderEncoder().wrap(record, journal.claimOffset()).version(SINCE_VERSION);
+        new MessageHeaderEncoder().wrap(record, journal.claimOffset()).version(version);
         return journal.commit(endsGroup);
     }
 
