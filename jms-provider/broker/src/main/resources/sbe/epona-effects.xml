@@ -522,7 +522,10 @@
     <!-- The cut up to which this site applies a shard's log, and the unfinished change of all shards' roles. -->
     <sbe:message name="ShardCutSet" id="113" sinceVersion="21">
         <field name="change" id="1" type="uint8" />
+        <field name="sealedMs" id="4" type="int64" sinceVersion="22" />
+        <field name="exposedMs" id="5" type="int64" sinceVersion="22" />
         <data name="cut" id="2" type="shortText" />
         <data name="promotion" id="3" type="shortText" />
+        <data name="seal" id="6" type="shortText" sinceVersion="22" />
     </sbe:message>
 </sbe:messageSchema>

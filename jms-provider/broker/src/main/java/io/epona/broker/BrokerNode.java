@@ -8,6 +8,7 @@ import io.epona.broker.replica.Place;
 import io.epona.broker.security.reload.FollowerAccessControl;
 import io.epona.broker.security.reload.ReloadErrorMonitor;
 import io.epona.broker.site.LocalSite;
+import io.epona.broker.site.NodeStop;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.site.link.SiteLink;
 import io.epona.broker.users.Users;
@@ -309,9 +310,18 @@ public final class BrokerNode implements AutoCloseable {
 
     private void linger(LocalSite local) {
         try {
-            end.await(local.beginLinger(), TimeUnit.MILLISECONDS);
+            Supplier<NodeStop> notice = () -> view().map(BrokerNode::stopOf).orElse(NodeStop.UNKNOWN_NODE);
+            end.await(local.beginLinger(notice), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    private static NodeStop stopOf(ClusterView view) {
+        long reachable = view.members().stream()
+                .filter(member -> member.role() != ClusterView.Role.UNREACHABLE)
+                .mapToLong(member -> 1L << member.node())
+                .sum();
+        return new NodeStop(1L << view.node(), reachable, view.quorum());
     }
 }

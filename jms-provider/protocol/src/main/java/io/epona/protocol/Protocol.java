@@ -123,6 +123,9 @@ public final class Protocol {
     /** The first version in which an imported message can name its subscriptions, and bypass routes. */
     public static final int IMPORT_TARGETS_VERSION = 28;
 
+    /** The first version whose clients tell all shards that one of them serves beyond the seal of its shutdown. */
+    public static final int SEAL_TOKEN_VERSION = 28;
+
     /** The most messages that {@code StartFetch} lists as cached. */
     public static final int MAX_CACHED_COUNT = 1024;
 

@@ -23,6 +23,7 @@ import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.reserve.DiskReserve;
+import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.users.ReloadOrigin;
 import io.epona.broker.users.Users;
 import io.epona.journal.Journal;
@@ -74,6 +75,7 @@ public final class BrokerCore {
     private final LongFunction<JournalCorruptionScanner> scrubberFactory;
     private final SupervisedShard supervisedShard;
     private final Optional<SiteAgent> site;
+    private final SiteStore siteStore;
     private IntSupplier commonVersion = () -> EffectsSchemaVersions.SUPPORTED;
 
     /**
@@ -95,6 +97,7 @@ public final class BrokerCore {
         CoreComponents components = new CoreComponents(recovered, loop);
         isDurable = recovered.settings.isDurable();
         site = recovered.site();
+        siteStore = recovered.state.site();
         journal = components.journal;
         indexedJournal = components.indexedJournal;
         effects = components.effects;
@@ -202,6 +205,16 @@ public final class BrokerCore {
     /** Accepts a socket and returns the handler for its frames. */
     public ClientSocketHandler accept(ClientSocket socket) {
         return acceptor.accept(socket);
+    }
+
+    /** Whether this shard's standby may still take its last shutdown for the end of its log, which clients must pass on. */
+    public boolean isBeyondSeal() {
+        return siteStore.cutState().seal().exists();
+    }
+
+    /** Called for the input of a client that is too old to pass that on. */
+    public void onExposed() {
+        site.ifPresent(agent -> agent.cuts().onExposed());
     }
 
     /** Ends a duty cycle: flushes effects to the journal, and sends messages and responses to clients. */

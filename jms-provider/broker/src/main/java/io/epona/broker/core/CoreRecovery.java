@@ -87,6 +87,10 @@ public final class CoreRecovery {
                     "this primary runs without its site settings, so it is neither replicated nor fenced: epoch={}",
                     siteState.epoch().number());
             state.site().setMarkWriter(() -> state.site().continueMarks(clock.time(), journal));
+            if (state.site().endsAtSeal()) {
+                // The next run must not assume that the shard has been down since.
+                state.site().continueMarks(clock.time(), journal);
+            }
         }
         handler.finish(clock.time());
         state.numbers().skipIfClockWentBack();

@@ -20,6 +20,9 @@ public final class LocalSite implements AutoCloseable {
     /** The time that a leader usually needs to stop its core or to hear of a stopping follower, and to have a mark committed. */
     private static final long LINGER_MS = 1_000;
 
+    /** A shard's leader may have to do both. */
+    private static final long SHARD_LINGER_MS = 2 * LINGER_MS;
+
     private final SiteSettings settings;
     private final long scrubRate;
     private final SiteDirectory directory;
@@ -39,6 +42,8 @@ public final class LocalSite implements AutoCloseable {
     /** Whether the last attempt has found a standby. */
     private volatile boolean hasStandby;
 
+    private volatile boolean isShard;
+    private volatile Supplier<NodeStop> notice = () -> NodeStop.NONE;
     private volatile boolean isLingering;
     private boolean isClosed;
 
@@ -140,10 +145,12 @@ public final class LocalSite implements AutoCloseable {
      * Returns for how many milliseconds a node that is being stopped should stay in its cluster, because the leader needs its followers to commit
      * the mark that ends its log. Meanwhile the node announces its stop, and runs no agent if it is elected.
      */
-    public synchronized long beginLinger() {
+    public synchronized long beginLinger(Supplier<NodeStop> stop) {
+        notice = stop;
         isLingering = hasStandby && runner == null;
         isClosed |= isLingering;
-        return isLingering ? LINGER_MS : 0;
+        long lingerMs = isShard ? SHARD_LINGER_MS : LINGER_MS;
+        return isLingering ? lingerMs : 0;
     }
 
     public boolean isLingering() {
@@ -152,7 +159,8 @@ public final class LocalSite implements AutoCloseable {
 
     /** See {@link SiteAgent#nextRequest}. */
     public SiteRequest nextRequest() {
-        return query(SiteAgent::nextRequest).orElse(isLingering ? SiteRequest.NODE_STOPPING : SiteRequest.STATUS);
+        return query(SiteAgent::nextRequest)
+                .orElseGet(() -> isLingering ? SiteRequest.of(notice.get()) : SiteRequest.STATUS);
     }
 
     /** See {@link SiteAgent#onResponse}. Blocks while the disk is behind. */
@@ -160,6 +168,7 @@ public final class LocalSite implements AutoCloseable {
         SiteResponse withoutRecords = new SiteResponse(response.status(), Optional.empty(), SiteProblem.NONE);
         lastAttempt = agent -> agent.onResponse(withoutRecords);
         hasStandby = response.status().role() == SiteRole.STANDBY;
+        isShard = response.status().shard().exists();
         run(agent -> agent.onResponse(response));
     }
 

@@ -6,12 +6,15 @@ import io.epona.logging.AsyncLogger;
 
 /** Decides for how long a primary that is shutting down ships the end of its log. Confined to the journal's owner. */
 final class LogDrain {
-    static final long TIMEOUT_MS = 20_000;
+    private static final long TIMEOUT_MS = 20_000;
 
     private static final AsyncLogger LOGGER = AsyncLogger.of(LogDrain.class);
 
     /** A cluster's clients wait for the next leader meanwhile, which ships the rest. */
     private static final long CLUSTER_TIMEOUT_MS = 2_000;
+
+    /** A leader that is elected before the stopping followers have left would revoke the seal. */
+    private static final long QUORUM_LOSS_MS = 5_000;
 
     private final SiteStore store;
     private final SiteJournal siteJournal;
@@ -19,6 +22,7 @@ final class LogDrain {
     private final PartnerSite partner;
     private final long timeoutMs;
     private boolean isOver;
+    private boolean isBeforeQuorumLoss;
 
     LogDrain(SiteStore store, SiteJournal siteJournal, MarkWriter marks, PartnerSite partner, boolean isCluster) {
         this.store = store;
@@ -51,7 +55,23 @@ final class LogDrain {
         }
     }
 
+    /** Prepares the drain of a leader that is not stopping itself, but could not commit its {@link ShutdownSeal} later. */
+    void beforeQuorumLoss() {
+        LOGGER.info("leader stops serving and ships the end of its log, the nodes of its quorum are shutting down");
+        isBeforeQuorumLoss = true;
+    }
+
+    boolean isBeforeQuorumLoss() {
+        return isBeforeQuorumLoss;
+    }
+
+    /** Whether such a leader has waited long enough, and must step down in case the quorum has survived. */
+    boolean mustRestart(long elapsedMs) {
+        return isBeforeQuorumLoss && elapsedMs >= QUORUM_LOSS_MS;
+    }
+
+    /** Whether a node that is shutting down may exit. */
     boolean isOver() {
-        return isOver;
+        return isOver && !isBeforeQuorumLoss;
     }
 }

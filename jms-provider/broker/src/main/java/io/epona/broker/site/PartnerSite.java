@@ -3,6 +3,8 @@ package io.epona.broker.site;
 import io.epona.broker.storage.site.SiteEpoch;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -15,10 +17,17 @@ final class PartnerSite {
     private static final long STOPPED_MS = 500;
 
     /** A follower has left its cluster this long after its last notice. */
-    private static final long NODE_STOP_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long NODE_STOP_NS = TimeUnit.SECONDS.toNanos(8);
+
+    /** By then the other followers find it unreachable, and it has not started again. */
+    private static final long NOTICE_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** By the bit of each node, the time of its last notice. */
+    private final Map<Long, Long> noticeNs = new HashMap<>();
 
     private final LongSupplier nanoTime;
     private SiteStatus status = SiteStatus.UNKNOWN;
+    private NodeStop lastNotice = NodeStop.NONE;
     private long heardNs;
     private long nodeStoppedNs;
 
@@ -77,9 +86,18 @@ final class PartnerSite {
     }
 
     void onRequest(SiteRequest request) {
-        if (request.isNodeStopping()) {
+        if (request.stop().exists()) {
+            lastNotice = request.stop();
+            noticeNs.put(Long.lowestOneBit(lastNotice.stopping()), nanoTime.getAsLong());
             nodeStoppedNs = nanoTime.getAsLong() + NODE_STOP_NS;
         }
+    }
+
+    /** On a standby, the recent notices as one. Followers that stop together do not know of each other. */
+    NodeStop nodeStop() {
+        noticeNs.values().removeIf(timeNs -> nanoTime.getAsLong() - timeNs > NOTICE_NS);
+        long stopping = noticeNs.keySet().stream().mapToLong(Long::longValue).sum();
+        return new NodeStop(stopping, lastNotice.reachable(), lastNotice.quorum());
     }
 
     /** Whether the primary site may be about to lose its quorum. */

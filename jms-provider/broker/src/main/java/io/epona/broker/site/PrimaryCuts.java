@@ -2,6 +2,7 @@ package io.epona.broker.site;
 
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
@@ -33,6 +34,8 @@ public final class PrimaryCuts {
     /** It need not be durable: a standby that misses it gets the next. */
     private ShardCut released = ShardCut.NONE;
 
+    private boolean isExposed;
+
     PrimaryCuts(BrokerState state, MarkWriter marks, PartnerSite partner, long runId) {
         this.store = state.site();
         this.membership = state.shards();
@@ -63,9 +66,32 @@ public final class PrimaryCuts {
     /** Whether a shutdown can end with a {@link ShutdownSeal}. A start could not revoke it over a link that is broken. */
     boolean maySealShutdown() {
         return isReady()
+                && mayJournalSeal()
                 && partner.hasResponded()
                 && Integer.bitCount(membership.map().shards()) > 1
                 && ShardSets.contains(membership.map().shards(), membership.shard());
+    }
+
+    boolean mayJournalSeal() {
+        return effects.versions().allows(EffectsSchemaVersions.SITE_LOG_ENDS);
+    }
+
+    /** Notes that a client's frames may depend on what another shard has done beyond its {@link ShutdownSeal}. */
+    public void onExposed() {
+        isExposed = true;
+    }
+
+    /** Whether the shard has been exposed since the last call. */
+    boolean takeExposure() {
+        boolean wasExposed = isExposed;
+        isExposed = false;
+        return wasExposed;
+    }
+
+    /** This shard's part of a cut at the mark that it writes next, without branches. */
+    ShardCut atNextMark() {
+        long sequence = store.lastMark().sequence() + 1;
+        return ShardCut.of(membership.map().shards(), store.state().cutPart(membership.shard(), sequence));
     }
 
     /** Writes the last mark, and returns its contribution. The first cut of a run fences the XA branches that a restart had lost. */

@@ -163,16 +163,6 @@ final class ShardSite {
         }
     }
 
-    /** Ends the log with a {@link ShutdownSeal}, if it can. The next start finds the cut, which is durable before the mark is shipped. */
-    void onShutDown(long nowMs) {
-        if (primary.maySealShutdown()) {
-            ShardCut.Part part =
-                    store.state().cutPart(number(), store.lastMark().sequence() + 1);
-            write(ShardCut.of(membership.map().shards(), part), change());
-            seal = primary.sealShutdown(nowMs);
-        }
-    }
-
     /** After the switchover, this site is a standby at that cut. */
     void release(ShardCut cut, SitePhase phase) throws RequestRejectedException {
         requireSealedAt(cut, phase);
@@ -224,6 +214,16 @@ final class ShardSite {
                 "standby is not frozen at this cut");
     }
 
+    /** Called just before a promotion, which discards the spool. */
+    void logDiscardedRecords() {
+        if (!store.spool().isEmpty()) {
+            LOGGER.warn(
+                    "promotion discards the records after the cut, take the old site's loss report: forcedMark={} receivedMark={}",
+                    store.lastMark().sequence(),
+                    store.storedMark().sequence());
+        }
+    }
+
     /** The XIDs of the prepared branches that a promotion keeps. */
     List<String> branchesInDoubt() {
         return branches.all().stream()
@@ -245,6 +245,7 @@ final class ShardSite {
         } else {
             write(ShardCut.NONE, change());
         }
+        shutdownSeal.beforeServing();
         membership
                 .supervised()
                 .onSiteServing(
@@ -265,7 +266,8 @@ final class ShardSite {
             // A shard that is not promoted still has the latest map.
             mapVersion = cut.parts().size() < map.addresses().size() ? Long.MAX_VALUE : mapVersion;
         }
-        write(new CutState(ShardCut.NONE, CutState.Change.NONE, new ShardPromotion(mapVersion, cut)));
+        ShardPromotion promotion = new ShardPromotion(mapVersion, cut);
+        write(new CutState(ShardCut.NONE, CutState.Change.NONE, promotion, CutState.Seal.NONE));
     }
 
     /** Otherwise a transaction manager that has logged the commit since the cut would commit only this shard's part. */
@@ -299,15 +301,17 @@ final class ShardSite {
         }
         int shards = membership.map() == null ? 0 : membership.map().shards();
         CutState durable = siteJournal.durableCutState();
-        return siteJournal.durableState().role() == SiteRole.PRIMARY
-                ? new ShardSiteStatus(number(), shards, primary.stored(), primary.released(), seal, durable.change())
-                : new ShardSiteStatus(
-                        number(),
-                        shards,
-                        siteJournal.durableStoredMark(),
-                        durable.cut(),
-                        shutdownSeal.ofPrimary(siteJournal.durableStoredMark()),
-                        durable.change());
+        boolean isPrimary = siteJournal.durableState().role() == SiteRole.PRIMARY;
+        CutState.Seal shutdown = shutdownSeal.durable();
+        return new ShardSiteStatus(
+                number(),
+                shards,
+                isPrimary ? primary.stored() : siteJournal.durableStoredMark(),
+                isPrimary ? primary.released() : durable.cut(),
+                isPrimary && !shutdown.exists() ? seal : shutdown.cut(),
+                durable.change(),
+                shutdownSeal.ageMs(shutdown.timeMs()),
+                shutdownSeal.ageMs(shutdown.exposedMs()));
     }
 
     SiteProblem unfinishedChange(SitePhase phase) {

@@ -72,6 +72,7 @@ public enum ShardStep {
             case PROMOTE -> {
                 agent.checks().checkPromotion(agent.phase(), shard.isFrozen());
                 shard.requireFrozenAt(cut);
+                shard.logDiscardedRecords();
                 agent.forcePromotion();
             }
             case CANCEL -> shard.cancel();

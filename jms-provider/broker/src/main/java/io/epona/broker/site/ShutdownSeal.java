@@ -1,77 +1,176 @@
 package io.epona.broker.site;
 
-import io.epona.broker.storage.site.MarkId;
+import io.epona.broker.storage.site.CutState.Seal;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.protocol.shard.ShardCut;
 import java.util.Collection;
 import java.util.List;
-import java.util.LongSummaryStatistics;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The last mark of a shard that has shut down gracefully. Those of all shards are a cut, provided that none has served again before all had stopped.
+ * The last mark of a shard that has shut down gracefully. Those of all shards are a cut, unless one shard has served beyond its seal, and has affected
+ * another before that one's seal. Both sites journal it. Confined to the journal's owner.
  *
- * <p>A standby keeps the seal only as part of its primary's last status, so any later status revokes it. A primary that restarts without reaching
- * its standby cannot revoke it. It waits instead, until no new seal of another shard would be joined with its own. Confined to the journal's owner.
+ * <p>A primary that starts again revokes the seal at its standby before it serves. If it cannot reach the standby, it first waits for a while, and then
+ * tells its clients, which pass that on to the other shards. A shard is <em>exposed</em> when it hears so, or could have missed it. Seals are joined
+ * only if no shard was exposed after another's wait could have ended.
  */
 public final class ShutdownSeal {
-    /** Seals are joined only if their primaries were last heard within this time of each other. */
+    /** An exposure within this time of the first seal is harmless. */
     private static final long MAX_SPREAD_MS = 60_000;
 
-    /** Allows for a drain between the seal and the last status, and for the delay of messages. */
-    private static final long HOLD_MS = MAX_SPREAD_MS + LogDrain.TIMEOUT_MS + 10_000;
+    /** Allows for the delay of messages, and for clocks that are adjusted. */
+    private static final long HOLD_MS = MAX_SPREAD_MS + 30_000;
+
+    /** A longer text might not fit into one record with a cut, so the standby keeps it only in memory. */
+    private static final int MAX_JOURNALED_LENGTH = 16_000;
 
     private final SiteStore store;
-    private final PartnerSite partner;
+    private final SiteJournal siteJournal;
+    private final PrimaryCuts cuts;
     private final EpochClock clock;
+
+    /** On a primary the seal that this run has written; on a standby the last that it has heard of. */
+    private Seal known;
+
+    /** On a standby, the last mark at which the primary has been heard running. */
+    private long revokedSequence;
+
+    private long exposedMs;
 
     /** A response before the first request is one that the node has got without an agent. */
     private boolean hasSentStatus;
 
     private boolean isRevoked;
 
-    ShutdownSeal(SiteStore store, PartnerSite partner, EpochClock clock) {
+    ShutdownSeal(SiteStore store, SiteJournal siteJournal, PrimaryCuts cuts, EpochClock clock) {
         this.store = store;
-        this.partner = partner;
+        this.siteJournal = siteJournal;
+        this.cuts = cuts;
         this.clock = clock;
+        known = store.role() == SiteRole.STANDBY ? journaled() : Seal.NONE;
     }
 
     /** The cut of the seals that these standbys report; {@link ShardCut#NONE} unless it is safe and has all shards. */
     public static ShardCut join(Collection<SiteStatus> standbys) {
-        List<SiteStatus> sealed = standbys.stream()
-                .filter(status -> status.role() == SiteRole.STANDBY
-                        && status.canReach(status.shard().seal()))
+        List<ShardSiteStatus> sealed = standbys.stream()
+                .filter(ShutdownSeal::isSealed)
+                .map(SiteStatus::shard)
                 .toList();
-        LongSummaryStatistics silence =
-                sealed.stream().mapToLong(SiteStatus::silentMs).summaryStatistics();
-        if (sealed.isEmpty() || silence.getMax() - silence.getMin() > MAX_SPREAD_MS) {
-            return ShardCut.NONE;
-        }
-        return ShardCut.join(
-                sealed.stream().map(status -> status.shard().seal()).toList());
+        return sealed.isEmpty() || !exposed(sealed).isEmpty()
+                ? ShardCut.NONE
+                : ShardCut.join(sealed.stream().map(ShardSiteStatus::seal).toList());
     }
 
-    /** On a standby, the seal at its last stored mark. That of a switchover does not count, since it ends without a wait. */
-    ShardCut ofPrimary(MarkId stored) {
-        SiteStatus primary = partner.status();
-        boolean isShutDown = primary.phase() == SitePhase.DRAINING || primary.phase() == SitePhase.STOPPING;
-        return isShutDown && primary.mark().equals(stored) ? primary.shard().seal() : ShardCut.NONE;
+    /** Tells an operator why {@link #join} finds no cut. */
+    public static String whyNotJoined(Collection<SiteStatus> standbys) {
+        List<Integer> unsealed = standbys.stream()
+                .filter(status -> !isSealed(status))
+                .map(status -> status.shard().number())
+                .toList();
+        if (!unsealed.isEmpty()) {
+            return "the logs of shards " + unsealed + " do not end with a graceful shutdown at their standbys";
+        }
+        List<Integer> exposed = exposed(standbys.stream().map(SiteStatus::shard).toList());
+        return exposed.isEmpty()
+                ? "the ends of the shards' logs are not consistent with each other"
+                : "a shard may have served again without its standby, before shards " + exposed + " had stopped";
+    }
+
+    private static boolean isSealed(SiteStatus status) {
+        return status.role() == SiteRole.STANDBY
+                && status.canReach(status.shard().seal());
+    }
+
+    private static List<Integer> exposed(List<ShardSiteStatus> sealed) {
+        long firstAgeMs =
+                sealed.stream().mapToLong(ShardSiteStatus::sealAgeMs).max().orElse(0);
+        return sealed.stream()
+                .filter(shard -> firstAgeMs - shard.exposureAgeMs() > MAX_SPREAD_MS)
+                .map(ShardSiteStatus::number)
+                .toList();
+    }
+
+    private Seal journaled() {
+        return store.cutState().seal();
+    }
+
+    private void journal(Seal next) {
+        if (!journaled().equals(next)) {
+            siteJournal.write(store.cutState().with(next));
+        }
+    }
+
+    /** Ends the primary's log with a seal, if it can. The next start finds that, since it precedes the mark. */
+    void write() {
+        if (cuts.maySealShutdown()) {
+            poll();
+            long nowMs = clock.time();
+            journal(new Seal(cuts.atNextMark(), nowMs, exposedMs));
+            known = new Seal(cuts.sealShutdown(nowMs), nowMs, exposedMs);
+        }
+    }
+
+    /** The seal to report. It is there once its mark is durable, and until its revocation is. */
+    Seal durable() {
+        boolean isGone = known.sequence() <= revokedSequence && siteJournal.isSettled();
+        return !isGone && known.sequence() == siteJournal.durableStoredMark().sequence() ? known : Seal.NONE;
+    }
+
+    long ageMs(long timeMs) {
+        return timeMs == 0 ? 0 : clock.time() - timeMs;
+    }
+
+    /** Notes a status of the partner, which may have been delayed. The seal of a switchover does not count, since it ends without a wait. */
+    void onStatus(SiteStatus primary) {
+        if (store.role() != SiteRole.STANDBY || primary.role() != SiteRole.PRIMARY) {
+            return;
+        }
+        ShardSiteStatus shard = primary.shard();
+        if (primary.phase() != SitePhase.DRAINING && primary.phase() != SitePhase.STOPPING) {
+            revokedSequence = Math.max(revokedSequence, primary.mark().sequence());
+            if (journaled().sequence() <= revokedSequence) {
+                journal(Seal.NONE);
+            }
+            return;
+        }
+        long nowMs = clock.time();
+        Seal heard = new Seal(shard.seal(), nowMs - shard.sealAgeMs(), nowMs - shard.exposureAgeMs());
+        if (heard.sequence() > Math.max(known.sequence(), revokedSequence)) {
+            known = heard;
+            boolean fits = heard.cut().toString().length() <= MAX_JOURNALED_LENGTH;
+            journal(fits && cuts.mayJournalSeal() ? heard : Seal.NONE);
+        }
     }
 
     void onStatusSent() {
         hasSentStatus = true;
     }
 
-    void onPartnerResponded() {
-        isRevoked |= hasSentStatus;
+    void onResponse(SiteStatus standby) {
+        isRevoked |= hasSentStatus && standby.shard().seal().equals(ShardCut.NONE);
     }
 
-    /** Whether a starting primary must wait. Only a shutdown journals a cut that names more shards than it has marks. */
+    /** Whether a starting primary must wait. */
     boolean holds() {
-        ShardCut cut = store.cutState().cut();
-        return !isRevoked
-                && Integer.bitCount(cut.shards()) > cut.parts().size()
-                && Math.abs(clock.time() - store.lastMark().timeMs()) < HOLD_MS;
+        return !isRevoked && journaled().exists() && Math.abs(ageMs(journaled().timeMs())) < HOLD_MS;
+    }
+
+    /** A run that has not ended with a seal may have been exposed until now. */
+    void beforeServing() {
+        known = Seal.NONE;
+        exposedMs = store.endsAtSeal() ? journaled().exposedMs() : clock.time();
+        poll();
+    }
+
+    /** Called regularly while the primary serves. */
+    void poll() {
+        if (cuts.takeExposure()) {
+            exposedMs = clock.time();
+        }
+        if (isRevoked || cuts.stored().sequence() > journaled().sequence()) {
+            journal(Seal.NONE);
+        }
     }
 }

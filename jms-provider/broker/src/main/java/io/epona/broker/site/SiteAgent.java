@@ -7,7 +7,6 @@ import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
-import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteEpoch;
 import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
@@ -108,8 +107,8 @@ public final class SiteAgent {
                 store,
                 recovery,
                 new StandbyRetention(journal, siteJournal, store, settings.historyMs()));
-        shutdownSeal = new ShutdownSeal(store, partner, clock);
         PrimaryCuts cuts = new PrimaryCuts(state, marks, partner, runId);
+        shutdownSeal = new ShutdownSeal(store, siteJournal, cuts, clock);
         shard = new ShardSite(state, journal, siteJournal, recovery, cuts, shutdownSeal, nanoTime);
         dialed = new DialedSite(store, shard, nanoTime);
         startup = new SiteStartup(settings, recovery, journal, store, partner, dialed);
@@ -195,6 +194,9 @@ public final class SiteAgent {
             scrub.tick();
         } else if (phase == SitePhase.DRAINING) {
             drain.tick(TimeUnit.NANOSECONDS.toMillis(elapsedNs), diagnosis.streamProblem());
+            if (drain.mustRestart(TimeUnit.NANOSECONDS.toMillis(elapsedNs))) {
+                transitionTo(SitePhase.RESTART);
+            }
         } else if (phase == SitePhase.SEALED) {
             handOver(elapsedNs);
         } else if (phase == SitePhase.DEMOTED
@@ -248,6 +250,7 @@ public final class SiteAgent {
         if (nanoTime.getAsLong() - checkedNs >= CHECK_INTERVAL_NS) {
             checkedNs = nanoTime.getAsLong();
             progress.updatePin();
+            shutdownSeal.poll();
             diagnosis.logChange(phase);
         }
     }
@@ -267,7 +270,7 @@ public final class SiteAgent {
     /** Called once the core can write nothing more: in the phase {@link SitePhase#STOPPING}, or else for a graceful shutdown. */
     public void onCoreStopped() {
         marks.resumeShipping();
-        if (phase == SitePhase.SERVING) {
+        if (phase == SitePhase.SERVING || drain.isBeforeQuorumLoss()) {
             beginDrain();
             return;
         }
@@ -281,7 +284,7 @@ public final class SiteAgent {
 
     private void beginDrain() {
         if (role() == SiteRole.PRIMARY) {
-            shard.onShutDown(clock.time());
+            shutdownSeal.write();
             drain.markEnd();
         }
         transitionTo(SitePhase.DRAINING);
@@ -325,7 +328,7 @@ public final class SiteAgent {
     public SiteRequest nextRequest() {
         shutdownSeal.onStatusSent();
         return isFollowing()
-                ? new SiteRequest(status(), receiver.nextFetch(), partner.isNodeStopping())
+                ? new SiteRequest(status(), receiver.nextFetch(), partner.nodeStop())
                 : new SiteRequest(status(), Optional.empty());
     }
 
@@ -355,6 +358,10 @@ public final class SiteAgent {
         SiteProblem mismatch = refusal.exists() || standby.role() == SiteRole.NONE ? refusal : onStatus(standby);
         if (mismatch.exists() || standby.role().isWritable() || request.fetch().isEmpty() || !isShipping()) {
             return new SiteResponse(status(), Optional.empty(), mismatch);
+        }
+        if (request.stop().endsQuorum() && phase == SitePhase.SERVING && cuts().maySealShutdown()) {
+            drain.beforeQuorumLoss();
+            seal();
         }
         return ship(() -> {
             if (standby.effectsVersion() < versions.active()) {
@@ -394,7 +401,7 @@ public final class SiteAgent {
         SiteProblem mismatch = onStatus(response.status());
         startup.onResponse(response.status(), mismatch);
         if (!mismatch.exists()) {
-            shutdownSeal.onPartnerResponded();
+            shutdownSeal.onResponse(response.status());
         }
         SiteState primary = response.status().state();
         if (mismatch.exists() || !isFollowing() || epoch().supersedes(primary.epoch())) {
@@ -456,6 +463,7 @@ public final class SiteAgent {
         if (mismatch.exists() || phase.isFinal()) {
             return mismatch;
         }
+        shutdownSeal.onStatus(heard);
         if (role() == SiteRole.PRIMARY && theirs.supersedes(epoch())) {
             LOGGER.error(
                     "site is fenced, the other site has a later epoch: epoch={} laterEpoch={}",
@@ -528,19 +536,8 @@ public final class SiteAgent {
     }
 
     void forcePromotion() {
-        long number =
-                Math.max(epoch().number(), partner.status().state().epoch().number()) + 1;
-        long nowMs = nextEpochStartMs();
-        // A fenced site has gone its own way since the promotion that fenced it.
-        MarkId common = role() == SiteRole.FENCED
-                ? epoch().forced().mark()
-                : store.lastMark().id();
-        siteJournal.write(store.state()
-                .restorableFrom(role() == SiteRole.FENCED ? store.lastMark().sequence() : 0)
-                .as(
-                        SiteRole.PRIMARY,
-                        new SiteEpoch(
-                                number, store.state().siteId(), nowMs, new SiteEpoch.ForcedPromotion(nowMs, common))));
+        long otherNumber = partner.status().state().epoch().number();
+        siteJournal.write(store.state().promoted(store.lastMark().id(), otherNumber, nextEpochStartMs()));
     }
 
     /** The XIDs of the prepared branches, which are all that a site has while it does not serve. */

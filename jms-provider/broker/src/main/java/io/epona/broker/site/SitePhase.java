@@ -10,7 +10,7 @@ public enum SitePhase {
     PASSIVE,
     /** The core must run. */
     SERVING,
-    /** The core must stop, for a switchover or a fence, and the journal must stay open. */
+    /** The core must stop, for a switchover, a fence or the end of a quorum, and the journal must stay open. */
     STOPPING,
     /** The core has stopped, and the standby has yet to acknowledge the last mark. The switchover can still be cancelled. */
     SEALED,
@@ -50,10 +50,10 @@ public enum SitePhase {
             case WAITING -> next == PASSIVE || next == SERVING;
             case PASSIVE -> next == SERVING || next == DISCARD || next == RESEED;
             case SERVING -> next == STOPPING || next == DRAINING;
-            case STOPPING -> next == SEALED || next == DEMOTED;
+            case STOPPING -> next == SEALED || next == DEMOTED || next == DRAINING;
             case SEALED -> next == DEMOTED || next == RESTART;
-            case DEMOTED -> next == RESTART;
-            case RESTART, DISCARD, RESEED, DRAINING -> false;
+            case DEMOTED, DRAINING -> next == RESTART;
+            case RESTART, DISCARD, RESEED -> false;
         };
     }
 }

@@ -6,17 +6,19 @@ import java.util.Optional;
 /**
  * The request with which one site polls the other. It may be lost or repeated.
  *
- * @param isNodeStopping whether a follower at the primary site is shutting down; the standby passes that on to its leader
+ * @param stop from a follower at the primary site; the standby passes it on to the leader
  */
-public record SiteRequest(SiteStatus status, Optional<Fetch> fetch, boolean isNodeStopping) {
+public record SiteRequest(SiteStatus status, Optional<Fetch> fetch, NodeStop stop) {
     /** Asks only for the other site's status. */
     public static final SiteRequest STATUS = new SiteRequest(SiteStatus.UNKNOWN, Optional.empty());
 
-    /** Likewise, from a follower that is shutting down. */
-    public static final SiteRequest NODE_STOPPING = new SiteRequest(SiteStatus.UNKNOWN, Optional.empty(), true);
-
     public SiteRequest(SiteStatus status, Optional<Fetch> fetch) {
-        this(status, fetch, false);
+        this(status, fetch, NodeStop.NONE);
+    }
+
+    /** Like {@link #STATUS}, from a follower that may be shutting down. */
+    public static SiteRequest of(NodeStop stop) {
+        return new SiteRequest(SiteStatus.UNKNOWN, Optional.empty(), stop);
     }
 
     /**

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.site.LinkFailure;
+import io.epona.broker.site.NodeStop;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteRequest;
@@ -154,7 +155,7 @@ class SiteOperationsTest {
     void shouldShipAllThatWasConfirmedWhenTheFollowersStopFirst() {
         startBoth(true);
         scenario.connect(primary);
-        standby.call(agent -> agent.onRequest(SiteCodecRoundTrip.of(SiteRequest.NODE_STOPPING)));
+        standby.call(agent -> agent.onRequest(SiteCodecRoundTrip.of(SiteRequest.of(NodeStop.UNKNOWN_NODE))));
         sites.idle(500);
         // Long transactions get a mark anyway, so the load ends early at one that has none.
         MarkId mark = MarkId.NONE;

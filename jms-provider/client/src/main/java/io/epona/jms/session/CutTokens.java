@@ -19,6 +19,9 @@ public final class CutTokens {
     private final LongSupplier nanoTime;
     private volatile long count;
 
+    /** The number of the last {@link CutTokenFrames#BEYOND_SEAL}, which counts anew each time; 0 for none. */
+    private long beyondSealNumber;
+
     private record Seen(long token, long number, long timeNs) {}
 
     public CutTokens(LongSupplier nanoTime) {
@@ -26,6 +29,11 @@ public final class CutTokens {
     }
 
     public void add(long token) {
+        if (token == CutTokenFrames.BEYOND_SEAL) {
+            beyondSealNumber = count + 1;
+            count = beyondSealNumber;
+            return;
+        }
         long nowNs = nanoTime.getAsLong();
         recent.removeIf(seen -> nowNs - seen.timeNs > RETENTION_NS);
         if (recent.stream().noneMatch(seen -> seen.token == token)) {
@@ -42,6 +50,9 @@ public final class CutTokens {
 
     /** Writes the tokens that have arrived since an earlier {@link #count}, and have not expired. */
     void writeSince(long earlierCount, FrameLink link) {
+        if (beyondSealNumber > earlierCount) {
+            CutTokenFrames.write(CutTokenFrames.BEYOND_SEAL, link);
+        }
         long nowNs = nanoTime.getAsLong();
         for (Seen seen : List.copyOf(recent)) {
             if (seen.number > earlierCount && nowNs - seen.timeNs <= RETENTION_NS) {

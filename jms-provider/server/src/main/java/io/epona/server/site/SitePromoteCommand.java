@@ -1,7 +1,9 @@
 package io.epona.server.site;
 
+import io.epona.broker.site.SiteStatus;
 import io.epona.broker.site.link.RoleChange;
 import io.epona.broker.site.link.SiteAdmin;
+import io.epona.broker.site.shard.ShardedPromotion;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
@@ -13,7 +15,9 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Forces the promotion of a standby. */
 @Command(
@@ -29,6 +33,9 @@ import picocli.CommandLine.Option;
             "4:the outcome is not known yet"
         })
 final class SitePromoteCommand implements Callable<Integer> {
+    @Spec
+    private CommandSpec spec;
+
     @Option(names = "--force", description = "Accept the loss of confirmed messages. Required.")
     private boolean isForced;
 
@@ -59,6 +66,7 @@ final class SitePromoteCommand implements Callable<Integer> {
             for (int i = 0; i < named.size(); i++) {
                 print(named.get(i), changes.get(i));
             }
+            warnOfDiscardedRecords(changes);
             return CliExitCode.OK;
         }
         SiteAdmin site = named.get(0);
@@ -66,6 +74,15 @@ final class SitePromoteCommand implements Callable<Integer> {
         print(site, change);
         sites.requireComplete(change);
         return CliExitCode.OK;
+    }
+
+    private void warnOfDiscardedRecords(List<RoleChange> changes) {
+        List<SiteStatus> promoted = changes.stream()
+                .filter(change -> change.before().role() != change.after().role())
+                .map(RoleChange::before)
+                .toList();
+        ShardedPromotion.describeLoss(promoted)
+                .ifPresent(loss -> spec.commandLine().getErr().println("warning: " + loss));
     }
 
     /** A shard without a role has no cut in common with others. */

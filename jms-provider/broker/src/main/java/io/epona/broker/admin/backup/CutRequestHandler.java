@@ -95,6 +95,9 @@ public final class CutRequestHandler {
 
     /** Writes the mark if this shard is armed with the token. That needs no permission, since only an administrator can arm it. */
     public void onToken(long token) {
+        if (token == CutTokenFrames.BEYOND_SEAL) {
+            site.ifPresent(PrimaryCuts::onExposed);
+        }
         if (armed == null || armed.token() != token) {
             return;
         }

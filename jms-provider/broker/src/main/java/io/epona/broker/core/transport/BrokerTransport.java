@@ -236,6 +236,10 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         releaseHeld();
     }
 
+    BrokerCore core() {
+        return core;
+    }
+
     /** 0 outside a cut. */
     long cutToken() {
         return cutToken;

@@ -35,6 +35,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
 
     private long sentCutToken;
     private long heldCutToken;
+    private boolean isSealTokenDue;
     private boolean isDirty;
     private boolean isHeldUp;
     private boolean isPaused;
@@ -122,6 +123,10 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     }
 
     private void send() {
+        if (isSealTokenDue) {
+            isSealTokenDue = false;
+            CutTokenFrames.write(CutTokenFrames.BEYOND_SEAL, link);
+        }
         long token = transport.cutToken();
         if (token != 0 && token != sentCutToken && protocolVersion >= Protocol.SITE_EPOCH_VERSION) {
             sentCutToken = token;
@@ -133,6 +138,8 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     @Override
     public void setProtocolVersion(int version) {
         protocolVersion = isGateway() ? 0 : version;
+        isSealTokenDue = protocolVersion >= Protocol.SEAL_TOKEN_VERSION
+                && transport.core().isBeyondSeal();
     }
 
     @Override
@@ -264,6 +271,9 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
 
     @Override
     public void onFramesEnd() {
+        if (protocolVersion != 0 && protocolVersion < Protocol.SEAL_TOKEN_VERSION) {
+            transport.core().onExposed();
+        }
         transport.requestCycle();
     }
 

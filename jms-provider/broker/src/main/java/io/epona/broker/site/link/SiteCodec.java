@@ -2,6 +2,7 @@ package io.epona.broker.site.link;
 
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.LogOffset;
+import io.epona.broker.site.NodeStop;
 import io.epona.broker.site.ShardSiteStatus;
 import io.epona.broker.site.ShardStep;
 import io.epona.broker.site.SiteConfiguration;
@@ -33,11 +34,16 @@ final class SiteCodec {
         return new BlockWriter()
                 .block(encode(request.status()))
                 .optional(request.fetch().map(SiteCodec::encode))
-                .flag(request.isNodeStopping());
+                .number(request.stop().stopping())
+                .number(request.stop().reachable())
+                .number(request.stop().quorum());
     }
 
     static SiteRequest request(BlockReader in) throws ProtocolException {
-        return new SiteRequest(status(in.block()), in.optional(SiteCodec::fetch), in.flag());
+        return new SiteRequest(
+                status(in.block()),
+                in.optional(SiteCodec::fetch),
+                new NodeStop(in.number(), in.number(), (int) in.number()));
     }
 
     static BlockWriter encode(SiteResponse response) {
@@ -104,7 +110,9 @@ final class SiteCodec {
                 .block(encode(shard.stored()))
                 .text(shard.cut().toString())
                 .text(shard.seal().toString())
-                .constant(shard.change());
+                .constant(shard.change())
+                .number(shard.sealAgeMs())
+                .number(shard.exposureAgeMs());
     }
 
     private static ShardSiteStatus shard(BlockReader in) throws ProtocolException {
@@ -114,7 +122,9 @@ final class SiteCodec {
                 mark(in.block()),
                 cut(in),
                 cut(in),
-                in.constant(CutState.Change.class));
+                in.constant(CutState.Change.class),
+                in.number(),
+                in.number());
     }
 
     static ShardCut cut(BlockReader in) throws ProtocolException {

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -74,6 +75,19 @@ public final class ShardedPromotion {
         } catch (IOException | RequestRejectedException e) {
             throw new IOException("forced promotion is unfinished, repeat it: " + e.getMessage(), e);
         }
+    }
+
+    /** Tells the operator if a promotion has discarded records, given the statuses of the standbys just before it. */
+    public static Optional<String> describeLoss(Collection<SiteStatus> promoted) {
+        List<Integer> discarding = ShardRounds.numbersOf(promoted.stream()
+                .filter(status -> status.shard().stored().sequence() > status.mark().sequence())
+                .toList());
+        return discarding.isEmpty()
+                ? Optional.empty()
+                : Optional.of("the promotion has gone back to the last cut of all shards, because "
+                        + ShutdownSeal.whyNotJoined(promoted)
+                        + "; messages that were confirmed after markTime are missing, so keep the old site's data, and"
+                        + " run epona site loss-report for each shard: discardingShards=" + discarding);
     }
 
     private static boolean isFrozen(SiteStatus status) {

@@ -11,12 +11,13 @@ import org.agrona.DirectBuffer;
 /**
  * The journaled state of a shard's site that concerns all shards.
  *
- * @param cut on a standby, it has applied no effect beyond this; on a primary that has shut down, its own last mark
+ * @param cut on a standby, it has applied no effect beyond this
  * @param change the change that a command has begun, and has not finished on this shard
  * @param promotion the last one of this site, which clients must learn for as long as a replaced primary may serve
+ * @param seal that of the primary's last graceful shutdown, until the standby knows that it has started again
  */
-public record CutState(ShardCut cut, Change change, ShardPromotion promotion) {
-    public static final CutState NONE = new CutState(ShardCut.NONE, Change.NONE, ShardPromotion.NONE);
+public record CutState(ShardCut cut, Change change, ShardPromotion promotion, Seal seal) {
+    public static final CutState NONE = new CutState(ShardCut.NONE, Change.NONE, ShardPromotion.NONE, Seal.NONE);
 
     /** The record type. */
     public static final int TYPE = ShardCutSetEncoder.TEMPLATE_ID;
@@ -30,31 +31,64 @@ public record CutState(ShardCut cut, Change change, ShardPromotion promotion) {
         PROMOTION
     }
 
+    /**
+     * The end of a shard's log. The times are by this site's clock.
+     *
+     * @param cut the shard's contribution at its last mark
+     * @param exposedMs the last time at which a shard that served beyond its own seal may have affected this one
+     */
+    public record Seal(ShardCut cut, long timeMs, long exposedMs) {
+        public static final Seal NONE = new Seal(ShardCut.NONE, 0, 0);
+
+        public boolean exists() {
+            return !cut.parts().isEmpty();
+        }
+
+        /** The sequence of its mark; 0 for none. */
+        public long sequence() {
+            return exists() ? cut.parts().get(0).sequence() : 0;
+        }
+    }
+
+    public CutState with(Seal newSeal) {
+        return new CutState(cut, change, promotion, newSeal);
+    }
+
     public CutState with(ShardCut newCut, Change newChange) {
-        return new CutState(newCut, newChange, promotion);
+        return new CutState(newCut, newChange, promotion, seal);
     }
 
     static CutState of(ShardCutSetDecoder effect) {
+        ShardCut cut = ShardCut.parse(effect.cut());
+        ShardPromotion promotion = ShardPromotion.parse(effect.promotion());
+        String seal = effect.seal();
         return new CutState(
-                ShardCut.parse(effect.cut()),
+                cut,
                 Change.values()[effect.change()],
-                ShardPromotion.parse(effect.promotion()));
+                promotion,
+                seal.isEmpty() ? Seal.NONE : new Seal(ShardCut.parse(seal), effect.sealedMs(), effect.exposedMs()));
     }
 
     DirectBuffer encode() {
         String text = cut.toString();
         String promotionText = promotion.toString();
+        String sealText = seal.exists() ? seal.cut().toString() : "";
         NioBuffer buffer = NioBuffer.allocate(MessageHeaderEncoder.ENCODED_LENGTH
                 + ShardCutSetEncoder.BLOCK_LENGTH
                 + ShardCutSetEncoder.cutHeaderLength()
                 + text.length()
                 + ShardCutSetEncoder.promotionHeaderLength()
-                + promotionText.length());
+                + promotionText.length()
+                + ShardCutSetEncoder.sealHeaderLength()
+                + sealText.length());
         new ShardCutSetEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .change((short) change.ordinal())
+                .sealedMs(seal.timeMs())
+                .exposedMs(seal.exposedMs())
                 .cut(text)
-                .promotion(promotionText);
+                .promotion(promotionText)
+                .seal(sealText);
         return buffer;
     }
 }

@@ -31,6 +31,20 @@ public record SiteState(long deploymentId, long siteId, SiteRole role, SiteEpoch
         return NONE.as(SiteRole.NONE, SiteEpoch.NONE.withStart(epoch.startedMs()));
     }
 
+    /**
+     * The state after a forced promotion.
+     *
+     * @param otherNumber that of the other site's last known epoch
+     */
+    public SiteState promoted(MarkId last, long otherNumber, long nowMs) {
+        // A fenced site has gone its own way since the promotion that fenced it.
+        boolean isFenced = role == SiteRole.FENCED;
+        MarkId common = isFenced ? epoch.forced().mark() : last;
+        long number = Math.max(epoch.number(), otherNumber) + 1;
+        SiteEpoch next = new SiteEpoch(number, siteId, nowMs, new SiteEpoch.ForcedPromotion(nowMs, common));
+        return restorableFrom(isFenced ? last.sequence() : 0).as(SiteRole.PRIMARY, next);
+    }
+
     public SiteState restorableFrom(long sequence) {
         return new SiteState(deploymentId, siteId, role, epoch, Math.max(restorableSequence, sequence));
     }

@@ -87,6 +87,12 @@ public final class SiteStore implements JournaledState {
         return cutState;
     }
 
+    /** Whether the last mark is the seal of a shard's graceful shutdown. */
+    public boolean endsAtSeal() {
+        return cutState.seal().exists()
+                && cutState.seal().sequence() == lastMark().sequence();
+    }
+
     /** From where compaction must keep the log for the standby; {@link Long#MAX_VALUE} for nowhere. */
     public long pinnedPosition() {
         return pinnedPosition;
@@ -152,7 +158,8 @@ public final class SiteStore implements JournaledState {
 
     /** No group may be open. */
     public void append(CutState next, Journal journal) {
-        cutRecordedAt = append(CutState.TYPE, next.encode(), journal);
+        int version = next.seal().exists() ? EffectsSchemaVersions.SITE_LOG_ENDS : SINCE_VERSION;
+        cutRecordedAt = append(CutState.TYPE, version, next.encode(), true, journal);
         cutState = next;
     }
 
