@@ -85,6 +85,7 @@ final class LogShipper {
         if (isSeed) {
             progress.onSeeded(position);
         } else if (standby.role() == SiteRole.STANDBY) {
+            marks.onShipped(fetch.after().sequence());
             progress.onAcknowledged(standby.mark(), standby.markTimeMs());
         }
         return read(start, position, 0, records);

@@ -55,7 +55,7 @@ public final class ShutdownSeal {
     /** The cut of the seals that these standbys report; {@link ShardCut#NONE} unless it is safe and has all shards. */
     public static ShardCut join(Collection<SiteStatus> standbys) {
         List<ShardSiteStatus> sealed = standbys.stream()
-                .filter(ShutdownSeal::isSealed)
+                .filter(status -> isSealed(status, standbys))
                 .map(SiteStatus::shard)
                 .toList();
         return sealed.isEmpty() || !exposed(sealed).isEmpty()
@@ -66,7 +66,7 @@ public final class ShutdownSeal {
     /** Tells an operator why {@link #join} finds no cut. */
     public static String whyNotJoined(Collection<SiteStatus> standbys) {
         List<Integer> unsealed = standbys.stream()
-                .filter(status -> !isSealed(status))
+                .filter(status -> !isSealed(status, standbys))
                 .map(status -> status.shard().number())
                 .toList();
         if (!unsealed.isEmpty()) {
@@ -78,9 +78,13 @@ public final class ShutdownSeal {
                 : "a shard may have served again without its standby, before shards " + exposed + " had stopped";
     }
 
-    private static boolean isSealed(SiteStatus status) {
+    /** A standby on an old disk snapshot may have a seal that the other shards' cuts have passed. */
+    private static boolean isSealed(SiteStatus status, Collection<SiteStatus> standbys) {
+        long id = status.state().deploymentId();
+        ShardCut seal = status.shard().seal();
         return status.role() == SiteRole.STANDBY
-                && status.canReach(status.shard().seal());
+                && status.canReach(seal)
+                && standbys.stream().allMatch(other -> other.shard().cut().sequenceOf(id) <= seal.sequenceOf(id));
     }
 
     private static List<Integer> exposed(List<ShardSiteStatus> sealed) {

@@ -8,7 +8,11 @@ import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteStatus;
+import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
+import io.epona.journal.JournalRecordView;
 import io.epona.journal.SimulatedStore;
 import io.epona.testing.driver.RestartKind;
 import java.util.ArrayList;
@@ -119,7 +123,10 @@ final class SiteFaults {
         boolean isPhaseNew = false;
         for (SimulatedSite site : sites.all()) {
             SitePhase phase = site.status().phase();
-            isPhaseNew |= phases.put(site, phase) != phase;
+            if (phases.put(site, phase) != phase) {
+                isPhaseNew = true;
+                checkShippedMark(site);
+            }
             assertTrue(
                     isEmptied || mayHaveDiverged() || !SimulatedSites.needsSeed(site),
                     () -> "site needs a new seed" + sites);
@@ -141,6 +148,24 @@ final class SiteFaults {
                 sites.linkFrom(anySite()).cut(false, false);
             }
         }
+    }
+
+    /** The loss report would otherwise reject the right mark. */
+    private void checkShippedMark(SimulatedSite site) {
+        SiteStatus standby = sites.partnerOf(site).status();
+        if (mayHaveDiverged() || isEmptied || !site.isServing() || standby.role() != SiteRole.STANDBY) {
+            return;
+        }
+        Journal journal = site.journal();
+        JournalRecordView view = new JournalRecordView();
+        JournalCursor cursor = journal.cursor(journal.oldestPosition(), journal.durablePosition());
+        long limit = Long.MAX_VALUE;
+        while (cursor.next(view)) {
+            if (view.type() == SiteMark.TYPE) {
+                limit = SiteMark.decode(view.buffer(), view.offset()).maxStandbySequence();
+            }
+        }
+        assertTrue(standby.mark().sequence() <= limit, () -> "standby has a mark that was not shipped" + sites);
     }
 
     private void checkPrimaries() {

@@ -1,6 +1,7 @@
 package io.epona.tools.offline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.storage.effect.DestinationOrigin;
@@ -127,7 +128,7 @@ class HandoverLossReportTest {
                 List.of(new LossReport.Journals(other, null, mark.mark())),
                 List.of(),
                 new Discarded(),
-                warning -> {},
+                warning -> assertTrue(warning.contains("cannot prove"), warning),
                 NOW_MS);
     }
 

@@ -91,18 +91,32 @@ class LossImportTest {
             }
             sites.standby.stop();
             long mark = Long.parseLong(sites.mark());
+            // Going back to this copy has the effect of records that were shipped, and have never arrived.
+            Path journal = sites.standby.data.resolve("journal");
+            Path copy = Files.createDirectory(root.resolve("copy"));
+            for (String name : journal.toFile().list()) {
+                Files.copy(journal.resolve(name), copy.resolve(name));
+            }
+            sites.standby.start();
+            sites.awaitShipped();
+            sites.standby.stop();
+            long shipped = Long.parseLong(sites.mark());
+            Files.move(journal, root.resolve("later"));
+            Files.move(copy, journal);
             TwoSites.await(
                     () -> {
                         sites.churn(1, 1);
-                        return sites.primary.status().mark().sequence() > mark;
+                        return sites.primary.status().mark().sequence() > shipped + 5;
                     },
                     sites.primary::status);
+            long last = sites.primary.status().mark().sequence();
             sites.promote();
             Path old = sites.primary.data;
             Path wrong = root.resolve("wrong");
 
             expect(1, "beyond this mark", "site", "loss-report", old, "--mark", 1);
-            expect(0, "", "site", "loss-report", old, "--mark", mark + 1, "--to", wrong);
+            expect(1, "never sent this mark", "site", "loss-report", old, "--mark", last);
+            expect(0, "", "site", "loss-report", old, "--mark", shipped, "--to", wrong);
             importLost(1, "forcedMark=" + mark, wrong, "--url=" + sites.standby.uri());
             sites.standby.stop();
             importLost(1, "wrong --mark", wrong, sites.standby.data);

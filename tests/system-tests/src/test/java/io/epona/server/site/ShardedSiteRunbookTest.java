@@ -172,6 +172,7 @@ class ShardedSiteRunbookTest {
                 run -> run.toString().contains("missing=[1]"));
         CliRun promotion = run("ops", promote);
         assertOutcome(0, "role=primary", promotion);
+        assertOutcome(0, "loss-report for each shard: discardingShards=[0", promotion);
         assertFalse(promotion.toString().contains("xid="), promotion::toString);
         assertOrders(factory, kept);
         importLostMessages(consumedIds);

@@ -21,6 +21,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.protocol.BranchXid;
+import io.epona.server.cli.CliRun;
 import io.epona.testing.Full;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSConsumer;
@@ -82,6 +83,29 @@ class SiteLinkTest {
                 0,
                 "outcome=switched",
                 await(() -> site.command("switchover"), run -> !run.toString().contains("cannot switch over")));
+    }
+
+    @Test
+    void shouldNotServeABackupFromBeforeTheStandbyUnlessItHasServedSince(@TempDir Path out) throws Exception {
+        String backup = out.resolve("backup").toString();
+        try (EponaBroker original = startWithoutSite(out.resolve("original"))) {
+            assertOutcome(0, "", CliRun.run("", "backup", backup, "--url", original.uri()));
+        }
+        assertOutcome(0, "", CliRun.run("", "restore", backup, "--data", east.data.toString()));
+
+        for (int start = 0; start < 2; start++) {
+            east.start();
+            east.awaitProblem("has no role");
+            east.close();
+        }
+        startWithoutSite(east.data).close();
+
+        east.start();
+        await(east.node()::serving, Optional::isPresent);
+    }
+
+    private static EponaBroker startWithoutSite(Path data) throws Exception {
+        return EponaBroker.builder().dataDirectory(data).port(0).start();
     }
 
     @Test

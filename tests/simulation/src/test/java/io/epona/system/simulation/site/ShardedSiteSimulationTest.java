@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteStatus;
+import io.epona.broker.site.shard.ShardedPromotion;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.jms.admin.MoveOptions;
@@ -15,6 +16,7 @@ import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.Extended;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +46,9 @@ class ShardedSiteSimulationTest {
 
     /** A standby counts its primary as lost after this. */
     private static final int SILENCE_MS = 4_000;
+
+    /** A shard that has shut down may serve again without its standby after this. */
+    private static final int HOLD_MS = 90_000;
 
     private SiteWorld world;
     private ShardedSites sites;
@@ -104,7 +109,18 @@ class ShardedSiteSimulationTest {
         world.pass(SILENCE_MS);
         sites.awaitCaughtUp();
         int first = world.random.nextInt(shards.size());
-        shards.forEach(shard -> sites.shutDown((first + shard) % shards.size()));
+        for (int turn : shards) {
+            int shard = (first + turn) % shards.size();
+            if (world.random.nextBoolean()) {
+                sites.shutDown(shard);
+            } else {
+                sites.stopFollowersFirst(shard);
+            }
+            if (world.random.nextBoolean()) {
+                sites.crash(sites.standby(shard));
+            }
+            world.pass(turn == 0 && world.random.nextBoolean() ? HOLD_MS : 0);
+        }
         load.kill();
         world.pass(SILENCE_MS);
         sites.attempt(shards, world.random.nextInt(10), PROMOTE);
@@ -194,6 +210,71 @@ class ShardedSiteSimulationTest {
 
     @Test
     @Extended
+    void shouldLoseNothingAfterDistantStopsAndRestartsOfTheStandbys() {
+        start(17);
+        load.start(List.of(0));
+        sites.stopFollowersFirst(1);
+        world.pass(HOLD_MS);
+        sites.shutDown(0);
+        sites.primary(0).broker().start();
+        world.await("shard serves again", sites.primary(0).broker()::isServing);
+        sites.shutDown(0);
+        load.kill();
+        TWO.forEach(shard -> sites.crash(sites.standby(shard)));
+
+        assertEquals("", promoteAndDescribeLoss());
+        assertEquals(List.of(), load.violations(load.confirmed()));
+    }
+
+    @ParameterizedTest(name = "hasOldClient={0}")
+    @ValueSource(booleans = {false, true})
+    @Extended
+    void shouldReportThatItGoesBackIfALateShardMayHaveMissedARestart(boolean hasOldClient) {
+        start(18);
+        load.start(List.of(0));
+        sites.shutDown(1);
+        load.kill();
+        world.pass(HOLD_MS);
+        if (hasOldClient) {
+            new OldClient(world).connect(sites.primary(0).broker().port(), false, 0);
+        } else {
+            sites.crash(sites.primary(0));
+            world.pass(SILENCE_MS);
+        }
+        sites.shutDown(0);
+
+        String loss = promoteAndDescribeLoss();
+        assertTrue(loss.contains("before shards [0] had stopped"), loss);
+        assertEquals(List.of(), load.violations(Set.of()));
+    }
+
+    @Test
+    @Extended
+    void shouldPauseOnlyIfTheQuorumEndsAndServeAgainIfItSurvives() {
+        start(19);
+        for (int node : List.of(1, 2)) {
+            sites.announceStop(0, node);
+            world.pass(SILENCE_MS);
+            assertTrue(sites.primary(0).broker().isServing());
+        }
+        load.start(List.of(0));
+        List.of(1, 2).forEach(node -> sites.announceStop(0, node));
+        world.await("leader drains", () -> !sites.primary(0).broker().isServing());
+        sites.awaitCaughtUp();
+        load.kill();
+
+        assertEquals(List.of(), load.violations(load.confirmed()));
+    }
+
+    private String promoteAndDescribeLoss() {
+        List<SiteStatus> promoted = new ArrayList<>();
+        world.pass(SILENCE_MS);
+        sites.finish(TWO, commands -> commands.promotion().run(false).forEach(each -> promoted.add(each.before())));
+        return ShardedPromotion.describeLoss(promoted).orElse("");
+    }
+
+    @Test
+    @Extended
     void shouldLoseNothingIfAShardStopsAgainBeforeItsFirstCut() {
         start(16);
         load.start(List.of(0));
@@ -221,11 +302,13 @@ class ShardedSiteSimulationTest {
         world.await("shard serves again", sites.primary(1).broker()::isServing);
         assertEquals(isHeard, world.scheduler.nowMs() - stoppedMs < SILENCE_MS);
         sites.pairs.get(1).partition(TimeUnit.DAYS.toNanos(1));
+        sites.crash(sites.standby(1));
         load.start(List.of(0));
         sites.shutDown(0);
         loseSite();
 
-        sites.finish(TWO, PROMOTE);
+        String loss = promoteAndDescribeLoss();
+        assertTrue(loss.contains(isHeard ? "shards [1] do not end" : "may have served again"), loss);
 
         assertEquals(List.of(), load.violations(Set.of()));
     }

@@ -3,6 +3,8 @@ package io.epona.system.simulation.site;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.site.NodeStop;
+import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteStatus;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Assertions;
 
 /** Three brokers at two sites, with real supervisors and unequal links. The first two start as shards. */
 final class ShardedSites {
@@ -118,6 +121,19 @@ final class ShardedSites {
     void shutDown(int shard) {
         primary(shard).shutDown();
         world.await("primary shuts down", () -> !primary(shard).broker().isRunning());
+    }
+
+    /** Two followers announce their stops, and the leader fails soon after they have left. */
+    void stopFollowersFirst(int shard) {
+        announceStop(shard, 1);
+        announceStop(shard, 2);
+        world.pass(3_000);
+        primary(shard).broker().stop(SimulatedBroker.Stop.KILL);
+    }
+
+    void announceStop(int shard, int node) {
+        SiteRequest notice = SiteRequest.of(new NodeStop(1L << node, 0b111, 2));
+        standby(shard).command(agent -> agent.onRequest(notice), Assertions::fail);
     }
 
     /** The primaries fail one after the other. */

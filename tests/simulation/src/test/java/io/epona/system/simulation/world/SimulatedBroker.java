@@ -190,6 +190,11 @@ public final class SimulatedBroker {
         return isRunning() && core != null;
     }
 
+    /** The port of the node that runs now. */
+    public int port() {
+        return port + node;
+    }
+
     /** Whether a failure now affects no client's work. */
     public boolean isStandby() {
         return site != null && site.isPassive();
@@ -238,7 +243,7 @@ public final class SimulatedBroker {
         store().setFull(isDiskFull);
         transport.start(core);
         changeUsers(users);
-        network.listen(port + node, transport.endpoint());
+        network.listen(port(), transport.endpoint());
         if (gateways != null) {
             gateways.start(process, node, transport.endpoint(), () -> users);
         }
