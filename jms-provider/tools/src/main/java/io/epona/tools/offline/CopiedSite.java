@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /** Decides the site's state in a copy of a journal that lacks some of the original's records, and so must not pass for it at the other site. */
 public final class CopiedSite {
-    /** A restore needs hardly more space than its backup. */
+    /** For the spare, and for a further segment if the last one is full. The broker's own setting is not known here. */
     private static final int SEGMENT_LENGTH = 64 * 1024;
 
     private CopiedSite() {}
