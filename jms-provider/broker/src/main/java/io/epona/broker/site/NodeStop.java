@@ -16,7 +16,8 @@ public record NodeStop(long stopping, long reachable, int quorum) {
         return stopping != 0;
     }
 
+    /** Followers that reach no quorum are cut off, and the leader does not depend on them. */
     boolean endsQuorum() {
-        return exists() && Long.bitCount(reachable & ~stopping) < quorum;
+        return Long.bitCount(reachable | stopping) >= quorum && Long.bitCount(reachable & ~stopping) < quorum;
     }
 }

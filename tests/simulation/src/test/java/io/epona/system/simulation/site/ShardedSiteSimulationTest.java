@@ -252,6 +252,9 @@ class ShardedSiteSimulationTest {
     @Extended
     void shouldPauseOnlyIfTheQuorumEndsAndServeAgainIfItSurvives() {
         start(19);
+        sites.announceStop(0, 2, 0b100);
+        world.pass(SILENCE_MS);
+        assertTrue(sites.primary(0).broker().isServing(), "a follower that is cut off has stopped the leader");
         for (int node : List.of(1, 2)) {
             sites.announceStop(0, node);
             world.pass(SILENCE_MS);

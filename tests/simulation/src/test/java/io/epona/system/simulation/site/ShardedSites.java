@@ -132,7 +132,11 @@ final class ShardedSites {
     }
 
     void announceStop(int shard, int node) {
-        SiteRequest notice = SiteRequest.of(new NodeStop(1L << node, 0b111, 2));
+        announceStop(shard, node, 0b111);
+    }
+
+    void announceStop(int shard, int node, long reachable) {
+        SiteRequest notice = SiteRequest.of(new NodeStop(1L << node, reachable, 2));
         standby(shard).command(agent -> agent.onRequest(notice), Assertions::fail);
     }
 
