@@ -23,6 +23,9 @@ public final class ShutdownSeal {
     /** Allows for the delay of messages, and for clocks that are adjusted. */
     private static final long HOLD_MS = MAX_SPREAD_MS + 30_000;
 
+    /** A start waits this long for a standby that responds, since clients never forget that it has served beyond its seal. */
+    private static final long REVOCATION_MS = 5_000;
+
     /** A longer text might not fit into one record with a cut, so the standby keeps it only in memory. */
     private static final int MAX_JOURNALED_LENGTH = 16_000;
 
@@ -43,6 +46,9 @@ public final class ShutdownSeal {
     private boolean hasSentStatus;
 
     private boolean isRevoked;
+
+    /** The time of the partner's first response; 0 until then. */
+    private long respondedMs;
 
     ShutdownSeal(SiteStore store, SiteJournal siteJournal, PrimaryCuts cuts, EpochClock clock) {
         this.store = store;
@@ -153,12 +159,15 @@ public final class ShutdownSeal {
     }
 
     void onResponse(SiteStatus standby) {
+        respondedMs = respondedMs == 0 ? clock.time() : respondedMs;
         isRevoked |= hasSentStatus && standby.shard().seal().equals(ShardCut.NONE);
     }
 
     /** Whether a starting primary must wait. */
     boolean holds() {
-        return !isRevoked && journaled().exists() && Math.abs(ageMs(journaled().timeMs())) < HOLD_MS;
+        boolean isRecent = Math.abs(ageMs(journaled().timeMs())) < HOLD_MS;
+        boolean isBeingRevoked = respondedMs != 0 && Math.abs(ageMs(respondedMs)) < REVOCATION_MS;
+        return !isRevoked && journaled().exists() && (isRecent || isBeingRevoked);
     }
 
     /** A run that has not ended with a seal may have been exposed until now. */

@@ -10,6 +10,7 @@ import io.epona.broker.site.shard.ShardedPromotion;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.protocol.shard.ShardCut;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.SimulatedSite;
 import io.epona.system.simulation.world.VirtualScheduler;
@@ -267,6 +268,19 @@ class ShardedSiteSimulationTest {
         load.kill();
 
         assertEquals(List.of(), load.violations(load.confirmed()));
+    }
+
+    @Test
+    @Extended
+    void shouldRevokeAnOldSealBeforeItServes() {
+        start(20);
+        sites.shutDown(1);
+        world.pass(HOLD_MS);
+        sites.standby(1).broker().stallDisk(VirtualScheduler.ms(2_000));
+        sites.primary(1).broker().start();
+        world.await("shard serves again", sites.primary(1).broker()::isServing);
+
+        assertEquals(ShardCut.NONE, sites.standby(1).status().shard().seal());
     }
 
     private String promoteAndDescribeLoss() {
