@@ -212,7 +212,7 @@ public final class BrokerCore {
         return siteStore.cutState().seal().exists();
     }
 
-    /** Called for the input of a client that is too old to pass that on. */
+    /** Called for the input of a client that is too old to pass that on, or may not know it. */
     public void onExposed() {
         site.ifPresent(agent -> agent.cuts().onExposed());
     }

@@ -7,6 +7,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.outbound.BranchListingRow;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.transaction.xa.CrossShardResolver;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
@@ -170,6 +171,9 @@ public final class XaRequestExecutor {
             BrokerConnection connection, BrokerSession session, long request, XaCompleteRequest requested) {
         BranchVerb verb = requested.verb();
         BranchXid xid = requested.xid();
+        if (isCommitByOutsider(session, verb, xid)) {
+            connection.write(ClientSocket::onExposed);
+        }
         XaBranchResult result = verb == BranchVerb.ROLLBACK && XaBranchAssociations.isAssociated(session, xid)
                 ? XaBranchResult.protocol("a session is still associated with the branch: xid=" + xid)
                 : authorizeAndComplete(connection, requested);
@@ -194,6 +198,13 @@ public final class XaRequestExecutor {
             }
             frames.branchResponse(socket, request, session.number(), result, epoch);
         });
+    }
+
+    /** Only a process that took part in a branch has met all shards that prepared it, and so passes their tokens on. */
+    private boolean isCommitByOutsider(BrokerSession session, BranchVerb verb, BranchXid xid) {
+        boolean isCommit = verb == BranchVerb.COMMIT || verb == BranchVerb.OPERATOR_COMMIT;
+        XaBranch branch = isCommit ? branches.store().find(xid) : null;
+        return branch != null && !branch.involves(session.producerId());
     }
 
     private XaBranchResult authorizeAndComplete(BrokerConnection connection, XaCompleteRequest requested) {

@@ -147,6 +147,11 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
         heldCutToken = transport.cutToken();
     }
 
+    @Override
+    public void onExposed() {
+        transport.core().onExposed();
+    }
+
     /** A client that is too old to forward tokens waits for every cut. */
     boolean awaitsCut(long token) {
         return token == heldCutToken || protocolVersion != 0 && protocolVersion < Protocol.SITE_EPOCH_VERSION;
@@ -272,7 +277,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     @Override
     public void onFramesEnd() {
         if (protocolVersion != 0 && protocolVersion < Protocol.SEAL_TOKEN_VERSION) {
-            transport.core().onExposed();
+            onExposed();
         }
         transport.requestCycle();
     }

@@ -92,6 +92,9 @@ public interface ClientSocket {
     /** During a cut, sends nothing more until all shards have written their marks. */
     default void holdUntilCutEnds() {}
 
+    /** Notes that a request may depend on a shard that serves beyond the seal of its shutdown, although no token says so. */
+    default void onExposed() {}
+
     /** Keeps the frames for all other sockets from being sent, until the returned task runs. */
     default Runnable holdOthers() {
         return () -> {};

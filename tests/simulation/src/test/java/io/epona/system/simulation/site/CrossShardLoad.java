@@ -1,5 +1,7 @@
 package io.epona.system.simulation.site;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.SimulatedRuntimes;
 import io.epona.jms.admin.EponaAdmin;
@@ -199,6 +201,31 @@ final class CrossShardLoad {
             resource.commit(xid, false);
             confirmed.add(id);
         }
+    }
+
+    /** Prepares and commits a branch on shard 0 while shard 1 is down, which another process reports as a failure. */
+    void commitOnFirstShard(boolean isByOtherProcess) {
+        BranchXid xid = BranchXid.of(1, new byte[] {1}, new byte[0]);
+        Coroutine manager = Coroutine.start(process, "manager", () -> {
+            XASession session = connect(world.platform(process, 1)).createXASession();
+            XAResource resource = session.getXAResource();
+            resource.start(xid, XAResource.TMNOFLAGS);
+            send(session, session.createProducer(null), 1, "first.other");
+            resource.end(xid, XAResource.TMSUCCESS);
+            resource.prepare(xid);
+            decided.add(xid);
+            if (isByOtherProcess) {
+                XAResource other = new EponaXAConnectionFactory(ShardedSites.address(0) + "?requestTimeoutMs=2000")
+                        .with(SimulatedRuntimes.on(world.platform(process, 1)))
+                        .createXAConnection()
+                        .createXASession()
+                        .getXAResource();
+                assertThrows(XAException.class, () -> other.commit(xid, false));
+            } else {
+                resource.commit(xid, false);
+            }
+        });
+        world.join(manager);
     }
 
     Set<Integer> confirmed() {

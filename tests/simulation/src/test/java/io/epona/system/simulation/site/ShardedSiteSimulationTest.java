@@ -283,6 +283,21 @@ class ShardedSiteSimulationTest {
         assertEquals(ShardCut.NONE, sites.standby(1).status().shard().seal());
     }
 
+    @ParameterizedTest(name = "isByOtherProcess={0}")
+    @ValueSource(booleans = {false, true})
+    @Extended
+    void shouldGoBackOnlyIfALateCommitMayHaveMissedARestart(boolean isByOtherProcess) {
+        start(21);
+        sites.shutDown(1);
+        world.pass(HOLD_MS);
+        load.commitOnFirstShard(isByOtherProcess);
+        load.kill();
+        sites.shutDown(0);
+
+        String loss = promoteAndDescribeLoss();
+        assertTrue(isByOtherProcess ? loss.contains("before shards [0] had stopped") : loss.isEmpty(), loss);
+    }
+
     private String promoteAndDescribeLoss() {
         List<SiteStatus> promoted = new ArrayList<>();
         world.pass(SILENCE_MS);
