@@ -22,6 +22,7 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
     private final AtomicInteger instances = new AtomicInteger();
     private final AtomicInteger rejections = new AtomicInteger();
     private volatile boolean isSkipping;
+    private volatile boolean isAbandoning;
     private volatile XAResource newest;
     private Class<?> type = FakeEndpointFactory.class;
     private String activationName = "test";
@@ -52,6 +53,11 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
     /** Ignores the next delivery without an exception or a transaction. */
     void skipNextDelivery() {
         isSkipping = true;
+    }
+
+    /** Enlists the session for the next delivery, and then rolls back and fails before it reaches the bean. */
+    void abandonNextTransaction() {
+        isAbandoning = true;
     }
 
     int instances() {
@@ -110,6 +116,11 @@ final class FakeEndpointFactory implements MessageEndpointFactory {
                 transactions.begin();
                 if (resource != null) {
                     transactions.getTransaction().enlistResource(resource);
+                }
+                if (isAbandoning) {
+                    isAbandoning = false;
+                    transactions.rollback();
+                    throw new ResourceException("transaction is abandoned");
                 }
             } catch (jakarta.transaction.NotSupportedException | SystemException | RollbackException e) {
                 throw new ResourceException(e);

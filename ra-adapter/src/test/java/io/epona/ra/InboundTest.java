@@ -528,4 +528,19 @@ class InboundTest {
 
         assertEquals("order", nextReceived());
     }
+
+    @Test
+    @Extended
+    void shouldDeliverOnceIfTheServerAbandonsATransactionThatItHasBegun() throws Exception {
+        FakeEndpointFactory bean = new FakeEndpointFactory(server.transactions(), MANY, this::note);
+        bean.abandonNextTransaction();
+        spec.setMaxSessions(1);
+        deploy(bean);
+
+        send("in", "order");
+        assertEquals("order", nextReceived());
+        send("in", "next");
+
+        assertEquals("next", nextReceived());
+    }
 }

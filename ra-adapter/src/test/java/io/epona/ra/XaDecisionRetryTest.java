@@ -109,6 +109,9 @@ class XaDecisionRetryTest {
         assertUnreachable(() -> resource.commit(committed, false));
         assertUnreachable(() -> resource.rollback(rolledBack));
         assertUnreachable(() -> resource.prepare(withLostVote));
+        assertEquals(
+                XAException.XA_RBCOMMFAIL,
+                assertThrows(XAException.class, () -> resource.prepare(withLostVote)).errorCode);
         startBroker();
 
         assertEquals("committed", outcome("commit"));

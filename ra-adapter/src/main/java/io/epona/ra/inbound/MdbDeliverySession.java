@@ -238,18 +238,25 @@ final class MdbDeliverySession implements MessageListener {
 
     /** Retries until the server begins a transaction: requeuing the message would count as a failed delivery. */
     private void begin() {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
         while (true) {
             try {
                 endpoint.beforeDelivery(ON_MESSAGE);
                 return;
             } catch (NoSuchMethodException | ResourceException | RuntimeException e) {
                 failures.report("server cannot begin a transaction", e);
+                Thread.currentThread().setContextClassLoader(loader);
             }
             if (!stop.awaitRetry()) {
                 Backpressure.onBlocked();
                 throw new MdbRedeliveryException("bean is being stopped");
             }
             renewEndpoint();
+            if (wasEnlisted) {
+                // The rollback of the failed attempt requeues the message, so the bean would get it twice.
+                Backpressure.onBlocked();
+                throw new MdbRedeliveryException("server has abandoned the transaction");
+            }
         }
     }
 

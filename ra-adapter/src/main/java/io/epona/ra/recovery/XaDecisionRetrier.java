@@ -4,7 +4,6 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.ra.config.ConnectionParameters;
-import jakarta.jms.JMSRuntimeException;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -49,6 +48,10 @@ public final class XaDecisionRetrier {
             /** A branch whose vote did not arrive cannot commit. It may be prepared, but not every server rolls it back. */
             @Override
             public int prepare(Xid xid) throws XAException {
+                if (isPending(new Decision(account, BranchXid.of(xid), false))) {
+                    // A repeated prepare must not get a vote that the pending rollback would break.
+                    throw new XAException(XAException.XA_RBCOMMFAIL);
+                }
                 try {
                     return super.prepare(xid);
                 } catch (XAException e) {
@@ -109,7 +112,7 @@ public final class XaDecisionRetrier {
                     if (!unreachable.contains(decision.account()) && deliver(decision)) {
                         remove(decision);
                     }
-                } catch (JMSRuntimeException e) {
+                } catch (RuntimeException e) {
                     LOG.debug("XA decisions wait for the broker: cause={}", e.getMessage());
                     unreachable.add(decision.account());
                 }
@@ -155,6 +158,10 @@ public final class XaDecisionRetrier {
             }
         }
         return true;
+    }
+
+    private synchronized boolean isPending(Decision decision) {
+        return pending.contains(decision);
     }
 
     private synchronized void remove(Decision decision) {
