@@ -41,9 +41,8 @@ final class SiteCodec {
 
     static SiteRequest request(BlockReader in) throws ProtocolException {
         return new SiteRequest(
-                status(in.block()),
-                in.optional(SiteCodec::fetch),
-                new NodeStop(in.number(), in.number(), (int) in.number()));
+                status(in.block()), in.optional(SiteCodec::fetch), new NodeStop(in.number(), in.number(), (int)
+                        in.number()));
     }
 
     static BlockWriter encode(SiteResponse response) {

@@ -80,7 +80,8 @@ public final class ShardedPromotion {
     /** Tells the operator if a promotion has discarded records, given the statuses of the standbys just before it. */
     public static Optional<String> describeLoss(Collection<SiteStatus> promoted) {
         List<Integer> discarding = ShardRounds.numbersOf(promoted.stream()
-                .filter(status -> status.shard().stored().sequence() > status.mark().sequence())
+                .filter(status ->
+                        status.shard().stored().sequence() > status.mark().sequence())
                 .toList());
         return discarding.isEmpty()
                 ? Optional.empty()
