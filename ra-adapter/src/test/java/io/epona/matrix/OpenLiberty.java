@@ -13,9 +13,11 @@ final class OpenLiberty implements ServerProduct {
                 <httpEndpoint id="defaultHttpEndpoint" host="127.0.0.1" httpPort="%d" httpsPort="-1" />
                 <applicationMonitor pollingRate="200ms" />
                 <jmsQueue id="requests" jndiName="requests"><properties.epona name="requests" /></jmsQueue>
+                <jmsQueue id="late" jndiName="late"><properties.epona name="late" /></jmsQueue>
                 <jmsTopic id="news" jndiName="news"><properties.epona name="news" /></jmsTopic>
                 <jmsActivationSpec id="beans/RequestBean"><properties.epona /></jmsActivationSpec>
                 <jmsActivationSpec id="beans/NewsBean"><properties.epona /></jmsActivationSpec>
+                <jmsActivationSpec id="beans/LateBean"><properties.epona /></jmsActivationSpec>
             </server>
             """;
 
