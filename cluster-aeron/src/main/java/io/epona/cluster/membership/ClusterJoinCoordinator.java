@@ -330,7 +330,8 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
                 .toList();
         if (strangers.size() >= settings.quorum()) {
             throw new IOException(
-                    "this directory belongs to another cluster; start the node with an empty one: directory="
+                    "this directory belongs to another cluster; keep it, since it may have the only copy of its messages, and"
+                            + " check cluster.members; to join without them, move it aside: directory="
                             + settings.directory().getParent() + " clusterId=" + Long.toHexString(own)
                             + " others="
                             + Long.toHexString(strangers.get(0).clusterId()));
@@ -340,8 +341,14 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
 
     private void rejoin(List<NodeStatusReport> others) throws IOException {
         if (!directory.isMember() && journalId != ResyncJournalFile.NO_JOURNAL) {
+            String members = others.stream()
+                    .filter(other -> other.state().phase().hasPast())
+                    .map(other -> Integer.toString(other.node()))
+                    .collect(Collectors.joining(","));
             throw new IOException("this directory has the messages of a broker that is no part of the cluster;"
-                    + " start the node with an empty one: cluster.node=" + settings.node());
+                    + " keep it, since it may be their only copy; to form a new cluster from it, as after a detach or"
+                    + " a restore, stop the nodes with the old cluster's data and move their directories aside:"
+                    + " cluster.node=" + settings.node() + " nodesWithClusterData=" + members);
         }
         List<NodeStatusReport> strangers = foreignMembers(settings, directory, others);
         if (!strangers.isEmpty()) {

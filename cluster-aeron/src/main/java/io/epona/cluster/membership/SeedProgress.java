@@ -99,8 +99,8 @@ public final class SeedProgress {
             if (other.state().phase().hasPast()
                     || other.isParticipating()
                     || other.state().journalId() != ResyncJournalFile.NO_JOURNAL) {
-                throw new IOException(
-                        "another node has data of its own; start it with an empty directory: node=" + other.node());
+                throw new IOException("another node has data of its own; check cluster.members, or move that node's"
+                        + " directory aside and keep it: node=" + other.node());
             }
         }
         return IntStream.range(0, settings.members().size())
