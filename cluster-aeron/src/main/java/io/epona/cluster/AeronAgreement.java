@@ -16,6 +16,7 @@ import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.PeerClockPoller;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.health.FitnessRule;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.membership.LifecycleRunner;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.SystemEpochClock;
@@ -80,6 +82,7 @@ public final class AeronAgreement implements Agreement {
 
     private volatile Supplier<Optional<List<ClusterMember>>> nextMembers = Optional::empty;
     private volatile Supplier<String> reloadErrors = () -> "";
+    private volatile Supplier<Map<Integer, String>> clientPorts = Map::of;
     private volatile boolean isClosed;
 
     /** @throws IllegalStateException if this JVM lacks the flags that Aeron needs */
@@ -275,6 +278,11 @@ public final class AeronAgreement implements Agreement {
     }
 
     @Override
+    public void reportClientPorts(Supplier<Map<Integer, String>> probe) {
+        clientPorts = probe;
+    }
+
+    @Override
     public EpochClock clock() {
         return clock;
     }
@@ -315,12 +323,15 @@ public final class AeronAgreement implements Agreement {
         List<ClusterView.Member> members = peers.members(own);
         long dropped =
                 sockets.protection().map(ClusterDatagramCipher::droppedCount).orElse(0L);
+        List<NodeStatusReport> reports =
+                Stream.concat(peers.latest().stream(), Stream.ofNullable(own)).toList();
         return Optional.of(new ClusterView(
                 settings.node(),
                 own == null ? 0 : own.clusterId(),
                 members,
                 counters.read(dropped),
-                clocks.offsetsMs(settings.node())));
+                clocks.offsetsMs(settings.node()),
+                FitnessRule.of(reports, settings.members())));
     }
 
     /** The system's clocks and threads, and the broker's configuration. */
@@ -337,7 +348,7 @@ public final class AeronAgreement implements Agreement {
 
         @Override
         public Map<String, Integer> commonSettings() {
-            return commonSettings.get();
+            return FitnessRule.advertise(commonSettings.get(), clientPorts.get());
         }
 
         @Override

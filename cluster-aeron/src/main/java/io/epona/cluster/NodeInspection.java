@@ -5,8 +5,11 @@ import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.OfflineReplicationPreview;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.peer.RunningMembers;
 import io.epona.journal.JournalOpenException;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +51,35 @@ public record NodeInspection(
             throw new IOException("this is no directory of a cluster node with data: directory=" + data);
         }
         return all;
+    }
+
+    /**
+     * Whether a directory has neither a node's files nor a single broker's journal, as after a detach.
+     *
+     * @throws IOException if it is unreadable
+     */
+    public static boolean hasNoData(Path data) throws IOException {
+        if (Files.notExists(data)) {
+            return true;
+        } else if (ResyncJournalFile.isOfClusterNode(data)
+                || !NodeDataDirectories.diverged(data).isEmpty()) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(data.resolve("journal"))) {
+            return files.findAny().isEmpty();
+        } catch (NoSuchFileException e) {
+            return true;
+        }
+    }
+
+    /** The number of members that a node's files record; 0 if they have no readable list. */
+    public static int memberCount(Path data) {
+        try {
+            return RunningMembers.members(data.resolve("cluster")).size();
+        } catch (IOException e) {
+            // Damage there must not keep the batches from being inspected.
+            return 0;
+        }
     }
 
     private static NodeInspection read(Path directory) throws IOException {

@@ -25,6 +25,7 @@ import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -48,6 +49,7 @@ final class LocalCluster implements AutoCloseable {
     private final BrokerNode[] nodes = new BrokerNode[MAX_NODES];
     private final AeronAgreement[] agreements = new AeronAgreement[MAX_NODES];
     private final AtomicLongArray clocksAheadMs = new AtomicLongArray(MAX_NODES);
+    private final AtomicIntegerArray usersHashes = new AtomicIntegerArray(MAX_NODES);
     private int size = 3;
     private UnaryOperator<BrokerBuilder> brokerSettings = UnaryOperator.identity();
     private NetworkSettings network = NetworkSettings.DEFAULT;
@@ -100,6 +102,15 @@ final class LocalCluster implements AutoCloseable {
         }
     }
 
+    /** Also affects a running node. */
+    void setUsersHash(int node, int hash) {
+        usersHashes.set(node, hash);
+    }
+
+    int port(int node) {
+        return ports[node];
+    }
+
     Path data(int node) {
         return directory.resolve("node" + node);
     }
@@ -119,7 +130,9 @@ final class LocalCluster implements AutoCloseable {
         for (int node : numbers) {
 
             agreements[node] = new AeronAgreement(
-                    settings(node), Map::of, () -> SystemEpochClock.INSTANCE.time() + clocksAheadMs.get(node));
+                    settings(node),
+                    () -> Map.of("users", usersHashes.get(node)),
+                    () -> SystemEpochClock.INSTANCE.time() + clocksAheadMs.get(node));
             nodes[node] = BrokerNode.start(broker(node), agreements[node], serving -> {});
         }
     }

@@ -2,6 +2,7 @@ package io.epona.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -251,5 +252,19 @@ class ResyncTest {
         cluster.await(() -> cluster.node(first).failure().isPresent(), "it stops");
         assertTrue(cluster.node(first).failure().orElseThrow().getMessage().contains("belongs to another cluster"));
         assertEquals(List.of("the-first"), cluster.browse());
+    }
+
+    @Test
+    void shouldTellADetachedSurvivorToKeepItsDataAndNameTheStaleNode() throws Exception {
+        cluster.stop(first, second, leader);
+        assertEquals(3, NodeInspection.memberCount(cluster.data(leader)));
+        NodeToStandaloneConverter.run(cluster.data(leader));
+        assertFalse(NodeInspection.hasNoData(cluster.data(leader)));
+
+        cluster.start(first, leader);
+
+        cluster.await(() -> cluster.node(leader).failure().isPresent(), "it stops");
+        String message = cluster.node(leader).failure().orElseThrow().getMessage();
+        assertTrue(message.contains("keep it") && message.endsWith("nodesWithClusterData=" + first), message);
     }
 }

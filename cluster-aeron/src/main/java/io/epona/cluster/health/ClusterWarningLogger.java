@@ -5,9 +5,7 @@ import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.peer.NodeStatusReport;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -81,14 +79,10 @@ final class ClusterWarningLogger {
     }
 
     private static String differences(NodeStatusReport own, List<NodeStatusReport> reports) {
-        Map<String, Integer> here = own.health().settings();
         List<String> differences = new ArrayList<>();
         for (NodeStatusReport other : reports) {
-            Map<String, Integer> there = other.health().settings();
-            Set<String> keys = new TreeSet<>(here.keySet());
-            keys.addAll(there.keySet());
-            keys.removeIf(key -> here.getOrDefault(key, 0).equals(there.getOrDefault(key, 0)));
-            if (!there.isEmpty() && !keys.isEmpty()) {
+            Set<String> keys = own.health().differencesFrom(other.health());
+            if (!keys.isEmpty()) {
                 differences.add("cluster.node=" + other.node() + " settings=" + String.join(",", keys));
             }
         }

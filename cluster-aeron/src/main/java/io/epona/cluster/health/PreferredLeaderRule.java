@@ -109,6 +109,7 @@ final class PreferredLeaderRule {
         return view.self().role() == Role.LEADER
                 && !preferred.contains(view.node())
                 && view.canStop(view.node())
+                && !view.risksLockoutWithout(view.node())
                 && !roles.contains(Role.RESYNCING)
                 && view.members().stream().anyMatch(member -> isSuccessor(member, view));
     }
@@ -117,6 +118,7 @@ final class PreferredLeaderRule {
         return preferred.contains(member.node())
                 && member.role() == Role.FOLLOWER
                 && member.reloadError().isEmpty()
+                && view.fitnessOf(member).listenError().isEmpty()
                 && !view.isClockWrong(member);
     }
 }

@@ -5,6 +5,8 @@ import java.io.DataOutput;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The health that a running node reports.
@@ -23,6 +25,17 @@ public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, In
 
     /** Earlier releases read no further field, so the error is sent as the key of a setting. They log it as a difference. */
     private static final String RELOAD_ERROR = "reloadError: ";
+
+    /** The keys of the settings that differ, in order; none if either node has not reported its own. */
+    public Set<String> differencesFrom(ClusterNodeHealth other) {
+        if (settings.isEmpty() || other.settings.isEmpty()) {
+            return Set.of();
+        }
+        Set<String> keys = new TreeSet<>(settings.keySet());
+        keys.addAll(other.settings.keySet());
+        keys.removeIf(key -> settings.getOrDefault(key, 0).equals(other.settings.getOrDefault(key, 0)));
+        return keys;
+    }
 
     void write(DataOutput out) throws IOException {
         out.writeInt(MARK);

@@ -39,7 +39,7 @@ public final class RunningMembers {
     }
 
     /** Damage must not prevent a recovery, so the list may be empty. */
-    private static MemberList members(Path cluster) throws IOException {
+    public static MemberList members(Path cluster) throws IOException {
         Path committed = MembershipStore.file(cluster);
         Optional<MemberList> members = Files.exists(committed)
                 ? ChecksummedFile.read(committed).map(Membership::parse).map(Membership::members)

@@ -98,7 +98,8 @@ public final class BrokerNode implements AutoCloseable {
             config.checkMemory();
             config.listeners().gateways().check();
             ReloadingSslContext tls = config.listeners().newTlsContext();
-            state = new NodeState(cluster, site, users, tls);
+            state = new NodeState(cluster, site, users, tls, new ClientPortProbe(config.listeners()));
+            consensus().ifPresent(agreement -> agreement.reportClientPorts(state.ports()::run));
             List<Supplier<String>> checks = config.reloadChecks(tls);
             users.start(config.accessFiles());
             openSiteLink(tls);
@@ -170,6 +171,7 @@ public final class BrokerNode implements AutoCloseable {
 
     /** Runs as follower, then as leader until leadership is lost. Returns false if the node is to stop. */
     private boolean serve() throws BrokerStartException, IOException, InterruptedException {
+        state.ports().resume();
         int lossCount = lossCount();
         EponaBroker broker;
         try {

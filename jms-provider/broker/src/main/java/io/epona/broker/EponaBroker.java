@@ -184,6 +184,9 @@ public final class EponaBroker implements AutoCloseable {
                             + " Configure users, or set anonymous=true if this is intended",
                     listeners.host());
         }
+        if (node != null) {
+            node.ports().pause();
+        }
         listen(tls);
         rowTypes.start();
         if (site != null) {

@@ -7,9 +7,9 @@ import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,8 +57,8 @@ record ListenerConfig(
         return usesTcp || !gateways.ports().isEmpty();
     }
 
-    /** Binds and releases each client port. Returns the first failure. */
-    Optional<String> probePorts() {
+    /** The client ports that have a fixed number. */
+    List<Integer> fixedPorts() {
         List<Integer> ports = new ArrayList<>(gateways.ports().values());
         if (usesTcp) {
             ports.add(port);
@@ -66,20 +66,27 @@ record ListenerConfig(
                 ports.add(tlsPort);
             }
         }
-        return probe(ports.iterator());
+        ports.removeIf(number -> number == 0);
+        return ports;
     }
 
-    /** Holds each port while it tries the rest, which finds one that is configured twice. */
-    private Optional<String> probe(Iterator<Integer> ports) {
-        if (!ports.hasNext()) {
-            return Optional.empty();
+    /** Binds and releases each client port. Returns the first failure. */
+    Optional<String> probePorts() {
+        return fixedPorts().stream().flatMap(number -> probe(number).stream()).findFirst();
+    }
+
+    /** Returns why a client port cannot be bound. The socket does not listen, so no client can connect to it. */
+    Optional<String> probe(int number) {
+        String prefix = "host=" + host + " port=" + number + " cause=";
+        if (Collections.frequency(fixedPorts(), number) > 1) {
+            return Optional.of(prefix + "port is configured twice");
         }
-        int next = ports.next();
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(host, next));
-            return probe(ports);
+        try (Socket socket = new Socket()) {
+            socket.setReuseAddress(true);
+            socket.bind(new InetSocketAddress(host, number));
+            return Optional.empty();
         } catch (IOException e) {
-            return Optional.of("host=" + host + " port=" + next + " cause=" + e.getMessage());
+            return Optional.of(prefix + e.getMessage());
         }
     }
 

@@ -18,4 +18,5 @@ record NodeState(
         Optional<LeaderFollowerStateMachine> cluster,
         Optional<LocalSite> site,
         FollowerAccessControl users,
-        ReloadingSslContext tls) {}
+        ReloadingSslContext tls,
+        ClientPortProbe ports) {}

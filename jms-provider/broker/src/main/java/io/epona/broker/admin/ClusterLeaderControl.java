@@ -38,6 +38,9 @@ public final class ClusterLeaderControl {
         } else if (!view.canStop(view.node())) {
             throw rejection("leader cannot step down, the other nodes do not form a quorum: leader=" + view.node()
                     + " healthyFollowers=" + view.remainingWithout(view.node()) + " quorum=" + view.quorum());
+        } else if (view.risksLockoutWithout(view.node())) {
+            throw rejection("leader cannot step down, another node has other users or permissions;"
+                    + " epona status names it: leader=" + view.node());
         }
         return true;
     }

@@ -2,6 +2,7 @@ package io.epona.broker.replica;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
@@ -61,6 +62,15 @@ public interface Agreement extends AutoCloseable {
      * @param check reads files, and so may block
      */
     default void reportReloadErrors(Supplier<String> check) {
+        // An implementation without a view has nowhere to report them.
+    }
+
+    /**
+     * Sets the source of this node's {@link ClusterView.Fitness#listenError}, before the first {@link #admit}.
+     *
+     * @param probe returns for each client port why it cannot be bound, or an empty string; may block
+     */
+    default void reportClientPorts(Supplier<Map<Integer, String>> probe) {
         // An implementation without a view has nowhere to report them.
     }
 

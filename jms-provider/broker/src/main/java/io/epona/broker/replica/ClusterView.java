@@ -13,11 +13,23 @@ import java.util.Optional;
  * @param clusterId 0 until all nodes support cluster ids
  * @param members in the order of their numbers
  * @param clockOffsetsMs for each member whose clock is known, how far that is ahead of the median of them all
+ * @param fitness for each member that was compared with the leader
  */
 public record ClusterView(
-        int node, long clusterId, List<Member> members, Counters counters, Map<Integer, Long> clockOffsetsMs) {
+        int node,
+        long clusterId,
+        List<Member> members,
+        Counters counters,
+        Map<Integer, Long> clockOffsetsMs,
+        Map<Integer, Fitness> fitness) {
     /** A member with a longer {@link Member#lagMs} is not healthy. */
     public static final long MAX_LAG_MS = 3_000;
+
+    /** A view in which all members are fit. */
+    public ClusterView(
+            int node, long clusterId, List<Member> members, Counters counters, Map<Integer, Long> clockOffsetsMs) {
+        this(node, clusterId, members, counters, clockOffsetsMs, Map.of());
+    }
 
     /** A member's role. */
     public enum Role {
@@ -105,6 +117,29 @@ public record ClusterView(
     public record Counters(
             long elections, long resyncs, long droppedDatagrams, long resyncCopiedBytes, long resyncTotalBytes) {}
 
+    /**
+     * Whether a member could serve the leader's clients after a failover.
+     *
+     * @param listenError why it cannot bind a client port, or an empty string
+     * @param otherAccess the keys of the access settings in which it differs from the leader, separated by commas
+     * @param hasOtherFiles whether both have a users or permissions file whose content differs, which needs no restart to correct
+     */
+    public record Fitness(String listenError, String otherAccess, boolean hasOtherFiles) {
+        /** Of a member without a known problem. */
+        public static final Fitness FIT = new Fitness("", "", false);
+    }
+
+    /** {@link Fitness#FIT} if it is not known. */
+    public Fitness fitnessOf(Member member) {
+        return fitness.getOrDefault(member.node(), Fitness.FIT);
+    }
+
+    /** Whether this member is the leader, and one that may succeed it {@linkplain Fitness#hasOtherFiles has other files}. */
+    public boolean risksLockoutWithout(int number) {
+        return members.get(number).role() == Role.LEADER
+                && fitness.values().stream().anyMatch(Fitness::hasOtherFiles);
+    }
+
     /** The node whose view this is. */
     public Member self() {
         return members.get(node);
@@ -152,20 +187,24 @@ public record ClusterView(
         return remainingWithout(number) >= quorum();
     }
 
-    /** Whether this member {@linkplain #canStop can stop}, and its files let it start again. */
+    /** Whether this member {@linkplain #canStop can stop} without locking clients out, and its files let it start again. */
     public boolean canRestart(int number) {
-        return canStop(number) && members.get(number).reloadError().isEmpty();
+        return canStop(number)
+                && !risksLockoutWithout(number)
+                && members.get(number).reloadError().isEmpty();
     }
 
     /**
      * How many members still replicate if this one stops. If it is the leader, any follower may be elected, even a lagging one, so
-     * the one that is connected to the fewest counts.
+     * the one that is connected to the fewest counts. One that cannot listen does not count, since it exits if it is elected.
      */
     public int remainingWithout(int number) {
+        boolean isLeader = members.get(number).role() == Role.LEADER;
         List<Member> others = members.stream()
                 .filter(member -> member.node() != number && member.role().isHealthy())
+                .filter(member -> !isLeader || fitnessOf(member).listenError().isEmpty())
                 .toList();
-        if (members.get(number).role() != Role.LEADER) {
+        if (!isLeader) {
             return others.size();
         }
         return members.stream()

@@ -4,7 +4,7 @@ import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
 
 /**
- * A member of a cluster. The columns from {@code reportedBy} on describe the reporting node, and are the same in each row.
+ * A member of a cluster. The columns from {@code reportedBy} to {@code resyncTotalBytes} describe the reporting node, and are the same in each row.
  *
  * @param echoAgesMs comma-separated pairs {@code node=age}
  */
@@ -29,5 +29,8 @@ public record ClusterMemberRow(
         long resyncs,
         long droppedDatagrams,
         long resyncCopiedBytes,
-        long resyncTotalBytes)
+        long resyncTotalBytes,
+        String listenError,
+        String otherAccess,
+        @Column("otherFiles") boolean hasOtherFiles)
         implements Row {}

@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
             "0:the node can stop",
             "1:no leader responds",
             "2:usage error, no such node, or the addresses may be those of another cluster",
-            "4:the cluster would lose its quorum, or the node has an invalid file"
+            "4:the cluster would lose its quorum or lock clients out, or the node has an invalid file"
         })
 final class ClusterCanStopCommand implements Callable<Integer> {
     /** A node checks its files twice a second, and the leader polls it as often. */
@@ -70,6 +70,8 @@ final class ClusterCanStopCommand implements Callable<Integer> {
     private String verdict(ClusterView view) {
         if (!view.canStop(node)) {
             return " cannot stop without losing the quorum";
+        } else if (view.risksLockoutWithout(node)) {
+            return " cannot stop, because the next leader may lock clients out";
         }
         return view.canRestart(node) ? " can stop" : " cannot stop, because it may not start again";
     }

@@ -4,6 +4,7 @@ import io.epona.broker.replica.BatchId;
 import io.epona.cluster.BatchRange;
 import io.epona.cluster.NodeInspection;
 import io.epona.logging.FileErrors;
+import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
 import io.epona.server.shell.CliExitCode;
@@ -66,29 +67,47 @@ final class ClusterInspectCommand implements Callable<Integer> {
     }
 
     private int compare() throws CommandFailedException {
-        SurvivorChoice.Candidate survivor;
+        SurvivorChoice.Choice choice;
         try {
-            survivor = SurvivorChoice.among(results);
+            choice = SurvivorChoice.among(results);
         } catch (IOException e) {
             throw new CommandFailedException(CliExitCode.FAILED, FileErrors.describe(e), e);
         }
         PrintWriter out = spec.commandLine().getOut();
+        SurvivorChoice.Candidate survivor = choice.survivor();
         if (isJson) {
-            out.println(JsonWriter.of(new SurvivorRow(survivor.file().toString(), NodeRow.of(survivor.files()))));
+            NodeRow files = NodeRow.of(survivor.files(), survivor.members());
+            out.println(JsonWriter.of(
+                    new SurvivorRow(survivor.file().toString(), choice.compared(), choice.withoutData(), files)));
         } else {
             out.println("survivor: " + survivor.file());
             print(survivor.files(), out);
             if (survivor.isDiverged()) {
                 out.println("move this directory into the place of the data directory before you detach it");
             }
+            printGaps(choice, out);
         }
         out.flush();
         return survivor.files().problems().isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 
+    private static void printGaps(SurvivorChoice.Choice choice, PrintWriter out) {
+        choice.withoutData().forEach(file -> out.println("no data: " + file));
+        long members = choice.survivor().members();
+        if (members == 0 || choice.compared() < members) {
+            out.println("! compared only " + choice.compared() + " of "
+                    + (members == 0 ? "an unknown number of" : members)
+                    + " members, and another may have later messages; add the result of each that is not lost");
+        }
+    }
+
     private int inspect() throws CommandFailedException {
         List<NodeInspection> found;
         try {
+            if (isJson && NodeInspection.hasNoData(data)) {
+                spec.commandLine().getOut().println(JsonWriter.of(new NoDataRow(true, data.toString())));
+                spec.commandLine().getOut().flush();
+            }
             found = NodeInspection.readAll(data);
         } catch (IOException | IllegalStateException e) {
             throw new CommandFailedException(CliExitCode.FAILED, FileErrors.describe(e), e);
@@ -96,7 +115,7 @@ final class ClusterInspectCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         for (NodeInspection files : found) {
             if (isJson) {
-                out.println(JsonWriter.of(NodeRow.of(files)));
+                out.println(JsonWriter.of(NodeRow.of(files, NodeInspection.memberCount(files.directory()))));
             } else {
                 print(files, out);
             }
@@ -116,7 +135,10 @@ final class ClusterInspectCommand implements Callable<Integer> {
         return files.clusterId() == 0 ? "" : HexFormat.of().toHexDigits(files.clusterId());
     }
 
-    private record SurvivorRow(String survivor, @Inline NodeRow files) implements Row {}
+    private record SurvivorRow(String survivor, int compared, List<String> withoutData, @Inline NodeRow files)
+            implements Row {}
+
+    private record NoDataRow(@Column("noData") boolean hasNoData, String directory) implements Row {}
 
     private record NodeRow(
             BatchRow committed,
@@ -124,16 +146,18 @@ final class ClusterInspectCommand implements Callable<Integer> {
             BatchRow last,
             String clusterId,
             String directory,
-            List<String> problems)
+            List<String> problems,
+            long members)
             implements Row {
-        static NodeRow of(NodeInspection files) {
+        static NodeRow of(NodeInspection files, long members) {
             return new NodeRow(
                     BatchRow.of(files.committed()),
                     files.raftLog().stream().map(RangeRow::of).toList(),
                     BatchRow.of(files.last()),
                     clusterIdOf(files),
                     files.directory().toString(),
-                    files.problems());
+                    files.problems(),
+                    members);
         }
     }
 

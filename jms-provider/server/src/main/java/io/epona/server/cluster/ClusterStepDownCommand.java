@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         name = "step-down",
         description = {
             "Make the leader step down, and wait for a new one. List all nodes in --url.",
-            "Rejected if the other nodes do not form a quorum."
+            "Rejected if the other nodes do not form a quorum, or have other users or permissions."
         },
         exitCodeList = {
             "0:another node is the leader",

@@ -21,11 +21,19 @@ final class SurvivorChoice {
     private SurvivorChoice() {}
 
     /**
+     * The outcome of a comparison.
+     *
+     * @param compared the number of results, including those without data
+     */
+    record Choice(Candidate survivor, int compared, List<String> withoutData) {}
+
+    /**
      * One line of a result.
      *
      * @param file that has the line, and so stands for the machine
+     * @param members 0 if that is not known
      */
-    record Candidate(Path file, NodeInspection files) {
+    record Candidate(Path file, NodeInspection files, long members) {
         boolean isDiverged() {
             return String.valueOf(files.directory().getFileName()).startsWith("diverged-");
         }
@@ -44,11 +52,22 @@ final class SurvivorChoice {
      *
      * @throws IOException if a file is unreadable or empty, or they are of different clusters
      */
-    static Candidate among(List<Path> results) throws IOException {
+    static Choice among(List<Path> results) throws IOException {
+        List<Path> distinct = results.stream().map(Path::normalize).distinct().toList();
         List<Candidate> all = new ArrayList<>();
-        for (Path result : results) {
-            all.addAll(read(result));
+        List<String> withoutData = new ArrayList<>();
+        for (Path result : distinct) {
+            if (!all.addAll(read(result))) {
+                withoutData.add(result.toString());
+            }
         }
+        if (all.isEmpty()) {
+            throw new IOException("none of these nodes has data: files=" + withoutData);
+        }
+        return new Choice(best(all), distinct.size(), withoutData);
+    }
+
+    private static Candidate best(List<Candidate> all) throws IOException {
         List<Candidate> candidates = ofOneCluster(all);
         BatchId committed = candidates.stream()
                 .map(candidate -> candidate.files().committed())
@@ -85,16 +104,24 @@ final class SurvivorChoice {
     private static List<Candidate> read(Path file) throws IOException {
         List<Candidate> candidates = new ArrayList<>();
         JsonObjectParser parser = new JsonObjectParser();
+        boolean hasNoData = false;
         try {
             for (String line : Files.readAllLines(file)) {
-                if (!line.isBlank()) {
-                    candidates.add(new Candidate(file, inspection(parser.parse(line))));
+                if (line.isBlank()) {
+                    continue;
+                }
+                Map<String, Object> fields = parser.parse(line);
+                if (fields.containsKey("noData")) {
+                    hasNoData = true;
+                } else {
+                    long members = fields.get("members") instanceof Long count ? count : 0;
+                    candidates.add(new Candidate(file, inspection(fields), members));
                 }
             }
         } catch (JsonProcessingException | CharacterCodingException | IllegalArgumentException e) {
             throw new IOException("file is no result of epona cluster inspect --json: file=" + file, e);
         }
-        if (candidates.isEmpty()) {
+        if (candidates.isEmpty() && !hasNoData) {
             throw new IOException(
                     "result is empty; inspect that node again, or leave it out if it has no data: file=" + file);
         }

@@ -107,7 +107,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
     private final Map<String, Integer> fixed = new LinkedHashMap<>();
     private final Map<ConfigKey, Content> contents = new HashMap<>();
 
-    private record Content(FileTime changed, int hash) {}
+    private record Content(FileTime changed, long size, int hash) {}
 
     ClusterSettingHashes(ServerConfiguration configuration) {
         this.configuration = configuration;
@@ -161,9 +161,10 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
         Content known = contents.get(key);
         try {
             FileTime changed = Files.getLastModifiedTime(file);
-            if (known == null || !known.changed().equals(changed)) {
+            if (known == null || !known.changed().equals(changed) || known.size() != Files.size(file)) {
                 // Files.readString rejects UTF-16. The text is not normalized, because older nodes hash it as it is.
-                known = new Content(changed, new String(Files.readAllBytes(file), StandardCharsets.UTF_8).hashCode());
+                byte[] bytes = Files.readAllBytes(file);
+                known = new Content(changed, bytes.length, new String(bytes, StandardCharsets.UTF_8).hashCode());
                 contents.put(key, known);
             }
         } catch (IOException e) {

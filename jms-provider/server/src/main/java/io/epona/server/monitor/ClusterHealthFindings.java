@@ -10,7 +10,7 @@ import java.util.Optional;
 public final class ClusterHealthFindings {
     private ClusterHealthFindings() {}
 
-    /** Returns the most severe first: divergence, loss of quorum, each unhealthy member, broken links, invalid files, then wrong clocks. */
+    /** Returns the most severe first: divergence, loss of quorum, each unhealthy member, broken links, invalid files, unfit followers, then wrong clocks. */
     public static List<HealthFinding> in(ClusterView view) {
         List<HealthFinding> findings = new ArrayList<>();
         for (Member member : view.members()) {
@@ -39,10 +39,38 @@ public final class ClusterHealthFindings {
         view.members().stream()
                 .filter(member -> !member.reloadError().isEmpty())
                 .forEach(member -> findings.add(failedReload(member)));
+        view.members().forEach(member -> findings.addAll(ofFitness(member, view.fitnessOf(member))));
         view.members().stream()
                 .filter(member -> member.role() != ClusterView.Role.UNREACHABLE && view.isClockWrong(member))
                 .forEach(member -> findings.add(wrongClock(member, view.clockOffsetMs(member))));
         return findings;
+    }
+
+    private static List<HealthFinding> ofFitness(Member member, ClusterView.Fitness fitness) {
+        List<HealthFinding> findings = new ArrayList<>();
+        if (!fitness.listenError().isEmpty()) {
+            findings.add(unfit(
+                    member,
+                    "cannot listen for clients, and would exit after a failover",
+                    fitness.listenError(),
+                    "free the port, or restart that node with another address"));
+        }
+        if (!fitness.otherAccess().isEmpty()) {
+            findings.add(unfit(
+                    member,
+                    "has other users or permissions than the leader, so a failover may lock clients out",
+                    "settings=" + fitness.otherAccess(),
+                    fitness.hasOtherFiles() ? "copy the same files to all nodes" : "give all nodes the same settings"));
+        }
+        return findings;
+    }
+
+    private static HealthFinding unfit(Member member, String state, String details, String remedy) {
+        return new HealthFinding(
+                subject(member),
+                state + ": " + details,
+                remedy,
+                "Node " + member.node() + " " + state + " (" + details + "). " + FindingPhrases.sentence(remedy));
     }
 
     private static HealthFinding failedReload(Member member) {

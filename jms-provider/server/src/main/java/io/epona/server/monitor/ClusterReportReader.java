@@ -38,7 +38,12 @@ public final class ClusterReportReader {
                         first.droppedDatagrams(),
                         first.resyncCopiedBytes(),
                         first.resyncTotalBytes()),
-                rows.stream().collect(Collectors.toMap(ClusterMemberRow::node, ClusterMemberRow::clockOffsetMs)));
+                rows.stream().collect(Collectors.toMap(ClusterMemberRow::node, ClusterMemberRow::clockOffsetMs)),
+                rows.stream().collect(Collectors.toMap(ClusterMemberRow::node, ClusterReportReader::fitness)));
+    }
+
+    private static ClusterView.Fitness fitness(ClusterMemberRow row) {
+        return new ClusterView.Fitness(row.listenError(), row.otherAccess(), row.hasOtherFiles());
     }
 
     private static ClusterView.Member member(ClusterMemberRow row) {

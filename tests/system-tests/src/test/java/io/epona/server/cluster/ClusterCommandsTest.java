@@ -11,6 +11,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.epona.broker.BrokerNode;
 import io.epona.broker.EponaBroker;
+import io.epona.broker.replica.ClusterView;
 import io.epona.broker.settings.SiteEndpoint;
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.users.SecurityAuditLog;
@@ -169,6 +170,24 @@ class ClusterCommandsTest {
                     "! node 1 cannot exchange full-size datagrams with node 2");
             assertRun(cluster(nodes.uri(), "step-down"), 1, "the other nodes do not form a quorum");
             assertRun(cluster(nodes.uri(), "can-stop 1"), 0);
+        }
+    }
+
+    @Test
+    void shouldKeepTheLeaderWhileAFollowerCannotServeItsClients() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            nodes.cluster().reportFitness(1, new ClusterView.Fitness("port=1", "", false));
+            assertRun(cluster(nodes.uri(), "can-stop 0"), 4, "remaining=1", "! node 1 cannot listen");
+            assertRun(cluster(nodes.uri(), "step-down"), 1, "do not form a quorum");
+
+            nodes.cluster().reportFitness(1, new ClusterView.Fitness("", "users", true));
+            assertRun(CliRun.run("", "status", "--url", nodes.uri()), 4, "node 1 has other users");
+            assertRun(cluster(nodes.uri(), "can-stop 0"), 4, "the next leader may lock clients out");
+            assertRun(cluster(nodes.uri(), "can-stop 1"), 0);
+            assertRun(cluster(nodes.uri(), "step-down"), 1, "other users or permissions");
+
+            nodes.cluster().reportFitness(1, new ClusterView.Fitness("", "anonymous", false));
+            assertRun(cluster(nodes.uri(), "step-down"), 0);
         }
     }
 

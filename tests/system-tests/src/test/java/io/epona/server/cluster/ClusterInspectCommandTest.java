@@ -63,7 +63,7 @@ class ClusterInspectCommandTest {
         Path result = Files.write(data.resolve("node.json"), json.out());
         CliRun compared = CliRun.run("", "cluster", "inspect", "--json", "--compare", result.toString());
         assertEquals(
-                List.of("{\"survivor\":" + JsonWriter.quoted(result.toString()) + ","
+                List.of("{\"survivor\":" + JsonWriter.quoted(result.toString()) + ",\"compared\":1,\"withoutData\":[],"
                         + json.out().get(0).substring(1)),
                 compared.out());
     }

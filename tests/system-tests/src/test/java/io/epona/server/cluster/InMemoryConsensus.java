@@ -43,6 +43,7 @@ public final class InMemoryConsensus {
     private final Map<Integer, Long> clockOffsetsMs = new ConcurrentHashMap<>();
     private final Map<Integer, Supplier<String>> reloadErrors = new ConcurrentHashMap<>();
     private final Map<Integer, String> alarms = new HashMap<>();
+    private final Map<Integer, ClusterView.Fitness> fitness = new HashMap<>();
     private final Map<Integer, Long> lagsMs = new HashMap<>();
     private final Map<Integer, Map<Integer, Long>> echoAgesMs = new HashMap<>();
     private volatile int commonEffectsVersion = EffectsSchemaVersions.SUPPORTED;
@@ -156,6 +157,10 @@ public final class InMemoryConsensus {
         echoAgesMs.put(node, Map.of(peer, SILENCE_MS));
     }
 
+    synchronized void reportFitness(int node, ClusterView.Fitness reported) {
+        fitness.put(node, reported);
+    }
+
     private synchronized ClusterView view(int viewer) {
         List<ClusterView.Member> members = new ArrayList<>();
         for (int node = 0; node < InMemoryNodes.COUNT; node++) {
@@ -176,8 +181,8 @@ public final class InMemoryConsensus {
                     echoAgesMs.getOrDefault(node, Map.of()),
                     isHeard ? reloadErrors.getOrDefault(node, () -> "").get() : ""));
         }
-        return new ClusterView(
-                viewer, CLUSTER_ID, members, new ClusterView.Counters(term, 0, 0, 0, 0), Map.copyOf(clockOffsetsMs));
+        ClusterView.Counters counters = new ClusterView.Counters(term, 0, 0, 0, 0);
+        return new ClusterView(viewer, CLUSTER_ID, members, counters, Map.copyOf(clockOffsetsMs), Map.copyOf(fitness));
     }
 
     private Role role(int viewer, int node) {

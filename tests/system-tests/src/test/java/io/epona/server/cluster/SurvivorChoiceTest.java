@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,7 +25,7 @@ class SurvivorChoiceTest {
     private static String json(String node) {
         String[] words = node.split(" ");
         String range = words[1].replace("none", "").replaceFirst("(.+)-(.+)", "{'first':$1,'last':$2}");
-        return "{'committed':%s,'raftLog':[%s],'clusterId':'%s','directory':'%s','problems':[%s]}"
+        return "{'committed':%s,'raftLog':[%s],'clusterId':'%s','directory':'%s','problems':[%s],'members':3}"
                 .formatted(words[0], range, words[2], words[3], words.length > 4 ? "'damaged'" : "")
                 .replaceAll(BATCH, "{'term':$1,'batch':$2}")
                 .replace('\'', '"');
@@ -60,5 +61,16 @@ class SurvivorChoiceTest {
     @CsvSource({"'',result is empty", "committed=3/10,no result of", "{},no result of"})
     void shouldNotOverlookANodeWhoseResultIsUnusable(String result, String text) throws IOException {
         assertCompares(List.of(json("3/9 none a data"), result), 1, text);
+    }
+
+    @Test
+    void shouldCountANodeWithoutDataAndWarnOfMissingOnes() throws IOException {
+        CliRun empty = CliRun.run("", "cluster", "inspect", "--json", "--data=" + directory.resolve("lost"));
+        String noData = empty.out().get(0);
+
+        assertEquals(1, empty.exitCode());
+        assertCompares(List.of(json("3/9 none a data")), 0, "only 1 of 3 members");
+        assertCompares(List.of(json("3/9 none a data"), noData), 0, "only 2 of 3 members");
+        assertCompares(List.of(noData), 1, "none of these nodes has data");
     }
 }

@@ -39,6 +39,7 @@ public final class ClusterReport implements Report<ClusterMemberRow> {
 
     private static ClusterMemberRow row(ClusterView view, ClusterView.Member member) {
         ClusterView.Counters counters = view.counters();
+        ClusterView.Fitness fitness = view.fitnessOf(member);
         return new ClusterMemberRow(
                 member.node(),
                 member.address(),
@@ -62,6 +63,9 @@ public final class ClusterReport implements Report<ClusterMemberRow> {
                 counters.resyncs(),
                 counters.droppedDatagrams(),
                 counters.resyncCopiedBytes(),
-                counters.resyncTotalBytes());
+                counters.resyncTotalBytes(),
+                fitness.listenError(),
+                fitness.otherAccess(),
+                fitness.hasOtherFiles());
     }
 }
