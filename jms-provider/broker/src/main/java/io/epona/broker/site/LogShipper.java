@@ -141,7 +141,7 @@ final class LogShipper {
     private LogChunk read(SiteRequest.Fetch start, long position, long seedSequence, ShippedRecords records)
             throws SiteProblemException {
         records.clear();
-        boolean mayShip = marks.mayShip(siteJournal.durablePosition());
+        boolean mayShip = marks.admitRead(siteJournal.durablePosition());
         long limit = mayShip ? siteJournal.durablePosition() : position;
         long length =
                 Math.min(MAX_CHUNK_LENGTH, MIN_CHUNK_LENGTH + RATE_FACTOR * (journal.appendPosition() - seenAppended));

@@ -48,6 +48,9 @@ final class MarkWriter {
     private long shippedSequence;
     private boolean isSuspended;
 
+    /** Whether the last read had to wait for the end of a suspension. Another one would starve a standby whose fetches are rare. */
+    private boolean isReadWaiting;
+
     /** The position of the mark that has ended the last suspension. */
     private long resumedPosition = -1;
 
@@ -83,6 +86,8 @@ final class MarkWriter {
     /** Does nothing while all marks are shipped, so that an idle primary stays idle. */
     void suspendShipping() {
         if (!isSuspended
+                && !isReadWaiting
+                && !effects.reserve().isInUse()
                 && shippedSequence > 0
                 && shippedSequence < store.lastMark().sequence()
                 && effects.versions().allows(EffectsSchemaVersions.SITE_LOG_ENDS)) {
@@ -92,15 +97,21 @@ final class MarkWriter {
     }
 
     void resumeShipping() {
+        isReadWaiting = false;
+        endSuspension();
+    }
+
+    private void endSuspension() {
         if (isSuspended) {
             isSuspended = false;
             request();
         }
     }
 
-    /** Whether a crash could not undo the end of the last suspension. A full disk must not stop the replication, though. */
-    boolean mayShip(long durablePosition) {
-        return store.lastMark().shippedSequence() == 0 && resumedPosition < durablePosition || !hasRoom();
+    /** Admits a read once a crash cannot undo the end of the last suspension. Lack of room for that mark must not stop the replication, though. */
+    boolean admitRead(long durablePosition) {
+        isReadWaiting = store.lastMark().shippedSequence() == 0 ? resumedPosition >= durablePosition : hasRoom();
+        return !isReadWaiting;
     }
 
     /** Requests a mark even if no effect is written, and returns its sequence. */
@@ -111,6 +122,10 @@ final class MarkWriter {
 
     /** Called between groups, before each duty cycle flushes. */
     void writeIfDue() {
+        if (isSuspended && effects.reserve().isInUse()) {
+            // The reserve has room for this mark now, and may have none when the standby returns.
+            endSuspension();
+        }
         if (store.lastMark().acknowledgedSequence() < afterDropSequence && progress.hasAcknowledged(store.lastMark())) {
             request();
         }

@@ -11,11 +11,14 @@ import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.JournalRecordView;
 import io.epona.journal.SimulatedCrash;
 import io.epona.journal.SimulatedStore;
 import io.epona.protocol.ErrorCode;
@@ -473,5 +476,18 @@ final class SimulatedSite implements DurabilityListener {
     /** How many chunks the last recovery has compacted. */
     long recoveryCompactionCount() {
         return recoveryCompactionCount;
+    }
+
+    Optional<SiteMark> lastDurableMark() {
+        Journal log = journal();
+        JournalRecordView view = new JournalRecordView();
+        JournalCursor cursor = log.cursor(log.oldestPosition(), log.durablePosition());
+        Optional<SiteMark> last = Optional.empty();
+        while (cursor.next(view)) {
+            if (view.type() == SiteMark.TYPE) {
+                last = Optional.of(SiteMark.decode(view.buffer(), view.offset()));
+            }
+        }
+        return last;
     }
 }

@@ -10,9 +10,6 @@ import io.epona.broker.site.SiteProblem;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
-import io.epona.journal.Journal;
-import io.epona.journal.JournalCursor;
-import io.epona.journal.JournalRecordView;
 import io.epona.journal.SimulatedStore;
 import io.epona.testing.driver.RestartKind;
 import java.util.ArrayList;
@@ -156,15 +153,7 @@ final class SiteFaults {
         if (mayHaveDiverged() || isEmptied || !site.isServing() || standby.role() != SiteRole.STANDBY) {
             return;
         }
-        Journal journal = site.journal();
-        JournalRecordView view = new JournalRecordView();
-        JournalCursor cursor = journal.cursor(journal.oldestPosition(), journal.durablePosition());
-        long limit = Long.MAX_VALUE;
-        while (cursor.next(view)) {
-            if (view.type() == SiteMark.TYPE) {
-                limit = SiteMark.decode(view.buffer(), view.offset()).maxStandbySequence();
-            }
-        }
+        long limit = site.lastDurableMark().map(SiteMark::maxStandbySequence).orElse(Long.MAX_VALUE);
         assertTrue(standby.mark().sequence() <= limit, () -> "standby has a mark that was not shipped" + sites);
     }
 

@@ -2,6 +2,7 @@ package io.epona.broker.simulation;
 
 import static io.epona.broker.simulation.FullDiskScenario.SEGMENT_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.epona.broker.site.SiteProblem;
 import io.epona.testing.SeedTests;
@@ -37,6 +38,21 @@ class SiteFullDiskTest {
         disk.assertAcceptsSends();
         assertEquals(SiteProblem.Kind.CUT_OFF, sites.first.problem());
         disk.assertLedgerBalances();
+    }
+
+    @Test
+    void shouldLiftTheLimitOfShippedMarksWhileAFullDiskHasRoomForThat() {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.fixed(1), 14);
+        SimulatedSites sites = disk.addStandby(0);
+        sites.second.stop(RestartKind.KILL);
+        sites.idle(4_000);
+        disk.store(List.of(KEPT), 5_000, SEGMENT_LENGTH);
+        disk.settle();
+        assertNotEquals(0, sites.first.lastDurableMark().orElseThrow().shippedSequence());
+
+        disk.fill(List.of(KEPT), 5_000);
+
+        assertEquals(0, sites.first.lastDurableMark().orElseThrow().shippedSequence());
     }
 
     @TestFactory

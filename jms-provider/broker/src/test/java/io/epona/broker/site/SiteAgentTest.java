@@ -198,6 +198,26 @@ class SiteAgentTest {
         runUntil(() -> restored.is(SiteRole.PRIMARY), restored);
     }
 
+    @Test
+    void shouldShipToAStandbyThatCannotBeDialedAndFetchesRarely() throws JournalOpenException {
+        catchUp();
+        east.agent.onUnreachable(LinkFailure.silence("down"));
+        east.state.effects().numbersGiven(1, 0);
+        east.turn();
+        long wanted = east.state.site().lastMark().sequence();
+
+        for (int fetch = 0; fetch < 4; fetch++) {
+            for (int turn = 0; turn < 12; turn++) {
+                east.turn();
+            }
+            runUntil(() -> east.journal.syncedPosition() >= east.journal.appendPosition(), east);
+            west.ask(east);
+            west.turn();
+        }
+
+        assertTrue(west.state.site().lastMark().sequence() >= wanted);
+    }
+
     private static void assertWaits(Site site, String reason) throws JournalOpenException {
         site.turn();
         assertEquals(SitePhase.WAITING, site.agent.phase());
