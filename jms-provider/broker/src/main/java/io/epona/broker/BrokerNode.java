@@ -102,10 +102,11 @@ public final class BrokerNode implements AutoCloseable {
             consensus().ifPresent(agreement -> agreement.reportClientPorts(state.ports()::run));
             List<Supplier<String>> checks = config.reloadChecks(tls);
             users.start(config.accessFiles());
+            Supplier<String> fileCheck = () -> ReloadErrorMonitor.join(
+                    users.error(), checks.stream().map(Supplier::get).toList());
+            site.ifPresent(local -> local.setFileCheck(fileCheck));
             openSiteLink(tls);
-            consensus()
-                    .ifPresent(agreement -> agreement.reportReloadErrors(() -> ReloadErrorMonitor.join(
-                            users.error(), checks.stream().map(Supplier::get).toList())));
+            consensus().ifPresent(agreement -> agreement.reportReloadErrors(fileCheck));
         } catch (BrokerStartException e) {
             fail(e);
         } catch (IllegalArgumentException e) {

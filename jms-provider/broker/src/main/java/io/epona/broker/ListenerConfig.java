@@ -7,6 +7,7 @@ import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -79,9 +80,9 @@ record ListenerConfig(
     Optional<String> probe(int number) {
         String prefix = "host=" + host + " port=" + number + " cause=";
         if (Collections.frequency(fixedPorts(), number) > 1) {
-            return Optional.of(prefix + "port is configured twice");
+            return Optional.of(prefix + "the port is configured twice");
         }
-        try (Socket socket = new Socket()) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(host, number));
             return Optional.empty();

@@ -35,6 +35,7 @@ public final class LocalSite implements AutoCloseable {
     private volatile Consumer<SiteAgent> lastAttempt = agent -> {};
 
     private volatile SiteConfiguration configuration;
+    private volatile Supplier<String> fileCheck = () -> "";
 
     /** The users that the configuration has the hashes of; null at first. */
     private Users hashedUsers;
@@ -61,9 +62,24 @@ public final class LocalSite implements AutoCloseable {
         this.portProbe = portProbe;
     }
 
-    /** Returns why a broker could not listen for clients now; empty if it could. */
-    public Optional<String> probePorts() {
-        return portProbe.get();
+    /** Sets the check of the files that this node reloads. It may block, and returns an error or an empty string. */
+    public void setFileCheck(Supplier<String> check) {
+        fileCheck = check;
+    }
+
+    /** Checks this node's client ports, then its files, and returns the first problem, which a standby also reports. Empty like {@link #call}. */
+    public Optional<SiteProblem> checkHost() {
+        String error = fileCheck.get();
+        SiteProblem files = error.isEmpty() ? SiteProblem.NONE : SiteProblem.Kind.INVALID_FILE.with(error);
+        return query(agent -> {
+            // In these phases the agent runs on the thread that would open the ports, so the probe cannot collide.
+            boolean isBeforeListening =
+                    agent.phase() == SitePhase.PASSIVE || agent.phase().isUndecided();
+            Optional<String> port = isBeforeListening ? portProbe.get() : Optional.empty();
+            SiteProblem problem = port.map(SiteProblem.Kind.CANNOT_LISTEN::with).orElse(files);
+            agent.diagnosis().setHostProblem(problem);
+            return problem;
+        });
     }
 
     /** The settings for an agent. A journal that was emptied for a seed must not start a deployment. */
@@ -139,6 +155,14 @@ public final class LocalSite implements AutoCloseable {
             configuration = new SiteConfiguration(users.siteHashes(), configuration.settings());
         }
         run(agent -> agent.setConfiguration(configuration));
+        checkHostOfStandby();
+    }
+
+    /** Renews the part of a standby's status that {@link #checkHost} finds. */
+    public void checkHostOfStandby() {
+        if (lastStatus().role() == SiteRole.STANDBY) {
+            checkHost();
+        }
     }
 
     /**

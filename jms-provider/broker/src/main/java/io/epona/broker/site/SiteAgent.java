@@ -139,6 +139,10 @@ public final class SiteAgent {
         return checks;
     }
 
+    SiteDiagnosis diagnosis() {
+        return diagnosis;
+    }
+
     public StandbyScrub scrub() {
         return scrub;
     }

@@ -20,6 +20,9 @@ final class SiteDiagnosis {
     /** The outcome of the last fetch, on either side. */
     private SiteProblem streamProblem = SiteProblem.NONE;
 
+    /** The outcome of the last check of this node's ports and files. */
+    private SiteProblem hostProblem = SiteProblem.NONE;
+
     private SiteProblem.Kind loggedKind = SiteProblem.Kind.NONE;
 
     SiteDiagnosis(
@@ -45,6 +48,10 @@ final class SiteDiagnosis {
         return configuration;
     }
 
+    void setHostProblem(SiteProblem problem) {
+        hostProblem = problem;
+    }
+
     SiteProblem streamProblem() {
         return streamProblem;
     }
@@ -55,7 +62,7 @@ final class SiteDiagnosis {
 
     /** Anything that would keep the standby from taking over. */
     SiteProblem problem(SitePhase phase) {
-        SiteProblem problem = dataProblem(phase);
+        SiteProblem problem = dataProblem(phase).or(store.role() == SiteRole.STANDBY ? hostProblem : SiteProblem.NONE);
         if (problem.exists() || configuration.equals(partner.status().configuration())) {
             return problem;
         }
@@ -63,7 +70,7 @@ final class SiteDiagnosis {
         return names.isEmpty() ? problem : SiteProblem.Kind.SETTINGS_DIFFER.with("settings=" + String.join(",", names));
     }
 
-    /** Likewise, apart from the configuration. */
+    /** Likewise, apart from the configuration and this node's ports and files. */
     SiteProblem dataProblem(SitePhase phase) {
         if (phase == SitePhase.WAITING && store.role() == SiteRole.NONE) {
             SiteProblem link = partner.problem();

@@ -41,7 +41,9 @@ public record SiteProblem(Kind kind, String detail) {
         UNKNOWN_ROLE(
                 "the other site responds without its status and may have been promoted, so this one does not serve; repair the link"),
         SETTINGS_DIFFER("the sites have different users, permissions or settings; give both the same"),
-        DAMAGED_JOURNAL("the standby's journal is damaged; check its disk, and reseed it");
+        DAMAGED_JOURNAL("the standby's journal is damaged; check its disk, and reseed it"),
+        CANNOT_LISTEN("the standby cannot listen"),
+        INVALID_FILE("the standby cannot load a changed file, and may not start again");
 
         private final String text;
 
@@ -65,7 +67,10 @@ public record SiteProblem(Kind kind, String detail) {
 
     /** Whether the standby cannot store the log. A shard's standby gets its next cut only by catching up, and an unfit one still protects the messages. */
     public boolean stopsReplication() {
-        return exists() && kind != Kind.NO_CUTS && kind != Kind.SETTINGS_DIFFER && kind != Kind.DAMAGED_JOURNAL;
+        return switch (kind) {
+            case NONE, NO_CUTS, SETTINGS_DIFFER, DAMAGED_JOURNAL, CANNOT_LISTEN, INVALID_FILE -> false;
+            default -> true;
+        };
     }
 
     /** This problem, or else the other. */

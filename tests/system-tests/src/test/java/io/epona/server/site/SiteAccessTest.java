@@ -212,4 +212,24 @@ class SiteAccessTest {
         assertOutcome(
                 0, "role=standby", west.command("status" + tls() + "&tlsCertificate=" + certificates.localhost()));
     }
+
+    @Test
+    void shouldRejectASwitchoverButNotAPromotionWhileTheStandbyHasAnInvalidFile() throws Exception {
+        Path rights = Files.writeString(directory.resolve("west.rights"), RULES);
+        west.set("rights", rights);
+        startBoth();
+
+        Files.writeString(rights, RULES + "alow app");
+        assertOutcome(4, "problem=invalid_file", west.command("status" + as("ops")));
+        assertOutcome(1, "may not start again", west.command("switchover" + as("ops")));
+        assertOutcome(1, "is reseeded", west.command("reseed" + as("ops")));
+        east.awaitProblem("west.rights");
+        Files.writeString(rights, RULES);
+        west.awaitFollowing();
+
+        Files.writeString(rights, RULES + "alow app");
+        east.close();
+        west.awaitProblem("does not respond");
+        assertOutcome(0, "role=primary", west.command("promote --force" + as("ops")));
+    }
 }

@@ -245,10 +245,25 @@ class SiteLinkTest {
         startBoth();
         try (ServerSocket taken = new ServerSocket(west.clientPort, 1, InetAddress.getLoopbackAddress())) {
             String reason = "cannot listen: host=127.0.0.1 port=" + taken.getLocalPort();
+            east.awaitProblem(reason);
+            assertOutcome(4, "problem=cannot_listen", west.command("status"));
             assertOutcome(1, reason, west.command("switchover"));
             assertEquals(SitePhase.SERVING, east.status().phase());
         }
         switchTo(west);
+    }
+
+    @Test
+    void shouldRejectAPromotionWhileAClientPortIsInUse() throws Exception {
+        startBoth();
+        east.close();
+        west.awaitProblem("does not respond");
+        try (ServerSocket taken = new ServerSocket(west.clientPort, 1, InetAddress.getLoopbackAddress())) {
+            String reason = "cannot listen: host=127.0.0.1 port=" + taken.getLocalPort();
+            assertOutcome(1, reason, west.command("promote --force"));
+            assertOutcome(4, "role=standby", west.command("status"));
+        }
+        assertOutcome(0, "role=primary", west.command("promote --force"));
     }
 
     @Test

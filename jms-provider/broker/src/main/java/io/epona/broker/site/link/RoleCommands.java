@@ -33,7 +33,9 @@ final class RoleCommands {
         return new ShardStepHandler(site, caller, partner, threads);
     }
 
+    /** Checks a standby's ports and files first, so that an operator sees the effect of a repair at once. */
     SiteStatus status() throws NoAgentException {
+        site.checkHostOfStandby();
         return site.query(SiteAgent::status).orElseThrow(NoAgentException::new);
     }
 

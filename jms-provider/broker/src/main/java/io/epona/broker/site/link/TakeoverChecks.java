@@ -3,10 +3,8 @@ package io.epona.broker.site.link;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.site.LocalSite;
 import io.epona.broker.site.SiteAgent;
-import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteProblem;
 import io.epona.protocol.ErrorCode;
-import java.util.Optional;
 
 /** The preconditions of a takeover that need a wait or a socket, which the agent does not have. */
 final class TakeoverChecks {
@@ -18,7 +16,7 @@ final class TakeoverChecks {
 
     private TakeoverChecks() {}
 
-    /** Blocks until the agent can tell whether the primary responds. */
+    /** Blocks until the agent can tell whether the primary responds, and requires free client ports. */
     static void beforePromotion(LocalSite site) throws NoAgentException, RequestRejectedException {
         Deadline deadline = Deadline.in(FIRST_ATTEMPT_TIMEOUT_MS);
         while (!site.query(SiteAgent::hasAskedPartner).orElseThrow(NoAgentException::new)) {
@@ -26,6 +24,12 @@ final class TakeoverChecks {
                 throw new RequestRejectedException(
                         ErrorCode.ILLEGAL_STATE, "site is still trying to reach the primary, try again");
             }
+        }
+        // An invalid file is no obstacle in an emergency, since the last valid one stays in force.
+        SiteProblem host = site.checkHost().orElseThrow(NoAgentException::new);
+        if (host.kind() == SiteProblem.Kind.CANNOT_LISTEN) {
+            throw new RequestRejectedException(
+                    ErrorCode.ILLEGAL_STATE, "cannot force a promotion, the site cannot listen: " + host.detail());
         }
     }
 
@@ -46,20 +50,13 @@ final class TakeoverChecks {
         if (damage.exists()) {
             throw rejection(damage.message());
         }
-        requireFreePorts(site);
+        SiteProblem host = site.checkHost().orElseThrow(NoAgentException::new);
+        if (host.exists()) {
+            throw rejection(host.message());
+        }
     }
 
     private static RequestRejectedException rejection(String reason) {
         return new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "cannot switch over, " + reason);
-    }
-
-    /** Tries the client ports on the agent's thread, so that the site cannot start to listen on them meanwhile. */
-    private static void requireFreePorts(LocalSite site) throws NoAgentException, RequestRejectedException {
-        Optional<String> problem = site.query(
-                        agent -> agent.phase() == SitePhase.PASSIVE ? site.probePorts() : Optional.<String>empty())
-                .orElseThrow(NoAgentException::new);
-        if (problem.isPresent()) {
-            throw rejection("the standby cannot listen: " + problem.get());
-        }
     }
 }

@@ -22,7 +22,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SiteDialerTest {
     @ParameterizedTest
-    @CsvSource({"NONE,0", "NO_CUTS,0", "SETTINGS_DIFFER,0", "DAMAGED_JOURNAL,0", "DAMAGED_STREAM,1000", "DISK_FULL,1000"
+    @CsvSource({
+        "NONE,0",
+        "NO_CUTS,0",
+        "SETTINGS_DIFFER,0",
+        "DAMAGED_JOURNAL,0",
+        "CANNOT_LISTEN,0",
+        "INVALID_FILE,0",
+        "DAMAGED_STREAM,1000",
+        "DISK_FULL,1000"
     })
     void shouldPauseALaggingStandbyOnlyIfItCannotStoreTheLog(SiteProblem.Kind problem, long pauseMs) {
         SiteStatus standby = new SiteStatus(
