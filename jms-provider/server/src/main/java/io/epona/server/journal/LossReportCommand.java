@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
             "DIR belongs to the former primary, and is only read. Load lost.jsonl with epona journal import --once."
         },
         exitCodeList = {
-            "0:the report is exact",
+            "0:the report is exact for this DIR and mark",
             "1:no report; see standard error",
             "2:usage error",
             "4:a part of the report is inexact; standard error says which"

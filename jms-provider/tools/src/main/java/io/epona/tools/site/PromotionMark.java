@@ -52,13 +52,26 @@ final class PromotionMark {
             throw oldSite.failure("the promotion was at another mark, omit --mark", " mark=" + mark.sequence());
         } else if (mark.sequence() > oldSite.lastMark().sequence()) {
             throw oldSite.failure(
-                    "the journal ends before the mark; check the mark, and in a cluster use the last leader's directory",
+                    "the journal ends before the mark; check the mark, and use the old primary's last directory, in a"
+                            + " cluster the last leader's",
                     " mark=" + mark.sequence() + " lastMark="
                             + oldSite.lastMark().sequence());
         } else if (mark.runId() == ANY_RUN) {
             checkRange(oldSite, newSite, mark.sequence(), warnings);
+        } else if (newSite != null && !oldSite.isDamaged()) {
+            requireReceived(oldSite, newSite.spooledAtPromotion(mark));
         }
         return mark;
+    }
+
+    private static void requireReceived(SiteLog oldSite, long received) throws IOException {
+        long last = oldSite.lastMark().sequence();
+        if (received > last) {
+            throw oldSite.failure(
+                    "this copy is stale, the new site has received later records; use the old primary's last directory,"
+                            + " or, if that is lost, give --mark in place of --new-site for a partial report",
+                    " lastMark=" + last + " receivedMark=" + received);
+        }
     }
 
     private static MarkId recorded(SiteLog oldSite, SiteEpoch later) throws IOException {

@@ -2,10 +2,12 @@ package io.epona.tools.site;
 
 import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.Kind;
+import io.epona.broker.effects.LogSpooledDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.SegmentsDroppedDecoder;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
+import io.epona.broker.storage.site.LogSpool;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteEpoch;
 import io.epona.broker.storage.site.SiteMark;
@@ -34,6 +36,10 @@ final class SiteLog implements Closeable {
     private final IntactJournalGroupReader groups;
     private final Map<Integer, String> queueNames = new HashMap<>();
 
+    /** By the mark of each forced promotion of this site, the last sequence that it had spooled. */
+    private final Map<MarkId, Long> spooledAtPromotion = new HashMap<>();
+
+    private long spooledSequence;
     private SiteState state = SiteState.NONE;
     private long expectedStart;
     private SiteEpoch servedEpoch = SiteEpoch.NONE;
@@ -63,13 +69,26 @@ final class SiteLog implements Closeable {
     private void note(JournalRecordView view) {
         lastPosition = view.position();
         if (view.type() == SiteState.TYPE) {
-            state = SiteState.decode(view.buffer(), view.offset());
+            SiteState next = SiteState.decode(view.buffer(), view.offset());
+            if (next.role() == SiteRole.PRIMARY) {
+                SiteEpoch.ForcedPromotion forced = next.epoch().forced();
+                if (state.role() == SiteRole.STANDBY
+                        && !forced.equals(state.epoch().forced())) {
+                    spooledAtPromotion.put(forced.mark(), spooledSequence);
+                }
+                spooledSequence = 0;
+            }
+            state = next;
             servedEpoch = state.role() == SiteRole.PRIMARY ? state.epoch() : servedEpoch;
         } else if (view.type() == SiteMark.TYPE) {
             SiteMark mark = SiteMark.decode(view.buffer(), view.offset());
             firstSequence = firstSequence == 0 ? mark.sequence() : firstSequence;
             unrecordedDrop = expectedStart == 0 ? mark.droppedSequence() : unrecordedDrop;
             lastMark = mark.sequence() > lastMark.sequence() ? mark : lastMark;
+        } else if (view.type() == LogSpool.TYPE) {
+            spooledSequence = new LogSpooledDecoder()
+                    .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder())
+                    .sequence();
         } else if (view.type() == ExpectedJournalStart.TYPE) {
             expectedStart = new SegmentsDroppedDecoder()
                     .wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder())
@@ -145,6 +164,11 @@ final class SiteLog implements Closeable {
 
     SiteMark lastMark() {
         return lastMark;
+    }
+
+    /** The last mark that a shard had received when it was promoted at this one; 0 if the log does not tell. */
+    long spooledAtPromotion(MarkId mark) {
+        return spooledAtPromotion.getOrDefault(mark, 0L);
     }
 
     long startPosition() {

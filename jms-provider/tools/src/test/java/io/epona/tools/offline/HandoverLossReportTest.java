@@ -1,6 +1,7 @@
 package io.epona.tools.offline;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.destination.policy.ShardMembership;
@@ -9,6 +10,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.handover.OutgoingHandover;
+import io.epona.broker.storage.site.LogSpool;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteEpoch;
 import io.epona.broker.storage.site.SiteMark;
@@ -27,6 +29,7 @@ import io.epona.testing.Extended;
 import io.epona.tools.site.LossReport;
 import io.epona.tools.transfer.LossOrigin;
 import io.epona.tools.transfer.MessageImportEncoder;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -116,6 +119,33 @@ class HandoverLossReportTest {
                 report(write(0, Step.SETTLE), write(1, Step.TAKE), Step.START)
                         .inexact()
                         .size());
+    }
+
+    @Test
+    void shouldRejectACopyThatEndsBeforeWhatTheNewSiteHasReceived() throws Exception {
+        Path promoted = root.resolve("promoted");
+        try (BlockingJournalWriter writer = BlockingJournalWriter.openSyncedOnClose(
+                JournalConfig.builder(promoted).segmentLength(64 * 1024).build())) {
+            SiteEpoch epoch = new SiteEpoch(1, 1, NOW_MS, SiteEpoch.ForcedPromotion.NONE);
+            SiteState standby = new SiteState(1, 2, SiteRole.STANDBY, epoch, 0);
+            SiteMark received = new SiteMark(new MarkId(Step.SEND.mark(), 1), NOW_MS, 0, 0, true, 0);
+            SiteMark cut = new SiteMark(new MarkId(Step.START.mark(), 1), NOW_MS, 0, 0, true, 0);
+            SiteStore.override(standby, writer.journal());
+            new SiteStore().append(cut, writer.journal());
+            new LogSpool().append(received, new byte[1], 0, 1, writer.journal());
+            SiteStore.override(standby.promoted(cut.id(), 1, NOW_MS + 1), writer.journal());
+        }
+        Path stale = write(0, Step.START);
+
+        IOException refusal = assertThrows(IOException.class, () -> compare(stale, promoted));
+
+        assertTrue(refusal.getMessage().contains("this copy is stale"), refusal::toString);
+        assertEquals(1, compare(write(0, Step.SEND), promoted).lost());
+    }
+
+    private static LossReport.Summary compare(Path oldSite, Path newSite) throws Exception {
+        LossReport.Journals journals = new LossReport.Journals(oldSite, newSite, 0);
+        return LossReport.write(journals, List.of(), List.of(), new Discarded(), warning -> {}, NOW_MS);
     }
 
     private static List<Step> upTo(Step end) {
