@@ -32,6 +32,7 @@ import io.epona.tools.transfer.LossOrigin;
 import io.epona.tools.transfer.MessageImportEncoder;
 import io.epona.tools.transfer.ScheduleDefinition;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSSecurityException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.InstantSource;
@@ -233,6 +234,20 @@ final class BrokerImportTarget implements MessageImportTarget {
     }
 
     @Override
+    public boolean hasQueue(String name) throws JMSException {
+        try (EponaAdmin admin = login.connectAdmin()) {
+            return admin.queue(name) != null;
+        } catch (JMSSecurityException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public boolean isOnce() {
+        return progress != null;
+    }
+
+    @Override
     public void begin() throws JMSException {
         if (progress != null) {
             progress.begin();
@@ -358,11 +373,6 @@ final class BrokerImportTarget implements MessageImportTarget {
             send.put("deliveryTime", isDelayed ? dueMs : entry.get("deliveryTime"));
         }
         return send;
-    }
-
-    @Override
-    public String resumeAdvice(long line) {
-        return progress == null ? MessageImportTarget.super.resumeAdvice(line) : "repeat the command";
     }
 
     @Override

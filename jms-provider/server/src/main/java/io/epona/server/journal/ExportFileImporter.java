@@ -1,6 +1,7 @@
 package io.epona.server.journal;
 
 import io.epona.journal.JournalFailedException;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
 import io.epona.server.shell.CliExitCode;
@@ -8,6 +9,8 @@ import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.MessageProgressMeter;
+import io.epona.tools.transfer.DestinationUri;
+import io.epona.tools.transfer.ImportCursor;
 import io.epona.tools.transfer.InvalidImportException;
 import jakarta.jms.JMSException;
 import java.io.IOException;
@@ -65,6 +68,7 @@ final class ExportFileImporter {
         target = targets.open(survey.file());
         InterruptHook interruption = InterruptHook.arm(this::onInterrupt);
         try (MessageImportTarget closed = target) {
+            checkRepetition();
             closed.check(survey, err);
             copy();
         } catch (InvalidImportException | IOException | JMSException | JournalFailedException e) {
@@ -82,6 +86,18 @@ final class ExportFileImporter {
             progress.finish();
         }
         target.warnings().forEach(err::println);
+    }
+
+    /** Any other export may be loaded twice on purpose, but lost messages are missing only once. */
+    private void checkRepetition() throws InvalidImportException, IOException, JMSException {
+        if (target.isOnce() || survey.lossOrigin().isEmpty()) {
+            return;
+        }
+        DestinationUri queue = ImportCursor.queueOf(survey.file().digest());
+        if (target.hasQueue(queue.name())) {
+            throw new InvalidImportException("this file was imported with --once before; add --once, or delete the"
+                    + " progress queue to import all of its messages again: progress=" + queue);
+        }
     }
 
     /** Runs in the shutdown hook. It lets the import stop between two messages, so that resuming repeats none. */
@@ -154,9 +170,12 @@ final class ExportFileImporter {
         if (failure instanceof LossException) {
             return "all messages were sent, so do not import them again: imported=" + target.confirmedCount() + " ";
         }
+        boolean isDenied = failure instanceof JMSException denial
+                && ErrorCode.NOT_AUTHORIZED.label().equals(denial.getErrorCode());
+        String remedy = isDenied ? "grant the permission or use another user, then " : "";
         return (failure instanceof InvalidImportException
                         ? "import stopped at an invalid line: line="
-                        : "import is incomplete, " + target.resumeAdvice(resumeLine) + ": nearLine=")
+                        : "import is incomplete, " + remedy + target.resumeAdvice(resumeLine) + ": nearLine=")
                 + failedLine() + " imported=" + target.confirmedCount() + " ";
     }
 

@@ -150,8 +150,13 @@ final class JournalImportTarget implements MessageImportTarget {
     }
 
     @Override
-    public String resumeAdvice(long line) {
-        return cursors == null ? MessageImportTarget.super.resumeAdvice(line) : "repeat the command";
+    public boolean hasQueue(String name) {
+        return importer.hasQueue(name);
+    }
+
+    @Override
+    public boolean isOnce() {
+        return cursors != null;
     }
 
     @Override

@@ -18,6 +18,12 @@ interface MessageImportTarget extends AutoCloseable {
      */
     void check(ExportFileSurvey survey, PrintWriter err) throws InvalidImportException, IOException, JMSException;
 
+    /** Whether the target has this queue, as far as the user may know. */
+    boolean hasQueue(String name) throws JMSException;
+
+    /** Whether this import skips what an earlier one has recorded. */
+    boolean isOnce();
+
     /** Creates what the messages need. */
     void begin() throws InvalidImportException, JMSException;
 
@@ -36,7 +42,7 @@ interface MessageImportTarget extends AutoCloseable {
 
     /** Tells the operator how to continue an import that has confirmed the messages before a line. */
     default String resumeAdvice(long line) {
-        return "continue with --from-line " + line;
+        return isOnce() ? "repeat the command" : "continue with --from-line " + line;
     }
 
     /** Waits until all messages are confirmed. */

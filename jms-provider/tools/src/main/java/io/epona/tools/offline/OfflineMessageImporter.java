@@ -179,6 +179,10 @@ public final class OfflineMessageImporter implements AutoCloseable {
         return conflicts;
     }
 
+    public boolean hasQueue(String name) {
+        return state.destinations().findQueue(name) != null;
+    }
+
     /** The progress of a file in this journal. */
     public ImportCursorStore cursorStore(String fileDigest) {
         return new ImportCursorStore(state, writer.journal(), fileDigest);

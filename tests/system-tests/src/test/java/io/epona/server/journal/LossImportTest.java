@@ -50,12 +50,14 @@ class LossImportTest {
 
                 importLost(0, "imported=6 leftOut=0", loss, "--url=" + uri);
                 importLost(0, "imported=0 leftOut=6", loss, "--url=" + uri);
+                expect(1, "add --once", "journal", "import", "--url=" + uri, "--file", loss.resolve("lost.jsonl"));
 
                 context.createProducer().setJMSType("end").send(context.createTopic("news"), "");
                 assertEquals("", typesUpToEnd(live));
             }
             expect(0, " lost=0 ", "site", "loss-report", sites.primary.data, "--new-site", sites.standby.data);
             sites.standby.stop();
+            expect(1, "add --once", "journal", "import", sites.standby.data, "--file", loss.resolve("lost.jsonl"));
             sites.standby.start();
             try (JMSContext context = new EponaConnectionFactory(sites.standby.uri()).createContext()) {
                 assertEquals("abc", typesUpToEnd(subscribe(context, "slow")));
@@ -186,6 +188,7 @@ class LossImportTest {
             String url = "--url=" + broker.uri();
             JMSConsumer slow = subscribe(context, "slow");
             expect(1, "need the permission", "journal", "import", file, url, login, "--user=shop", "--exact-targets");
+            expect(1, "grant the permission", "journal", "import", file, url, login, "--user=shop", "--once");
             expect(0, "imported=1", "journal", "import", file, url, login, "--user=shop");
             JMSConsumer newer = subscribe(context, "newer");
             expect(1, "need the permission", "journal", "import", file, url, login, "--user=shop");
