@@ -1,5 +1,7 @@
 package io.epona.jms.admin;
 
+import io.epona.jms.request.BulkRequest;
+import io.epona.jms.request.ShardFanOut;
 import io.epona.protocol.report.ReportType;
 import jakarta.jms.JMSException;
 import java.time.Instant;
@@ -15,11 +17,13 @@ public final class DelayedMessages {
 
     private final ShardFanOut shards;
     private final MergedListings listings;
+    private final BulkOperations bulk;
     private final String queue;
 
     DelayedMessages(ShardFanOut shards, MergedListings listings, String queue) {
         this.shards = shards;
         this.listings = listings;
+        this.bulk = new BulkOperations(shards);
         this.queue = queue;
     }
 
@@ -52,6 +56,6 @@ public final class DelayedMessages {
     private MessagesHandled reschedule(String selector, long dueMs, long limit, LongConsumer progress)
             throws JMSException {
         BulkRequest request = MessageRequests.reschedule(queue, selector, dueMs);
-        return dueMs > 0 ? shards.bulkInPlace(request, limit, progress) : shards.bulk(request, limit, progress);
+        return dueMs > 0 ? bulk.runInPlace(request, limit, progress) : bulk.run(request, limit, progress);
     }
 }

@@ -4,6 +4,9 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.MinVersion;
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.ShardFanOut;
+import io.epona.jms.request.SubscriptionRequests;
 import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -30,10 +33,12 @@ import java.util.function.LongConsumer;
 public final class DurableSubscriptions {
     private final ShardFanOut shards;
     private final MergedListings listings;
+    private final BulkOperations bulk;
 
     DurableSubscriptions(ShardFanOut shards, MergedListings listings) {
         this.shards = shards;
         this.listings = listings;
+        this.bulk = new BulkOperations(shards);
     }
 
     /**
@@ -106,7 +111,7 @@ public final class DurableSubscriptions {
     public MessagesHandled purge(String clientId, String name, String selector, long limit, LongConsumer progress)
             throws JMSException {
         boolean isAll = selector.isEmpty() && limit == EponaAdmin.NO_LIMIT;
-        return shards.bulk(SubscriptionRequests.purge(clientId, name, selector, isAll), limit, progress);
+        return bulk.run(SubscriptionRequests.purge(clientId, name, selector, isAll), limit, progress);
     }
 
     /**

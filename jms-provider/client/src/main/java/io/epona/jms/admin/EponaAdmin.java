@@ -4,15 +4,16 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
-import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.MinVersion;
-import io.epona.jms.link.SharedClientResources;
-import io.epona.jms.session.SessionLink;
-import io.epona.jms.shard.ShardedConnection;
-import io.epona.jms.shard.ShardedSession;
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.BrokerRequests;
+import io.epona.jms.request.BulkRequest;
+import io.epona.jms.request.DestinationRequests;
+import io.epona.jms.request.ScheduleRequests;
+import io.epona.jms.request.ShardFanOut;
+import io.epona.jms.request.SubscriptionRequests;
 import io.epona.jms.shard.SlowChangeCheck;
-import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ConsumerRow;
@@ -44,16 +45,14 @@ public final class EponaAdmin implements AutoCloseable {
     /** The limit that selects all matching messages. */
     public static final long NO_LIMIT = Long.MAX_VALUE;
 
-    private final ShardedConnection connection;
-    private final ShardedSession session;
     private final ShardFanOut shards;
     private final MergedListings listings;
+    private final BulkOperations bulk;
 
-    private EponaAdmin(ShardedConnection connection, ShardedSession session) {
-        this.connection = connection;
-        this.session = session;
-        this.shards = new ShardFanOut(connection, session);
+    EponaAdmin(ShardFanOut shards) {
+        this.shards = shards;
         this.listings = new MergedListings(shards);
+        this.bulk = new BulkOperations(shards);
     }
 
     /** Connects anonymously. */
@@ -69,48 +68,16 @@ public final class EponaAdmin implements AutoCloseable {
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
     public static EponaAdmin connect(String uri, String userName, String password) throws JMSException {
-        return connect(
-                new BrokerUriAndCredentials(parse(uri), Credentials.of(userName, password)),
-                SharedClientResources.SHARED);
-    }
-
-    static EponaAdmin connect(BrokerUriAndCredentials target, SharedClientResources resources) throws JMSException {
-        ShardedConnection connection = ShardedConnection.openAdministrative(target, resources);
-        boolean isOpen = false;
-        try {
-            EponaAdmin admin = new EponaAdmin(connection, connection.openSession(false));
-            isOpen = true;
-            return admin;
-        } finally {
-            if (!isOpen) {
-                connection.close();
-            }
-        }
-    }
-
-    private static EponaUri parse(String uri) {
-        try {
-            return EponaUri.parse(uri);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(ErrorCode.INVALID_URI.label() + " " + e.getMessage(), e);
-        }
-    }
-
-    ShardedConnection connection() {
-        return connection;
+        return new EponaAdmin(ShardFanOut.connect(uri, Credentials.of(userName, password)));
     }
 
     ShardFanOut fanOut() {
         return shards;
     }
 
-    SessionLink link() {
-        return session.link();
-    }
-
     /** Gives access to the shards, to add and drain them and to move destinations between them. */
     public Shards shards() {
-        return new Shards(connection, session, shards);
+        return new Shards(shards);
     }
 
     /**
@@ -344,7 +311,7 @@ public final class EponaAdmin implements AutoCloseable {
     public long deleteQueue(String name, boolean isForced) throws JMSException {
         // Purge in batches first, so that a long queue does not stall the broker.
         long purged = isForced
-                ? shards.bulk(MessageRequests.purge(name, "", true), NO_LIMIT, count -> {})
+                ? bulk.run(MessageRequests.purge(name, "", true), NO_LIMIT, count -> {})
                         .count()
                 : 0;
         return purged + delete(DestinationKind.QUEUE, name, isForced);
@@ -397,7 +364,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @return the number removed, and the number skipped because they are in flight
      */
     public MessagesHandled purge(String queue, String selector, long limit, LongConsumer progress) throws JMSException {
-        return shards.bulk(MessageRequests.purge(queue, selector, false), limit, progress);
+        return bulk.run(MessageRequests.purge(queue, selector, false), limit, progress);
     }
 
     /**
@@ -413,7 +380,7 @@ public final class EponaAdmin implements AutoCloseable {
     public MessagesHandled move(String queue, String target, String selector, long limit, LongConsumer progress)
             throws JMSException {
         BulkRequest request = MessageRequests.move(queue, target, selector);
-        return shards.bulk(request, all -> checkMove(all, queue, target, selector), limit, progress);
+        return bulk.run(request, all -> checkMove(all, queue, target, selector), limit, progress);
     }
 
     /** Messages stay on their shard, so the target must belong on each one that has any that match. */
@@ -532,7 +499,13 @@ public final class EponaAdmin implements AutoCloseable {
         if (!shards.isSingle()) {
             requireUnusedName(schedule);
         }
-        shards.call(ScheduleRequests.create(schedule));
+        shards.call(ScheduleRequests.create(
+                schedule.name(),
+                schedule.cron(),
+                schedule.zone().getId(),
+                schedule.destination(),
+                schedule.body(),
+                schedule.properties()));
     }
 
     /** A shard knows only its own schedules. */
@@ -558,6 +531,6 @@ public final class EponaAdmin implements AutoCloseable {
     /** Closes the connection. */
     @Override
     public void close() {
-        connection.close();
+        shards.close();
     }
 }

@@ -3,6 +3,8 @@ package io.epona.jms.admin;
 import io.epona.jms.link.AdminRequestSender.DestinationCounts;
 import io.epona.jms.link.AdminRequestSender.ListingRow;
 import io.epona.jms.link.ShardRouting;
+import io.epona.jms.request.ListingRequest;
+import io.epona.jms.request.ShardFanOut;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.row.Row;

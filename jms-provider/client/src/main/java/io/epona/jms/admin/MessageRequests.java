@@ -7,6 +7,7 @@ import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
 import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
+import io.epona.jms.request.BulkRequest;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.MoveMessagesEncoder;

@@ -2,6 +2,7 @@ package io.epona.jms.admin;
 
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
+import io.epona.jms.request.AdminSession;
 import jakarta.jms.JMSException;
 import java.util.Objects;
 import java.util.function.LongConsumer;

@@ -1,67 +1,16 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.link.ResumableConnection;
-import io.epona.logging.AsyncLogger;
-import io.epona.protocol.ErrorCode;
-import io.epona.protocol.report.ReportType;
-import io.epona.protocol.shard.MovePhase;
-import io.epona.protocol.shard.ShardMap;
-import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.shard.SupervisedShard;
-import io.epona.protocol.shard.SupervisorState;
-import io.epona.protocol.shard.SupervisorState.Kind;
 import jakarta.jms.JMSException;
-import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
- * Does a shard's part of the deployment's work, on an ordinary connection to all shards. While that is open, it relays the messages that
- * settle cross-shard commits. The supervisor of shard 0 also finishes a move, drain or cancel whose command has ended, and
- * repairs definitions.
+ * Settles cross-shard commits, finishes interrupted moves and repairs definitions. One thread calls {@link #step} and then {@link #close}.
  *
- * <p>{@code epona run} has one while its broker serves. It has no thread of its own: one thread calls {@link #step} and then {@link #close}.
+ * @deprecated The supervisor is an internal part of {@code epona run}. This class forwards to it.
  */
+@Deprecated
 public final class ShardSupervisor implements AutoCloseable {
-    private static final AsyncLogger LOG = AsyncLogger.of(ShardSupervisor.class);
-
-    /** Short timeouts, so that a shard that is down delays a step only briefly. The socket is not shared with the console. */
-    private static final String OPTIONS = "connectionName=" + SupervisedShard.CONNECTION_NAME
-            + "&connectionsPerSocket=1&heartbeatMs=2000&resumeTimeoutMs=10000";
-
-    /** Each failed attempt is logged by the broker that rejects it. */
-    private static final int MAX_SKIPPED_STEPS = 30;
-
-    private static final int QUIET_STEPS = 5;
-
-    /** Longer than a live command waits at the fence. One of an older release fails if it is overtaken. */
-    private static final long FENCE_TAKEOVER_NS = TimeUnit.SECONDS.toNanos(6);
-
-    /** Longer than a live command takes to give all shards a map. */
-    private static final long TAKEOVER_NS = TimeUnit.MILLISECONDS.toNanos(900);
-
-    private final SupervisedShard local;
-    private final boolean isConfigured;
-    private final Connector connector;
-    private final DefinitionRepairer repairer = new DefinitionRepairer();
-
-    /** Null while there is no connection. */
-    private volatile EponaAdmin admin;
-    /** The result of the last attempt to connect or to work. */
-    private volatile SupervisorState outcome = SupervisorState.CONNECTING;
-
-    private Kind loggedKind = Kind.CONNECTING;
-    private int partialSteps;
-    private long attemptedVersion;
-    private int backoffSteps;
-    private int stepsToSkip;
-    private long seenVersion;
-    private long seenNs;
-    /** Of the last map that all shards are known to have. */
-    private long publishedVersion;
-
-    private long settledVersion;
+    private final io.epona.jms.placement.ShardSupervisor supervisor;
 
     /** Connects with the shard's credentials and TLS settings. */
     public interface Connector {
@@ -80,229 +29,23 @@ public final class ShardSupervisor implements AutoCloseable {
      * @param isConfigured whether the operator has given it settings; {@link Shards#add} then fails if they are wrong
      */
     public ShardSupervisor(SupervisedShard local, boolean isConfigured, Connector connector) {
-        this.local = local;
-        this.isConfigured = isConfigured;
-        this.connector = connector;
-        local.reportState(this::state);
+        supervisor = new io.epona.jms.placement.ShardSupervisor(
+                local, isConfigured, uri -> connector.connect(uri).fanOut());
     }
 
-    /**
-     * Connects if necessary, and does the work that is due. Call it about once a second. It blocks, for as long as a move takes, or until
-     * the thread is interrupted. A failure shows in the shard's state, and a later step tries again.
-     */
+    /** Does the work that is due. Call it about once a second. It blocks for as long as a move takes, or until the thread is interrupted. */
     public void step() {
-        runChecks();
-        ShardMap map = local.map();
-        if (map == null || !map.addresses().containsKey(local.shard())) {
-            close();
-            return;
-        }
-        if (admin != null && admin.connection().hasFailed()) {
-            outcome = SupervisorState.CONNECTING;
-            close();
-        }
-        if (admin == null && (--stepsToSkip < 0 || map.version() != attemptedVersion)) {
-            connect(map);
-        }
-        if (admin != null) {
-            work();
-        }
-        logState();
+        supervisor.step();
     }
 
     /** Creates the part of the supervisor that serves standby sites, for another thread. */
     public ShardCutter newCutter() {
-        return new ShardCutter(local, address -> logIn(address, "&shardRouting=0"));
-    }
-
-    private void connect(ShardMap map) {
-        attemptedVersion = map.version();
-        try {
-            EponaAdmin connected = logIn(map.addresses().get(local.shard()), "");
-            ShardMap found = connected.connection().map();
-            if (found == null || found.id() != map.id()) {
-                connected.close();
-                throw JmsExceptionFactory.of(
-                        ErrorCode.WRONG_SHARD,
-                        "another broker is at this shard's address: " + map.describe(ShardSets.of(local.shard())));
-            }
-            requireOwnSite(connected);
-            admin = connected;
-            outcome = SupervisorState.CONNECTED;
-            backoffSteps = 0;
-        } catch (JMSException e) {
-            outcome = connectFailure(e);
-            stepsToSkip = backoffSteps;
-            backoffSteps = Math.min(MAX_SKIPPED_STEPS, 2 * backoffSteps + 1);
-        }
-    }
-
-    /** A shard's address lists both sites, and this broker's map and decisions must not reach the other one. */
-    private void requireOwnSite(EponaAdmin connected) throws JMSException {
-        ResumableConnection link = connected.connection().entryLink();
-        if (local.hasSite() && link.forcedMs() != local.forcedMs()) {
-            // The next attempt then passes over the replaced primaries.
-            link.onShardsPromoted(local.promotion());
-            connected.close();
-            throw JmsExceptionFactory.of(
-                    ErrorCode.SITE_SUPERSEDED,
-                    "both sites serve this shard after a forced promotion, stop the old one: shard=" + local.shard());
-        }
-    }
-
-    private EponaAdmin logIn(String address, String moreOptions) throws JMSException {
-        EponaAdmin connected = connector.connect(address + "?" + OPTIONS + moreOptions);
-        try {
-            // Only an administrator of the broker may read this report.
-            connected.fanOut().entry().session().administration().firstRow(ReportType.USERS, "");
-            return connected;
-        } catch (JMSException e) {
-            connected.close();
-            throw e;
-        }
-    }
-
-    private SupervisorState connectFailure(JMSException cause) {
-        return new SupervisorState(isConfigured ? Kind.FAILED : Kind.UNCONFIGURED, cause.getMessage());
-    }
-
-    private void runChecks() {
-        for (SupervisedShard.Check check : local.pendingChecks()) {
-            try {
-                logIn(check.address(), "&shardRouting=0").close();
-                local.complete(check, SupervisorState.CONNECTED);
-            } catch (JMSException e) {
-                local.complete(check, connectFailure(e));
-            }
-        }
-    }
-
-    private void work() {
-        try {
-            converge();
-            try {
-                if (local.shard() == 0 && unreachable(admin).isEmpty() && isAbandoned(local.map())) {
-                    finishChange();
-                }
-                settleHandover(local.map());
-            } finally {
-                repairDefinitions();
-            }
-            outcome = SupervisorState.CONNECTED;
-        } catch (JMSException e) {
-            outcome = new SupervisorState(Kind.FAILED, e.getMessage());
-        }
-    }
-
-    /** Runs in each step, and about once a second while a move waits. Some shards may be unreachable. */
-    private void converge() throws JMSException {
-        if (local.isRestored()) {
-            new ShardReconciler(admin.connection(), false, line -> LOG.info("{}", line)).run();
-        }
-    }
-
-    /** Also runs while a drain waits or fails, which may last for long with no move in progress. */
-    private void repairDefinitions() throws JMSException {
-        if (local.shard() == 0 && unreachable(admin).isEmpty()) {
-            repairer.step(admin.fanOut(), admin.link().lock().nowNs());
-        }
-    }
-
-    /** Whether the command that has made this map should have gone on by now. */
-    private boolean isAbandoned(ShardMap map) {
-        long nowNs = admin.link().lock().nowNs();
-        if (map.version() != seenVersion) {
-            seenVersion = map.version();
-            seenNs = nowNs;
-        }
-        boolean isFenced = map.moving() != null && map.moving().phase() != MovePhase.ASSIGNED;
-        return map.version() != publishedVersion && nowNs - seenNs >= (isFenced ? FENCE_TAKEOVER_NS : TAKEOVER_NS);
-    }
-
-    /** A command that dies as it forces a move or drains a shard may leave a batch of messages locked, or a schedule behind. */
-    private void settleHandover(ShardMap map) throws JMSException {
-        boolean mayHaveBatch =
-                map.version() != settledVersion || !ShardSets.contains(map.shardsWithSlots(), local.shard());
-        if (mayHaveBatch
-                && map.moving() == null
-                && ShardSets.contains(map.shards(), local.shard())
-                && unreachable(admin).isEmpty()) {
-            List<String> left = new ShardHandover(admin.fanOut(), admin.link().lock()::nowNs, this::onProgress)
-                    .settle(map, admin.fanOut().on(local.shard()));
-            if (left.isEmpty()) {
-                settledVersion = map.version();
-            }
-        }
-    }
-
-    private void finishChange() throws JMSException {
-        MoveOptions options = new MoveOptions(Duration.ZERO, false, this::onProgress);
-        ShardMapEditor editor = new ShardMapEditor(admin.connection(), admin.fanOut(), admin.link(), options);
-        publishedVersion = new ShardTaskRunner(editor, options.progress())
-                .finish(local.map())
-                .version();
-    }
-
-    private void onProgress(String line) {
-        if (!line.startsWith(ShardMapEditor.WAITING)) {
-            LOG.info("supervisor is {}", line);
-            return;
-        }
-        runChecks();
-        try {
-            converge();
-            repairDefinitions();
-            outcome = SupervisorState.CONNECTED;
-        } catch (JMSException e) {
-            outcome = new SupervisorState(Kind.FAILED, e.getMessage());
-        }
-        logState();
-    }
-
-    /** Any thread. */
-    private SupervisorState state() {
-        EponaAdmin current = admin;
-        List<Integer> missing = current == null ? List.of() : unreachable(current);
-        return missing.isEmpty()
-                ? outcome
-                : new SupervisorState(Kind.PARTIAL, "cannot reach or log in to shards " + missing);
-    }
-
-    private static List<Integer> unreachable(EponaAdmin admin) {
-        return admin.connection().map().addresses().keySet().stream()
-                .filter(shard -> !admin.connection().isConnected(shard))
-                .toList();
-    }
-
-    private void logState() {
-        SupervisorState state = state();
-        // A shard that is being added, or is electing a leader, is unreachable for a moment.
-        partialSteps = state.kind() == Kind.PARTIAL ? partialSteps + 1 : 0;
-        if (state.kind() == loggedKind
-                || state.kind() == Kind.PARTIAL && partialSteps < QUIET_STEPS
-                || Thread.currentThread().isInterrupted()) {
-            return;
-        }
-        loggedKind = state.kind();
-        if (state.isConnected()) {
-            LOG.info("supervisor is connected to all shards: shard={}", local.shard());
-        } else {
-            LOG.warn(
-                    "supervisor does not work for all shards, so commits may need a client to settle and moves a command to end:"
-                            + " shard={} state={}",
-                    local.shard(),
-                    state);
-        }
+        return new ShardCutter(supervisor.newCutter());
     }
 
     /** Closes the connection. Blocks for up to two seconds for each frozen shard. */
     @Override
     public void close() {
-        EponaAdmin open = admin;
-        if (open != null) {
-            outcome = SupervisorState.CONNECTING;
-            admin = null;
-            open.close();
-        }
+        supervisor.close();
     }
 }

@@ -1,27 +1,25 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.shard.ShardedConnection;
-import io.epona.jms.shard.ShardedSession;
-import io.epona.protocol.EponaUri;
-import io.epona.protocol.ErrorCode;
+import io.epona.jms.placement.ChangeOptions;
+import io.epona.jms.placement.DefinitionComparison;
+import io.epona.jms.placement.Placement;
+import io.epona.jms.placement.ShardChanges;
+import io.epona.jms.placement.ShardState;
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.ShardFanOut;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
-import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Enumeration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -30,8 +28,6 @@ import java.util.function.Consumer;
  * it continues where it stopped. Thread-safe, like {@link EponaAdmin}.
  */
 public final class Shards {
-    private final ShardedConnection connection;
-    private final ShardedSession session;
     private final ShardFanOut shards;
 
     /**
@@ -41,9 +37,7 @@ public final class Shards {
      */
     public record DefinitionDifference(String description, boolean missesMessages) {}
 
-    Shards(ShardedConnection connection, ShardedSession session, ShardFanOut shards) {
-        this.connection = connection;
-        this.session = session;
+    Shards(ShardFanOut shards) {
         this.shards = shards;
     }
 
@@ -105,81 +99,20 @@ public final class Shards {
                                 : rule.phase().name().toLowerCase(Locale.ROOT)))
                 .toList();
         return new ShardStatus(
-                map.version(),
-                rows,
-                rules,
-                new ShardMapEditor(connection, shards, session.link(), MoveOptions.DEFAULT).blockers(map));
+                map.version(), rows, rules, changes(MoveOptions.DEFAULT).blockers(map));
     }
 
     /**
      * Adds a broker or cluster without messages as a shard, and copies the definitions to it. It must have the users, roles and permissions
      * of shard 0, and has no slots until a {@link #move}. If there are no shards yet, the broker that this connection's URI names becomes
-     * shard 0, under that address. It changes nothing if a shard's {@linkplain ShardSupervisor supervisor} has settings with which it cannot
+     * shard 0, under that address. It changes nothing if a shard's supervisor has settings with which it cannot
      * log in to the new one, or the other way round.
      *
      * @param address the URI under which all clients reach it, without options
      * @return its number; that of an existing shard if it has this address
      */
     public int add(String address, MoveOptions options) throws JMSException {
-        String canonical = canonical(address);
-        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
-        ShardState first = ShardState.read(shards.on(0));
-        ShardMap current = first.map() == null ? ShardMap.first(connection.newId(), connection.address()) : first.map();
-        int shard = current.addresses().entrySet().stream()
-                .filter(each -> connection.effectiveAddress(each.getValue()).equals(canonical))
-                .mapToInt(Map.Entry::getKey)
-                .findFirst()
-                .orElse(-1);
-        if (shard == 0) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.ILLEGAL_STATE, "this is the address of shard 0: address=" + canonical);
-        }
-        try (DirectLinks links = new DirectLinks(connection)) {
-            AdminSession joiner = links.at(canonical);
-            if (shard < 0) {
-                first.requireFit(current.addresses().get(0));
-                shard = join(options, current, first, joiner, canonical);
-            } else {
-                joiner.call(BrokerRequests.setShardMap(shard, current));
-            }
-        }
-        editor.resume();
-        return shard;
-    }
-
-    private int join(MoveOptions options, ShardMap known, ShardState first, AdminSession joiner, String address)
-            throws JMSException {
-        ShardMapEditor.valid(() -> known.withShard(address));
-        ShardState.requireJoinable(joiner, address, shards.on(0));
-        checkSupervisors(known, joiner, address, options.progress());
-        if (first.map() == null) {
-            shards.on(0).call(BrokerRequests.setShardMap(0, known));
-            // One broker under two addresses would be shard 0 and lack shard 1 for good.
-            if (ShardState.read(joiner).map() != null) {
-                throw JmsExceptionFactory.of(
-                        ErrorCode.ILLEGAL_STATE, "this is another address of shard 0: address=" + address);
-            }
-        }
-        ShardMap current = new ShardMapEditor(connection, shards, session.link(), options).resume();
-        new DefinitionCopier(shards.all(), (name, isQueue) -> true).copyTo(List.of(joiner));
-        ShardMap next = ShardMapEditor.valid(() -> current.withShard(address));
-        shards.on(0).call(BrokerRequests.setShardMap(0, next));
-        joiner.call(BrokerRequests.setShardMap(current.nextShard(), next));
-        return current.nextShard();
-    }
-
-    private void checkSupervisors(ShardMap map, AdminSession joiner, String address, Consumer<String> progress)
-            throws JMSException {
-        Map<String, AdminSession> members = new LinkedHashMap<>();
-        for (int shard : map.addresses().keySet()) {
-            // The caller's next step deals with a shard that is down.
-            if (isReachable(shard)) {
-                members.put(map.addresses().get(shard), shards.on(shard));
-            }
-        }
-        ShardMapEditor waits =
-                new ShardMapEditor(connection, shards, session.link(), new MoveOptions(Duration.ZERO, false, progress));
-        new SupervisorCheck(waits, connection.newId(), progress).run(members, joiner, address);
+        return changes(options).add(address);
     }
 
     /**
@@ -189,15 +122,7 @@ public final class Shards {
      * transactions that the shard has coordinated for two or more others are in doubt.
      */
     public void replace(int shard, MoveOptions options) throws JMSException {
-        try (DirectLinks links = new DirectLinks(connection)) {
-            new ShardRepair(connection, shards, links).replace(shard);
-        }
-        new ShardMapEditor(connection, shards, session.link(), options)
-                .await(
-                        "shard " + shard + " is not reachable yet",
-                        () -> isReachable(shard)
-                                ? List.of()
-                                : List.of(addresses().get(shard)));
+        changes(options).replace(shard);
     }
 
     /**
@@ -208,22 +133,7 @@ public final class Shards {
      * @throws JMSException with code {@code EPONA-1019} if the broker at an address is not that shard; nothing has changed then
      */
     public void readdress(Map<Integer, String> addresses) throws JMSException {
-        SortedMap<Integer, String> changed = new TreeMap<>();
-        for (Map.Entry<Integer, String> each : addresses.entrySet()) {
-            changed.put(each.getKey(), canonical(each.getValue()));
-        }
-        try (DirectLinks links = new DirectLinks(connection)) {
-            new ShardRepair(connection, shards, links).readdress(changed);
-        }
-    }
-
-    /** The console has no TLS of its own, so the stored address must say whether the port needs it. */
-    private String canonical(String address) throws JMSException {
-        boolean isTcp = ShardMapEditor.valid(() -> EponaUri.parse(address).address()) != null;
-        if (!isTcp || address.contains("?") || shards.map() == null && connection.address() == null) {
-            throw JmsExceptionFactory.of(ErrorCode.INVALID_URI, "a shard's address must be a TCP URI without options");
-        }
-        return connection.effectiveAddress(address);
+        changes(MoveOptions.DEFAULT).readdress(addresses);
     }
 
     /**
@@ -235,16 +145,7 @@ public final class Shards {
      */
     public void move(String destinations, Collection<Integer> targets, boolean isUnordered, MoveOptions options)
             throws JMSException {
-        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
-        ShardMap map = new ShardTaskRunner(editor, options.progress()).prepareMove(destinations, targets);
-        if (targets.isEmpty() || !map.addresses().keySet().containsAll(targets)) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.ILLEGAL_STATE,
-                    "no such shard: wanted=" + targets + " shards="
-                            + map.addresses().keySet());
-        }
-        ShardRule rule = ShardMapEditor.valid(() -> map.ruleOf(destinations));
-        editor.finishUncancelled(editor.startMove(map, rule.moveTo(ShardSets.of(targets), isUnordered)));
+        changes(options).move(destinations, targets, isUnordered);
     }
 
     /**
@@ -257,8 +158,8 @@ public final class Shards {
      * @throws jakarta.jms.IllegalStateException if neither a move nor a drain is in progress
      */
     public ShardStatus.Rule cancel(MoveOptions options) throws JMSException {
-        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
-        return new ShardTaskRunner(editor, options.progress()).cancel();
+        Placement result = changes(options).cancel();
+        return new ShardStatus.Rule(result.destinations(), result.shards(), result.isUnordered(), "");
     }
 
     /**
@@ -266,13 +167,7 @@ public final class Shards {
      * definitions of the others; if forced, without those that are down, provided that one with the current map responds.
      */
     public void resume(MoveOptions options) throws JMSException {
-        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
-        new ShardReconciler(connection, options.isForced(), options.progress()).runForCommand(shards, editor);
-        ShardMap map = editor.resume();
-        // Forcing ends one hold at once. It must neither skip a task's later holds, nor wait for a shard to be empty.
-        if (!options.isForced()) {
-            new ShardTaskRunner(editor, options.progress()).runTasks(map);
-        }
+        changes(options).resume();
     }
 
     /**
@@ -287,7 +182,12 @@ public final class Shards {
                 reachable.add(shards.on(shard));
             }
         }
-        return reachable.size() < 2 ? List.of() : DefinitionComparison.differences(shards.map(), reachable);
+        if (reachable.size() < 2) {
+            return List.of();
+        }
+        return DefinitionComparison.differences(shards.map(), reachable).stream()
+                .map(found -> new DefinitionDifference(found.description(), found.missesMessages()))
+                .toList();
     }
 
     /**
@@ -296,8 +196,10 @@ public final class Shards {
      * drain goes on, unless one of its moves was rejected, until it is {@linkplain #cancel cancelled} or slots are moved to the shard.
      */
     public void drain(int shard, MoveOptions options) throws JMSException {
-        ShardMapEditor editor = new ShardMapEditor(connection, shards, session.link(), options);
-        new ShardTaskRunner(editor, options.progress()).drain(shard);
-        options.progress().accept("shard " + shard + " is removed");
+        changes(options).drain(shard);
+    }
+
+    private ShardChanges changes(MoveOptions options) {
+        return new ShardChanges(shards, new ChangeOptions(options.timeout(), options.isForced(), options.progress()));
     }
 }

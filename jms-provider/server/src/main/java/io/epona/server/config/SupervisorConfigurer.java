@@ -1,7 +1,8 @@
 package io.epona.server.config;
 
-import io.epona.jms.admin.EponaAdmin;
-import io.epona.jms.admin.ShardSupervisor;
+import io.epona.jms.link.Credentials;
+import io.epona.jms.placement.ShardSupervisor;
+import io.epona.jms.request.ShardFanOut;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriText;
 import io.epona.protocol.shard.SupervisedShard;
@@ -55,16 +56,17 @@ public final class SupervisorConfigurer {
                 && !configuration.has(ConfigKey.SHARDS_TLS_CERTIFICATE);
     }
 
-    private EponaAdmin connect(String uri) throws JMSException {
+    private ShardFanOut connect(String uri) throws JMSException {
         if (lacksLogin()) {
             // An attempt would only add a refused login to the audit log.
             throw new JMSException("broker has users, set shards.user and shards.passwordFile");
         }
         try {
             String complete = EponaUri.parse(uri).tls() == null ? uri : uri + tlsOptions();
-            return configuration.has(ConfigKey.SHARDS_USER)
-                    ? EponaAdmin.connect(complete, configuration.text(ConfigKey.SHARDS_USER), password())
-                    : EponaAdmin.connect(complete);
+            Credentials credentials = configuration.has(ConfigKey.SHARDS_USER)
+                    ? Credentials.of(configuration.text(ConfigKey.SHARDS_USER), password())
+                    : Credentials.ANONYMOUS;
+            return ShardFanOut.connect(complete, credentials);
         } catch (IllegalArgumentException | IOException e) {
             throw new JMSException(e.getMessage(), null, e);
         }

@@ -1,8 +1,8 @@
 package io.epona.server.shard;
 
 import io.epona.broker.EponaBroker;
-import io.epona.jms.admin.ShardCutter;
-import io.epona.jms.admin.ShardSupervisor;
+import io.epona.jms.placement.ShardCutter;
+import io.epona.jms.placement.ShardSupervisor;
 import io.epona.protocol.shard.SupervisedShard;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.config.SupervisorConfigurer;

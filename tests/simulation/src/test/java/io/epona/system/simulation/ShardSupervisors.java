@@ -1,8 +1,8 @@
 package io.epona.system.simulation;
 
-import io.epona.jms.admin.ShardCutter;
-import io.epona.jms.admin.ShardSupervisor;
 import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.jms.placement.ShardCutter;
+import io.epona.jms.placement.ShardSupervisor;
 import io.epona.protocol.shard.SupervisedShard;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.NetworkPath;
@@ -55,7 +55,7 @@ final class ShardSupervisors {
         ShardSupervisor supervisor = new ShardSupervisor(
                 local,
                 false,
-                uri -> SimulatedAdmins.connect(
+                uri -> SimulatedAdmins.fanOut(
                         uri,
                         workload.scenario.accounts().credentials(Login.SUPERVISOR),
                         new SimulatedClientPlatform(process, network, path)));

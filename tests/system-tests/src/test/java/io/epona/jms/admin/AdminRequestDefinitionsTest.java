@@ -18,14 +18,21 @@ import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.LookupRequests;
 import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.request.BrokerRequests;
+import io.epona.jms.request.DestinationRequests;
+import io.epona.jms.request.HandoverRequests;
+import io.epona.jms.request.ScheduleRequests;
+import io.epona.jms.request.SubscriptionRequests;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
+import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardCut;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.text.StartPosition;
@@ -37,7 +44,6 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import java.io.InputStream;
 import java.time.Instant;
-import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -89,8 +95,9 @@ class AdminRequestDefinitionsTest extends JmsTest {
     /** One of each request, in an order in which each finds its subject. */
     private List<Sample> samples(String connection, BackupSnapshot snapshot) throws JMSException {
         QueueCursor start = QueueCursor.START;
-        DurableSubscriptionInfo subscription = new DurableSubscriptionInfo("t", "c", "s", "", false, false, 0, null);
-        Schedule schedule = new Schedule("n", "0 3 * * *", ZoneOffset.UTC, "queue://q", "b", Map.of("k", "v"));
+        ShardDefinitionRow subscription =
+                ShardDefinitionRow.ofSubscription(DefinitionKey.ofSubscription("c", "s"), "t", "", false, false);
+        AdminRequest<?> schedule = ScheduleRequests.create("n", "0 3 * * *", "Z", "queue://q", "b", Map.of("k", "v"));
         Replay replay = Replay.ofQueue("q", Instant.ofEpochMilli(snapshot.timeMs()));
         return List.of(
                 repeatable(BackupRequests.read(new BackupRange(snapshot.id(), snapshot.start(), 1, false))),
@@ -117,7 +124,7 @@ class AdminRequestDefinitionsTest extends JmsTest {
                 new Sample(SubscriptionRequests.delete("c", "s", false), null, NO_SUCH_SUBSCRIPTION),
                 repeatable(LookupRequests.inspect("status", "", 0, 1)),
                 repeatable(LookupRequests.locate(TOPIC, "t", "ID:1", 0)),
-                new Sample(ScheduleRequests.create(schedule), null, ILLEGAL_STATE),
+                new Sample(schedule, null, ILLEGAL_STATE),
                 new Sample(ScheduleRequests.delete("n"), null, ILLEGAL_STATE),
                 new Sample(DestinationRequests.delete(QUEUE, "target", false), null, NO_SUCH_DESTINATION),
                 new Sample(BrokerRequests.closeConnection(connection), null, CLOSED),

@@ -6,8 +6,8 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.SimulatedRuntimes;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
-import io.epona.jms.admin.ShardSupervisor;
 import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.jms.placement.ShardSupervisor;
 import io.epona.jms.session.ClientPlatform;
 import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.world.Coroutine;
@@ -101,7 +101,7 @@ final class CrossShardLoad {
         Coroutine.start(process, "mover", () -> {
             ShardSupervisor.Connector connector = SimulatedAdmins.connector(world.platform(process, 1));
             for (int turn = 1; true; turn++) {
-                try (EponaAdmin admin = connector.connect(ShardedSites.address(0))) {
+                try (EponaAdmin admin = SimulatedAdmins.on(connector.connect(ShardedSites.address(0)))) {
                     admin.shards()
                             .move(
                                     "queue://" + BACKLOG,

@@ -1,7 +1,10 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.MinVersion;
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.BrokerRequests;
+import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -50,7 +53,7 @@ final class ShardRepair {
         this.links = links;
     }
 
-    /** See {@link Shards#replace}. */
+    /** See {@link ShardChanges#replace}. */
     void replace(int shard) throws JMSException {
         ShardMap known = knownMap();
         if (shard == 0) {
@@ -127,7 +130,7 @@ final class ShardRepair {
         return ShardState.backlog(broker, ShardBacklogRow.COORDINATOR + lost);
     }
 
-    /** See {@link Shards#readdress}. */
+    /** See {@link ShardChanges#readdress}. */
     void readdress(Map<Integer, String> changed) throws JMSException {
         ShardMap known = knownMap();
         for (int shard : changed.keySet()) {

@@ -1,4 +1,4 @@
-package io.epona.jms.admin;
+package io.epona.jms.request;
 
 import static io.epona.jms.link.AdminRequest.flag;
 
@@ -18,10 +18,10 @@ import io.epona.protocol.wire.SeekSubscriptionEncoder;
 import java.util.List;
 
 /** Defines the requests for durable subscriptions. */
-final class SubscriptionRequests {
+public final class SubscriptionRequests {
     private SubscriptionRequests() {}
 
-    static ListingRequest list(String topic) {
+    public static ListingRequest list(String topic) {
         return (after, maxRows) -> new AdminRequest<>(
                 MinVersion.ANY,
                 ShardRouting.LISTING,
@@ -38,32 +38,22 @@ final class SubscriptionRequests {
                         .encodedLength());
     }
 
-    /** Gives a shard a subscription that another one reports. */
-    static AdminRequest<Void> create(ShardDefinitionRow row) {
-        return create(infoOf(row));
-    }
-
-    private static DurableSubscriptionInfo infoOf(ShardDefinitionRow row) {
-        return new DurableSubscriptionInfo(
-                row.topic(), row.clientId(), row.name(), row.selector(), row.isShared(), row.isNoLocal(), 0, null);
-    }
-
     /**
      * Replaces a shard's definition, if that still has a {@link ShardDefinitionRow#useStamp}.
      *
      * @param isUnconfirmed whether its messages may be dropped, since no call has confirmed it
      */
-    static AdminRequest<Void> replace(ShardDefinitionRow row, long useStamp, boolean isUnconfirmed) {
-        return create(infoOf(row), Protocol.REDEFINITION_REPAIR_VERSION, useStamp, isUnconfirmed);
+    public static AdminRequest<Void> replace(ShardDefinitionRow row, long useStamp, boolean isUnconfirmed) {
+        return create(row, Protocol.REDEFINITION_REPAIR_VERSION, useStamp, isUnconfirmed);
     }
 
     /** Gives a shard a subscription that another one has. */
-    static AdminRequest<Void> create(DurableSubscriptionInfo definition) {
+    public static AdminRequest<Void> create(ShardDefinitionRow definition) {
         return create(definition, Protocol.SHARD_VERSION, 0, false);
     }
 
     private static AdminRequest<Void> create(
-            DurableSubscriptionInfo definition, int version, long replacedStamp, boolean isUnconfirmed) {
+            ShardDefinitionRow definition, int version, long replacedStamp, boolean isUnconfirmed) {
         return new AdminRequest<>(
                 MinVersion.of(version),
                 ShardRouting.ADDRESSED,
@@ -85,7 +75,7 @@ final class SubscriptionRequests {
     }
 
     /** @param isAll whether the purge has neither a selector nor a limit, and so ends a catch-up */
-    static BulkRequest purge(String clientId, String name, String selector, boolean isAll) {
+    public static BulkRequest purge(String clientId, String name, String selector, boolean isAll) {
         return (cursor, count) -> new AdminRequest<>(
                 MinVersion.of(Protocol.SUBSCRIPTION_ADMIN_VERSION),
                 ShardRouting.WHERE_PRESENT,
@@ -107,7 +97,7 @@ final class SubscriptionRequests {
     }
 
     /** The response counts the messages dropped. */
-    static AdminRequest<BulkStepResult> delete(String clientId, String name, boolean isForced) {
+    public static AdminRequest<BulkStepResult> delete(String clientId, String name, boolean isForced) {
         return new AdminRequest<>(
                 MinVersion.of(Protocol.SUBSCRIPTION_ADMIN_VERSION),
                 ShardRouting.WHERE_PRESENT,
@@ -127,7 +117,7 @@ final class SubscriptionRequests {
      * @param topic the subscription's topic; null if there are no shards, or none has the subscription
      * @param point before the request is sent, a message id must be resolved to a position on the receiving shard
      */
-    static AdminRequest<Void> seek(String clientId, String name, String topic, StartPosition point) {
+    public static AdminRequest<Void> seek(String clientId, String name, String topic, StartPosition point) {
         ShardRouting routing;
         if (topic == null) {
             routing = ShardRouting.ENTRY;

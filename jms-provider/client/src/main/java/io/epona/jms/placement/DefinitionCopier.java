@@ -1,12 +1,15 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequestSender.ListingRow;
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.DestinationRequests;
+import io.epona.jms.request.SubscriptionRequests;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ShardDefinitionRow;
+import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +19,7 @@ import java.util.function.BiPredicate;
 final class DefinitionCopier {
     private final BiPredicate<String, Boolean> isWanted;
     private final Map<List<Object>, ListingRow> destinations = new LinkedHashMap<>();
-    private final Map<List<Object>, DurableSubscriptionInfo> subscriptions = new LinkedHashMap<>();
+    private final Map<DefinitionKey, ShardDefinitionRow> subscriptions = new LinkedHashMap<>();
 
     /** @param isWanted selects destinations by name, and by whether they are queues */
     DefinitionCopier(List<AdminSession> sources, BiPredicate<String, Boolean> isWanted) throws JMSException {
@@ -35,36 +38,23 @@ final class DefinitionCopier {
                             (known, other) -> known.properties().isEmpty() ? other : known);
                 }
             });
-            for (DurableSubscriptionInfo info : subscriptionsOf(source)) {
-                if (isWanted.test(info.topic(), false)) {
-                    subscriptions.putIfAbsent(keyOf(info), info);
+            for (ShardDefinitionRow row : ShardDefinitions.subscriptionsOf(source)) {
+                if (isWanted.test(row.topic(), false)) {
+                    subscriptions.putIfAbsent(row.key(), row);
                 }
             }
         }
     }
 
-    static List<DurableSubscriptionInfo> subscriptionsOf(AdminSession shard) throws JMSException {
-        List<DurableSubscriptionInfo> infos = new ArrayList<>();
-        shard.report(
-                ReportType.SUBSCRIPTIONS.name(),
-                "",
-                row -> infos.add(DurableSubscriptions.info(ReportType.SUBSCRIPTIONS.read(row))));
-        return infos;
-    }
-
-    static List<Object> keyOf(DurableSubscriptionInfo info) {
-        return List.of(info.clientId(), info.name());
-    }
-
-    private static String definitionOf(DurableSubscriptionInfo info) {
-        return "topic=" + info.topic() + " shared=" + info.isShared() + " noLocal=" + info.isNoLocal() + " selector="
-                + info.selector();
+    private static String definitionOf(ShardDefinitionRow row) {
+        return "topic=" + row.topic() + " shared=" + row.isShared() + " noLocal=" + row.isNoLocal() + " selector="
+                + row.selector();
     }
 
     /** The target would not keep the subscription's messages. Nothing tells which definition is the newer, so neither is replaced. */
     private void requireNoOtherDefinition(AdminSession target) throws JMSException {
-        for (DurableSubscriptionInfo found : subscriptionsOf(target)) {
-            String wanted = definitionOf(subscriptions.getOrDefault(keyOf(found), found));
+        for (ShardDefinitionRow found : ShardDefinitions.subscriptionsOf(target)) {
+            String wanted = definitionOf(subscriptions.getOrDefault(found.key(), found));
             if (!wanted.equals(definitionOf(found))) {
                 throw JmsExceptionFactory.of(
                         ErrorCode.ILLEGAL_STATE,
@@ -92,7 +82,7 @@ final class DefinitionCopier {
                     target.call(DestinationRequests.create(row.kind(), row.name()));
                 }
             }
-            for (Map.Entry<List<Object>, DurableSubscriptionInfo> each : subscriptions.entrySet()) {
+            for (Map.Entry<DefinitionKey, ShardDefinitionRow> each : subscriptions.entrySet()) {
                 if (!own.subscriptions.containsKey(each.getKey())) {
                     target.call(SubscriptionRequests.create(each.getValue()));
                 }

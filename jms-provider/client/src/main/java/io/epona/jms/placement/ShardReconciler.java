@@ -1,7 +1,11 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.BrokerRequests;
+import io.epona.jms.request.ScheduleRequests;
+import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;

@@ -1,5 +1,6 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
+import io.epona.jms.request.AdminSession;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.UserRow;
 import jakarta.jms.JMSException;

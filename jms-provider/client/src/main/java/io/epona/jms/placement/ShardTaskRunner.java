@@ -1,4 +1,4 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
@@ -193,8 +193,8 @@ final class ShardTaskRunner {
         }
     }
 
-    /** See {@link Shards#cancel}. */
-    ShardStatus.Rule cancel() throws JMSException {
+    /** See {@link ShardChanges#cancel}. */
+    Placement cancel() throws JMSException {
         while (true) {
             ShardState first = editor.first();
             ShardMap map = first.map();
@@ -217,7 +217,7 @@ final class ShardTaskRunner {
                 editor.finish(map);
                 throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "no move is in progress");
             } else if (withdraw(map, drain)) {
-                return new ShardStatus.Rule("", List.of(drain.shard()), false, "");
+                return new Placement("", List.of(drain.shard()), false);
             }
         }
     }
@@ -237,9 +237,9 @@ final class ShardTaskRunner {
         return true;
     }
 
-    private static ShardStatus.Rule resultOf(ShardTask.Cancel cancel, ShardMap map) {
+    private static Placement resultOf(ShardTask.Cancel cancel, ShardMap map) {
         ShardRule rule = map.ruleOf(cancel.destinations());
-        return new ShardStatus.Rule(rule.destinations(), ShardSets.list(rule.finalShards()), cancel.isUnordered(), "");
+        return new Placement(rule.destinations(), ShardSets.list(rule.finalShards()), cancel.isUnordered());
     }
 
     /** The map alone does not tell a reversal from any other move, so a second cancel would undo it. */

@@ -1,7 +1,8 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.MinVersion;
+import io.epona.jms.request.AdminSession;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
@@ -25,7 +26,7 @@ import java.util.List;
  * @param accessHash of its users, roles and permissions; 0 if it is too old to report that
  * @param supervisor the state of its own connection to the other shards
  */
-record ShardState(
+public record ShardState(
         int shard,
         ShardMap map,
         ShardTask task,
@@ -38,7 +39,7 @@ record ShardState(
         String firstBehind,
         long accessHash,
         SupervisorState supervisor) {
-    static ShardState read(AdminSession broker) throws JMSException {
+    public static ShardState read(AdminSession broker) throws JMSException {
         broker.require(MinVersion.of(Protocol.SHARD_VERSION));
         ShardRow row =
                 broker.session().administration().firstRow(ReportType.SHARD, "").orElseThrow();

@@ -1,16 +1,12 @@
-package io.epona.jms.admin;
+package io.epona.jms.request;
 
-import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender;
-import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.ListingPage;
 import io.epona.jms.link.AdminRequestSender.ListingRow;
-import io.epona.jms.link.AdminRequestSender.QueueCursor;
 import io.epona.jms.link.AdminRequestSender.ReportPage;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.MinVersion;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.row.Row;
 import jakarta.jms.JMSException;
@@ -18,42 +14,40 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
  * Sends administrative requests to one broker or shard. A long listing or bulk operation runs as a series of bounded requests.
  * Thread-safe; each method blocks until the broker has responded, and a change is then durable.
  */
-final class AdminSession {
+public final class AdminSession {
     private static final int PAGE_ROWS = 500;
-    private static final int STEP_MESSAGES = 1_000;
 
     private final ClientSession session;
     private final AdminRequestSender sender;
 
-    AdminSession(ClientSession session) {
+    public AdminSession(ClientSession session) {
         this.session = session;
         this.sender = session.administration();
     }
 
-    int shard() {
+    public int shard() {
         return session.shard();
     }
 
-    ClientSession session() {
+    public ClientSession session() {
         return session;
     }
 
     /** Checks the broker's version ahead of a request. */
-    void require(MinVersion version) throws JMSException {
+    public void require(MinVersion version) throws JMSException {
         version.require(session.protocolVersion());
     }
 
-    <R> R call(AdminRequest<R> request) throws JMSException {
+    public <R> R call(AdminRequest<R> request) throws JMSException {
         return sender.call(request);
     }
 
-    void list(ListingRequest listing, Consumer<ListingRow> consumer) throws JMSException {
+    public void list(ListingRequest listing, Consumer<ListingRow> consumer) throws JMSException {
         ListingPage page = call(listing.first(PAGE_ROWS));
         page.rows().forEach(consumer);
         while (!page.isComplete() && !page.rows().isEmpty()) {
@@ -62,7 +56,7 @@ final class AdminSession {
         }
     }
 
-    void report(String report, String about, Consumer<Map<String, Object>> consumer) throws JMSException {
+    public void report(String report, String about, Consumer<Map<String, Object>> consumer) throws JMSException {
         ReportPage page = null;
         while (page == null || !page.isComplete()) {
             long after = page == null ? 0 : page.next();
@@ -72,28 +66,9 @@ final class AdminSession {
     }
 
     /** All rows of a report. */
-    <R extends Row> List<R> rows(ReportType<R> report, String about) throws JMSException {
+    public <R extends Row> List<R> rows(ReportType<R> report, String about) throws JMSException {
         List<R> rows = new ArrayList<>();
         report(report.name(), about, report.reading(rows::add));
         return rows;
-    }
-
-    MessagesHandled inSteps(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
-        if (limit < 1) {
-            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "limit must be at least 1: limit=" + limit);
-        }
-        long count = 0;
-        long leftInFlight = 0;
-        QueueCursor cursor = QueueCursor.START;
-        boolean isComplete = false;
-        while (!isComplete && count < limit) {
-            BulkStepResult result = call(request.step(cursor, (int) Math.min(STEP_MESSAGES, limit - count)));
-            count += result.count();
-            leftInFlight += result.passedOver();
-            cursor = result.cursor();
-            isComplete = result.isComplete();
-            progress.accept(count);
-        }
-        return new MessagesHandled(count, leftInFlight);
     }
 }

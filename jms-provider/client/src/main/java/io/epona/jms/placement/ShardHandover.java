@@ -1,6 +1,9 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
 import io.epona.jms.destination.EponaDestination;
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.HandoverRequests;
+import io.epona.jms.request.ShardFanOut;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;

@@ -1,6 +1,9 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.request.DestinationRequests;
+import io.epona.jms.request.ShardFanOut;
+import io.epona.jms.request.SubscriptionRequests;
 import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;

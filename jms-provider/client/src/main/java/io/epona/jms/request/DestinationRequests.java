@@ -1,4 +1,4 @@
-package io.epona.jms.admin;
+package io.epona.jms.request;
 
 import static io.epona.jms.link.AdminRequest.flag;
 
@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.Map;
 
 /** Defines the requests for queues and topics. */
-final class DestinationRequests {
+public final class DestinationRequests {
     private DestinationRequests() {}
 
     /** @param kind NONE for queues and topics */
-    static ListingRequest list(DestinationKind kind, String pattern) {
+    public static ListingRequest list(DestinationKind kind, String pattern) {
         return (after, maxRows) -> new AdminRequest<>(
                 MinVersion.ANY,
                 ShardRouting.LISTING,
@@ -40,7 +40,7 @@ final class DestinationRequests {
                         .encodedLength());
     }
 
-    static AdminRequest<Void> create(DestinationKind kind, String name) {
+    public static AdminRequest<Void> create(DestinationKind kind, String name) {
         return new AdminRequest<>(
                 MinVersion.ANY,
                 ShardRouting.ALL,
@@ -56,13 +56,13 @@ final class DestinationRequests {
     }
 
     /** @param changes values by key; a null value removes the property */
-    static AdminRequest<Void> setProperties(
+    public static AdminRequest<Void> setProperties(
             DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes) {
         return setProperties(kind, name, isToBeCreated, changes, 0);
     }
 
     /** @param unchangedSinceMs unless 0, the request fails if the destination has a tombstone of this time or later */
-    static AdminRequest<Void> setProperties(
+    public static AdminRequest<Void> setProperties(
             DestinationKind kind,
             String name,
             boolean isToBeCreated,
@@ -87,7 +87,7 @@ final class DestinationRequests {
     }
 
     /** The response counts the messages dropped. */
-    static AdminRequest<BulkStepResult> delete(DestinationKind kind, String name, boolean isForced) {
+    public static AdminRequest<BulkStepResult> delete(DestinationKind kind, String name, boolean isForced) {
         return new AdminRequest<>(
                 MinVersion.ANY,
                 ShardRouting.WHERE_PRESENT,

@@ -1,78 +1,117 @@
-package io.epona.jms.admin;
+package io.epona.jms.request;
 
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
+import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.ClientSession;
+import io.epona.jms.link.Credentials;
 import io.epona.jms.link.ShardRouting;
+import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.receive.BrowserEnumeration;
 import io.epona.jms.receive.BrowserSnapshot;
 import io.epona.jms.receive.InboundDelivery;
+import io.epona.jms.session.SessionLink;
 import io.epona.jms.shard.ShardedBrowser;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.jms.shard.SlowChangeCheck;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
- * Sends an administrative request to the shards that its {@link ShardRouting} names. A broker without shards is the only one.
- * Thread-safe; methods block.
+ * An administrator's connection, which sends each request to the shards that its {@link ShardRouting} names. A broker without shards is
+ * the only one. Thread-safe; methods block.
  */
-final class ShardFanOut {
+public final class ShardFanOut implements AutoCloseable {
     private final ShardedConnection connection;
     private final ShardedSession session;
     /** Null unless a listing may leave out unreachable shards. */
     private volatile Consumer<List<Integer>> onPartial;
 
     /** An operation on one shard. */
-    interface Operation<T> {
+    public interface Operation<T> {
         T run(AdminSession shard) throws JMSException;
     }
 
-    ShardFanOut(ShardedConnection connection, ShardedSession session) {
+    private ShardFanOut(ShardedConnection connection, ShardedSession session) {
         this.connection = connection;
         this.session = session;
     }
 
-    void allowPartialResults(Consumer<List<Integer>> listener) {
+    /** @throws IllegalArgumentException with code {@code EPONA-1014} if the URI is invalid */
+    public static ShardFanOut connect(String uri, Credentials credentials) throws JMSException {
+        return connect(new BrokerUriAndCredentials(parse(uri), credentials), SharedClientResources.SHARED);
+    }
+
+    public static ShardFanOut connect(BrokerUriAndCredentials target, SharedClientResources resources)
+            throws JMSException {
+        ShardedConnection connection = ShardedConnection.openAdministrative(target, resources);
+        boolean isOpen = false;
+        try {
+            ShardFanOut shards = new ShardFanOut(connection, connection.openSession(false));
+            isOpen = true;
+            return shards;
+        } finally {
+            if (!isOpen) {
+                connection.close();
+            }
+        }
+    }
+
+    private static EponaUri parse(String uri) {
+        try {
+            return EponaUri.parse(uri);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(ErrorCode.INVALID_URI.label() + " " + e.getMessage(), e);
+        }
+    }
+
+    public ShardedConnection connection() {
+        return connection;
+    }
+
+    public SessionLink link() {
+        return session.link();
+    }
+
+    public void allowPartialResults(Consumer<List<Integer>> listener) {
         onPartial = listener;
     }
 
     /** Null for a broker without shards. */
-    ShardMap map() {
+    public ShardMap map() {
         return connection.map();
     }
 
-    SlowChangeCheck beginDeletion() {
+    public SlowChangeCheck beginDeletion() {
         return new SlowChangeCheck(session.shards());
     }
 
-    boolean isSingle() {
+    public boolean isSingle() {
         return session.shards().count() == 1;
     }
 
-    boolean isReachable(int shard) {
+    public boolean isReachable(int shard) {
         return connection.isConnected(shard);
     }
 
     /** The shard that the URI has led to, or shard 0 if that has been removed. */
-    AdminSession entry() throws JMSException {
+    public AdminSession entry() throws JMSException {
         ClientSession entry = session.shards().on(connection.entryShard());
         return new AdminSession(entry == null ? session.shards().first() : entry);
     }
 
-    AdminSession on(int shard) throws JMSException {
+    public AdminSession on(int shard) throws JMSException {
         ClientSession found = session.shards().on(shard);
         if (found == null) {
             throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "no such shard: shard=" + shard);
@@ -81,12 +120,12 @@ final class ShardFanOut {
     }
 
     /** The set of shards with slots of a destination. */
-    int shardsOf(String name, boolean isQueue) {
+    public int shardsOf(String name, boolean isQueue) {
         return isSingle() ? ShardSets.of(0) : map().shardsOf(name, isQueue);
     }
 
     /** The shards that get a request. */
-    List<AdminSession> select(ShardRouting routing) throws JMSException {
+    public List<AdminSession> select(ShardRouting routing) throws JMSException {
         return switch (routing.targets()) {
             case ADDRESSED -> throw new IllegalArgumentException("the caller must choose the shard of this request");
             case ENTRY -> List.of(entry());
@@ -119,7 +158,7 @@ final class ShardFanOut {
     }
 
     /** All shards, for a change. It must not begin unless all are reachable. */
-    List<AdminSession> all() throws JMSException {
+    public List<AdminSession> all() throws JMSException {
         return reachable(null);
     }
 
@@ -144,17 +183,17 @@ final class ShardFanOut {
     }
 
     /** Sends a request, and returns the responses of the shards that have its subject. */
-    <R> List<R> call(AdminRequest<R> request) throws JMSException {
+    public <R> List<R> call(AdminRequest<R> request) throws JMSException {
         return run(request.routing(), shard -> shard.call(request));
     }
 
     /** Runs an operation on those shards of a routing that have its subject, and fails like the last if none has. */
-    <T> List<T> run(ShardRouting routing, Operation<T> operation) throws JMSException {
+    public <T> List<T> run(ShardRouting routing, Operation<T> operation) throws JMSException {
         return wherePresent(select(routing), routing, operation);
     }
 
     /** Like {@link #run}, on shards that are already selected. */
-    static <T> List<T> wherePresent(List<AdminSession> shards, ShardRouting routing, Operation<T> operation)
+    public static <T> List<T> wherePresent(List<AdminSession> shards, ShardRouting routing, Operation<T> operation)
             throws JMSException {
         List<T> results = new ArrayList<>();
         JMSException last = null;
@@ -179,7 +218,7 @@ final class ShardFanOut {
      *
      * @param queue null for a subscription
      */
-    Enumeration<Message> browse(String queue, Operation<BrowserSnapshot> snapshot) throws JMSException {
+    public Enumeration<Message> browse(String queue, Operation<BrowserSnapshot> snapshot) throws JMSException {
         BrowsedSubject subject = new BrowsedSubject(snapshot);
         ShardedBrowser browser = new ShardedBrowser(session.shards(), queue, subject);
         if (!subject.isFound && subject.missing != null) {
@@ -229,71 +268,12 @@ final class ShardFanOut {
     }
 
     /** Sends a request, and adds up the messages that the shards have counted. */
-    long sum(AdminRequest<BulkStepResult> request) throws JMSException {
+    public long sum(AdminRequest<BulkStepResult> request) throws JMSException {
         return call(request).stream().mapToLong(BulkStepResult::count).sum();
     }
 
-    /** Rejects a bulk operation on these shards, or prepares it. */
-    interface BulkCheck {
-        void run(List<AdminSession> shards) throws JMSException;
-    }
-
-    /** Runs a bulk operation on one shard after the other, within one limit. A message that it has handled must no longer match. */
-    MessagesHandled bulk(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
-        return bulk(request, shards -> {}, limit, progress);
-    }
-
-    /** The same, with a check before each {@linkplain #pass pass}. */
-    MessagesHandled bulk(BulkRequest request, BulkCheck check, long limit, LongConsumer progress) throws JMSException {
-        ShardMap map = map();
-        MessagesHandled first = pass(request, check, limit, progress);
-        if (!hasChangedSince(map) || first.count() == limit) {
-            return first;
-        }
-        long left = limit == Long.MAX_VALUE ? limit : limit - first.count();
-        MessagesHandled rest = bulk(request, check, left, done -> progress.accept(first.count() + done));
-        return new MessagesHandled(first.count() + rest.count(), rest.leftInFlight());
-    }
-
-    /** Like {@link #bulk}, for an operation after which the messages still match. Another pass finds them again, so only the last counts. */
-    MessagesHandled bulkInPlace(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
-        while (true) {
-            ShardMap map = map();
-            MessagesHandled handled = pass(request, shards -> {}, limit, progress);
-            if (!hasChangedSince(map) || handled.count() == limit) {
-                return handled;
-            }
-        }
-    }
-
-    private boolean hasChangedSince(ShardMap map) {
-        return map != null && map().version() != map.version();
-    }
-
-    /**
-     * The sources of a handover come first, so that no message can pass from a shard that is still to come to one that is done. If a move
-     * begins meanwhile, that order may be wrong, and the shards need another pass.
-     */
-    private MessagesHandled pass(BulkRequest request, BulkCheck check, long limit, LongConsumer progress)
-            throws JMSException {
-        ShardMap map = map();
-        List<AdminSession> shards = select(request.routing()).stream()
-                .sorted(Comparator.comparingInt(shard -> map == null ? 0 : map.handoverRank(shard.shard())))
-                .toList();
-        check.run(shards);
-        long[] count = {0};
-        List<MessagesHandled> results = wherePresent(shards, request.routing(), shard -> {
-            long before = count[0];
-            if (before > 0 && before == limit) {
-                return new MessagesHandled(0, 0);
-            }
-            MessagesHandled handled = shard.inSteps(
-                    request, limit == Long.MAX_VALUE ? limit : limit - before, done -> progress.accept(before + done));
-            count[0] += handled.count();
-            return handled;
-        });
-        return new MessagesHandled(
-                count[0],
-                results.stream().mapToLong(MessagesHandled::leftInFlight).sum());
+    @Override
+    public void close() {
+        connection.close();
     }
 }

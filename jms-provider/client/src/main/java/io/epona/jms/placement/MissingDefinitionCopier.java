@@ -1,6 +1,11 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.ShardFanOut;
+import io.epona.jms.request.SubscriptionRequests;
+import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
@@ -23,7 +28,7 @@ final class MissingDefinitionCopier {
     private List<String> lastMissing = List.of();
     private long sinceNs;
 
-    private record Missing(int target, DurableSubscriptionInfo subscription) {
+    private record Missing(int target, ShardDefinitionRow subscription) {
         String describe() {
             return "subscription=" + subscription.name() + " clientId=" + subscription.clientId() + " missingOn="
                     + target;
@@ -60,17 +65,17 @@ final class MissingDefinitionCopier {
 
     /** Copies the rule's subscriptions that a target has lacked for a while, and describes those that are still missing. */
     List<String> copySubscriptions() throws JMSException {
-        List<DurableSubscriptionInfo> wanted = DefinitionCopier.subscriptionsOf(source).stream()
-                .filter(info -> rule.concerns(info.topic(), false))
+        List<ShardDefinitionRow> wanted = ShardDefinitions.subscriptionsOf(source).stream()
+                .filter(row -> rule.concerns(row.topic(), false))
                 .toList();
         List<Missing> missing = new ArrayList<>();
         for (int target : ShardSets.list(wanted.isEmpty() ? 0 : rule.targets())) {
-            Set<List<Object>> known = DefinitionCopier.subscriptionsOf(shards.on(target)).stream()
-                    .map(DefinitionCopier::keyOf)
+            Set<DefinitionKey> known = ShardDefinitions.subscriptionsOf(shards.on(target)).stream()
+                    .map(ShardDefinitionRow::key)
                     .collect(Collectors.toSet());
             wanted.stream()
-                    .filter(info -> !known.contains(DefinitionCopier.keyOf(info)))
-                    .forEach(info -> missing.add(new Missing(target, info)));
+                    .filter(row -> !known.contains(row.key()))
+                    .forEach(row -> missing.add(new Missing(target, row)));
         }
         List<String> lines = missing.stream().map(Missing::describe).toList();
         if (!hasLasted(lines)) {

@@ -1,5 +1,8 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.DestinationRequests;
+import io.epona.jms.request.SubscriptionRequests;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.shard.DefinitionChange;

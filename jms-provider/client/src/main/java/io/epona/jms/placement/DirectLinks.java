@@ -1,6 +1,7 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
 import io.epona.jms.link.ResumableConnection;
+import io.epona.jms.request.AdminSession;
 import io.epona.jms.shard.ShardedConnection;
 import jakarta.jms.JMSException;
 import java.util.LinkedHashMap;

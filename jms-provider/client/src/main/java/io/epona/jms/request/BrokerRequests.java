@@ -1,4 +1,4 @@
-package io.epona.jms.admin;
+package io.epona.jms.request;
 
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.MinVersion;
@@ -17,10 +17,10 @@ import io.epona.protocol.wire.StepDownEncoder;
 import java.util.List;
 
 /** Defines the requests that control a broker, its connections and its shard map. */
-final class BrokerRequests {
+public final class BrokerRequests {
     private BrokerRequests() {}
 
-    static AdminRequest<Void> closeConnection(String connection) {
+    public static AdminRequest<Void> closeConnection(String connection) {
         return new AdminRequest<>(
                 MinVersion.of(9),
                 ShardRouting.owner(ErrorCode.CLOSED),
@@ -34,7 +34,7 @@ final class BrokerRequests {
                         .encodedLength());
     }
 
-    static AdminRequest<Void> reload() {
+    public static AdminRequest<Void> reload() {
         return new AdminRequest<>(
                 new MinVersion(9, "broker is too old to reload, restart it instead"),
                 ShardRouting.ALL,
@@ -47,7 +47,7 @@ final class BrokerRequests {
                         .encodedLength());
     }
 
-    static AdminRequest<Void> changeMembers(long version, String target) {
+    public static AdminRequest<Void> changeMembers(long version, String target) {
         return new AdminRequest<>(
                 MinVersion.of(Protocol.CHANGE_MEMBERS_VERSION),
                 ShardRouting.ENTRY,
@@ -62,7 +62,7 @@ final class BrokerRequests {
                         .encodedLength());
     }
 
-    static AdminRequest<Void> stepDown(long term) {
+    public static AdminRequest<Void> stepDown(long term) {
         return new AdminRequest<>(
                 MinVersion.of(14),
                 ShardRouting.ENTRY,
@@ -77,7 +77,7 @@ final class BrokerRequests {
     }
 
     /** Begins or ends the reconciliation of the receiving broker, a shard that was restored alone. */
-    static AdminRequest<Void> reconcileShard(int shard, ShardMap map, boolean isEnd) {
+    public static AdminRequest<Void> reconcileShard(int shard, ShardMap map, boolean isEnd) {
         String text = map.toString();
         return new AdminRequest<>(
                 MinVersion.of(Protocol.RECONCILE_VERSION),
@@ -95,7 +95,7 @@ final class BrokerRequests {
     }
 
     /** Gives shard 0 a task, or null for none, with the next version of the map. */
-    static AdminRequest<Void> setShardTask(long mapVersion, ShardTask task) {
+    public static AdminRequest<Void> setShardTask(long mapVersion, ShardTask task) {
         String text = ShardTask.textOf(task);
         return new AdminRequest<>(
                 MinVersion.of(Protocol.SHARD_TASK_VERSION),
@@ -112,7 +112,7 @@ final class BrokerRequests {
     }
 
     /** Makes the receiving broker this shard of a map. */
-    static AdminRequest<Void> setShardMap(int shard, ShardMap map) {
+    public static AdminRequest<Void> setShardMap(int shard, ShardMap map) {
         String text = map.toString();
         return new AdminRequest<>(
                 MinVersion.of(Protocol.SHARD_VERSION),

@@ -1,6 +1,6 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
-import io.epona.jms.admin.Shards.DefinitionDifference;
+import io.epona.jms.request.AdminSession;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardMap;
@@ -18,9 +18,12 @@ import java.util.function.Function;
  * Finds the durable subscriptions and properties on which shards differ. It is no difference if only the shard of a whole destination has
  * them, since a client that cannot route defines them there alone. Methods block.
  */
-final class DefinitionComparison {
+public final class DefinitionComparison {
     private final ShardMap map;
     private final SortedMap<Integer, ShardDefinitions> shards = new TreeMap<>();
+
+    /** @param missesMessages whether it is a durable subscription that a shard with slots of its topic lacks */
+    public record Difference(String description, boolean missesMessages) {}
 
     private DefinitionComparison(ShardMap map, List<AdminSession> sessions) throws JMSException {
         this.map = map;
@@ -30,16 +33,16 @@ final class DefinitionComparison {
     }
 
     /** Describes each difference. It reads twice if there is one, since a client may be in the middle of a change. */
-    static List<DefinitionDifference> differences(ShardMap map, List<AdminSession> shards) throws JMSException {
-        List<DefinitionDifference> found = new DefinitionComparison(map, shards).differences();
+    public static List<Difference> differences(ShardMap map, List<AdminSession> shards) throws JMSException {
+        List<Difference> found = new DefinitionComparison(map, shards).differences();
         if (!found.isEmpty()) {
             found.retainAll(new DefinitionComparison(map, shards).differences());
         }
         return found;
     }
 
-    private List<DefinitionDifference> differences() {
-        List<DefinitionDifference> lines = new ArrayList<>();
+    private List<Difference> differences() {
+        List<Difference> lines = new ArrayList<>();
         for (DefinitionKey key : ShardDefinitions.keysOf(shards.values())) {
             if (key.subject() == DefinitionKey.Subject.SUBSCRIPTION) {
                 shards.values().stream()
@@ -63,7 +66,7 @@ final class DefinitionComparison {
             DefinitionKey key,
             String destination,
             Function<ShardDefinitions, ?> definitionOn,
-            List<DefinitionDifference> lines) {
+            List<Difference> lines) {
         int needing = map.isOnSeveralShards(destination, key.isQueue())
                 ? map.shards()
                 : map.shardsOf(destination, key.isQueue());
@@ -83,9 +86,9 @@ final class DefinitionComparison {
         if (!definitions.isEmpty() && !lacking.isEmpty()) {
             boolean missesMessages = key.subject() == DefinitionKey.Subject.SUBSCRIPTION
                     && (ShardSets.of(lacking) & map.shardsOf(destination, false)) != 0;
-            lines.add(new DefinitionDifference(subject + " missingOn=" + lacking, missesMessages));
+            lines.add(new Difference(subject + " missingOn=" + lacking, missesMessages));
         } else if (definitions.stream().distinct().count() > 1) {
-            lines.add(new DefinitionDifference(
+            lines.add(new Difference(
                     subject + " variants=" + definitions.stream().distinct().count(), false));
         }
     }

@@ -1,6 +1,7 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.request.AdminSession;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;

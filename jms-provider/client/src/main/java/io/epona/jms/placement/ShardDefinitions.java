@@ -1,9 +1,10 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.DestinationRequests;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardDefinitionRow;
-import io.epona.protocol.report.SubscriptionRow;
 import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.wire.DestinationKind;
@@ -12,6 +13,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -37,15 +39,20 @@ final class ShardDefinitions {
                 row -> read.destinations.put(
                         DefinitionKey.ofDestination(row.name(), row.kind() == DestinationKind.QUEUE),
                         row.properties()));
-        for (SubscriptionRow row : shard.rows(ReportType.SUBSCRIPTIONS, "")) {
-            read.add(ShardDefinitionRow.ofSubscription(
-                    DefinitionKey.ofSubscription(row.clientId(), row.subscription()),
-                    row.topic(),
-                    row.selector(),
-                    row.isShared(),
-                    row.isNoLocal()));
-        }
+        subscriptionsOf(shard).forEach(read::add);
         return read;
+    }
+
+    /** Reads only the durable subscriptions, from a shard of any release. Blocks. */
+    static List<ShardDefinitionRow> subscriptionsOf(AdminSession shard) throws JMSException {
+        return shard.rows(ReportType.SUBSCRIPTIONS, "").stream()
+                .map(row -> ShardDefinitionRow.ofSubscription(
+                        DefinitionKey.ofSubscription(row.clientId(), row.subscription()),
+                        row.topic(),
+                        row.selector(),
+                        row.isShared(),
+                        row.isNoLocal()))
+                .toList();
     }
 
     private void add(ShardDefinitionRow row) {

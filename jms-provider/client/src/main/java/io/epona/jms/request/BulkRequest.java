@@ -1,4 +1,4 @@
-package io.epona.jms.admin;
+package io.epona.jms.request;
 
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
@@ -6,7 +6,7 @@ import io.epona.jms.link.AdminRequestSender.QueueCursor;
 import io.epona.jms.link.ShardRouting;
 
 /** An operation on the messages of a queue or subscription, which runs in bounded steps. */
-interface BulkRequest {
+public interface BulkRequest {
     /** The request for up to {@code count} messages from a cursor on. */
     AdminRequest<BulkStepResult> step(QueueCursor cursor, int count);
 

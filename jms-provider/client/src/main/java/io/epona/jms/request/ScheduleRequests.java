@@ -1,4 +1,4 @@
-package io.epona.jms.admin;
+package io.epona.jms.request;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
@@ -16,30 +16,29 @@ import java.util.List;
 import java.util.Map;
 
 /** Defines the requests for cron schedules. */
-final class ScheduleRequests {
+public final class ScheduleRequests {
     private ScheduleRequests() {}
 
     /** @throws JMSException if the schedule's destination is invalid */
-    static AdminRequest<Void> create(Schedule schedule) throws JMSException {
-        EponaDestination destination = destinationOf(schedule);
-        Map<String, String> properties = schedule.properties();
-        String zone = schedule.zone().getId();
-        byte[] body = schedule.body().getBytes(StandardCharsets.UTF_8);
+    public static AdminRequest<Void> create(
+            String name, String cron, String zone, String target, String text, Map<String, String> properties)
+            throws JMSException {
+        EponaDestination destination = destinationOf(target);
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
         return new AdminRequest<>(
                 MinVersion.of(Protocol.START_POSITION_VERSION),
                 ShardRouting.homeOf(destination.name(), destination.isQueue()),
                 Void.class,
-                "schedule name=" + schedule.name(),
-                AdminRequest.textsOf(
-                        properties, schedule.name(), schedule.cron(), zone, destination.name(), schedule.body()),
+                "schedule name=" + name,
+                AdminRequest.textsOf(properties, name, cron, zone, destination.name(), text),
                 (request, buffer, offset, header) -> {
                     CreateScheduleEncoder create =
                             new CreateScheduleEncoder().wrapAndApplyHeader(buffer, offset, header);
                     create.request(request).kind(destination.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC);
                     CreateScheduleEncoder.PropertiesEncoder group = create.propertiesCount(properties.size());
                     properties.forEach((key, value) -> group.next().key(key).value(value));
-                    return create.name(schedule.name())
-                            .cron(schedule.cron())
+                    return create.name(name)
+                            .cron(cron)
                             .zone(zone)
                             .destination(destination.name())
                             .putBody(body, 0, body.length)
@@ -47,15 +46,15 @@ final class ScheduleRequests {
                 });
     }
 
-    private static EponaDestination destinationOf(Schedule schedule) throws JMSException {
+    private static EponaDestination destinationOf(String target) throws JMSException {
         try {
-            return EponaDestination.parse(schedule.destination());
+            return EponaDestination.parse(target);
         } catch (IllegalArgumentException e) {
             throw JmsExceptionFactory.of(ErrorCode.INVALID_DESTINATION, e.getMessage(), e);
         }
     }
 
-    static AdminRequest<Void> delete(String name) {
+    public static AdminRequest<Void> delete(String name) {
         return new AdminRequest<>(
                 MinVersion.of(Protocol.START_POSITION_VERSION),
                 ShardRouting.owner(ErrorCode.ILLEGAL_STATE),

@@ -1,4 +1,4 @@
-package io.epona.jms.admin;
+package io.epona.jms.request;
 
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.MinVersion;
@@ -13,13 +13,13 @@ import io.epona.protocol.wire.TakeBacklogEncoder;
 import java.util.List;
 
 /** Defines the requests of a {@link ShardHandover}. */
-final class HandoverRequests {
-    static final MinVersion VERSION = MinVersion.of(Protocol.HANDOVER_VERSION);
+public final class HandoverRequests {
+    public static final MinVersion VERSION = MinVersion.of(Protocol.HANDOVER_VERSION);
 
     private HandoverRequests() {}
 
     /** Gives a source the receipt for its last fragment, and asks for the next. */
-    static AdminRequest<BacklogOffer> take(BacklogSelection selection, BacklogReceipt receipt) {
+    public static AdminRequest<BacklogOffer> take(BacklogSelection selection, BacklogReceipt receipt) {
         return new AdminRequest<>(
                 VERSION,
                 ShardRouting.ADDRESSED,
@@ -45,7 +45,7 @@ final class HandoverRequests {
      *
      * @param expected how many messages the next move may bring; 0 if that is not known
      */
-    static AdminRequest<BacklogReceipt> put(BatchFragment fragment, long expected) {
+    public static AdminRequest<BacklogReceipt> put(BatchFragment fragment, long expected) {
         return new AdminRequest<>(
                 VERSION,
                 ShardRouting.ADDRESSED,

@@ -1,11 +1,13 @@
-package io.epona.jms.admin;
+package io.epona.jms.placement;
 
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequest;
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.BrokerRequests;
+import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
-import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;
@@ -45,11 +47,10 @@ final class ShardMapEditor {
     private static final long RACE_POLL_MS = 10;
     private static final int REPORTED_BLOCKERS = 3;
 
-    private final ShardedConnection connection;
     private final ShardFanOut shards;
     private final SessionLink link;
     private final SessionLock lock;
-    private final MoveOptions options;
+    private final ChangeOptions options;
     /** While a change is being finished, its last map that shard 0 has; otherwise null. */
     private ShardMap accepted;
     /** Whether shard 0 has rejected the last map, since another client was first. */
@@ -67,10 +68,9 @@ final class ShardMapEditor {
         ShardMap apply(ShardMap map) throws JMSException;
     }
 
-    ShardMapEditor(ShardedConnection connection, ShardFanOut shards, SessionLink link, MoveOptions options) {
-        this.connection = connection;
+    ShardMapEditor(ShardFanOut shards, ChangeOptions options) {
         this.shards = shards;
-        this.link = link;
+        this.link = shards.link();
         this.lock = link.lock();
         this.options = options;
         this.handover = new ShardHandover(shards, lock::nowNs, options.progress());
@@ -178,7 +178,7 @@ final class ShardMapEditor {
 
     /** Sets the map of a broker to which the connection has no link. */
     void setDirectly(int shard, String address, ShardMap map) throws JMSException {
-        try (DirectLinks links = new DirectLinks(connection)) {
+        try (DirectLinks links = new DirectLinks(shards.connection())) {
             links.at(address).call(BrokerRequests.setShardMap(shard, map));
         }
     }

@@ -1,4 +1,4 @@
-package io.epona.jms.admin;
+package io.epona.jms.request;
 
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.ListingPage;
@@ -8,7 +8,7 @@ import io.epona.protocol.wire.DestinationKind;
 import java.util.Map;
 
 /** A listing that is read page by page. */
-interface ListingRequest {
+public interface ListingRequest {
     /** The request for the page that follows a row. */
     AdminRequest<ListingPage> after(ListingRow row, int maxRows);
 

@@ -1,0 +1,18 @@
+package io.epona.jms.placement;
+
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * The options of one change of the shards.
+ *
+ * @param timeout the limit of each wait; zero for none
+ * @param isForced whether to wait neither for connections that have not reached all shards, nor for earlier messages
+ * @param progress receives a line for each step, and about every second during a wait
+ */
+public record ChangeOptions(Duration timeout, boolean isForced, Consumer<String> progress) {
+    /** Waits without a limit. */
+    public static ChangeOptions reportingTo(Consumer<String> progress) {
+        return new ChangeOptions(Duration.ZERO, false, progress);
+    }
+}
