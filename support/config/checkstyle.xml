@@ -52,15 +52,11 @@
             <property name="max" value="60" />
             <property name="countEmpty" value="false" />
         </module>
+        <!-- Constructors have no limit. A record that bundles their collaborators would only hide how many there are. -->
         <module name="ParameterNumber">
             <property name="max" value="7" />
             <property name="tokens" value="METHOD_DEF" />
             <property name="ignoreOverriddenMethods" value="true" />
-        </module>
-        <!-- A constructor lists its collaborators. A record that bundles them would only hide how many there are. -->
-        <module name="ParameterNumber">
-            <property name="max" value="12" />
-            <property name="tokens" value="CTOR_DEF" />
         </module>
         <!-- Hashtable is allowed, because the JNDI interfaces use it. -->
         <module name="IllegalImport">

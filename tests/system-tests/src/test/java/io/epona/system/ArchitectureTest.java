@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
+import io.epona.broker.recovery.BrokerState;
 import io.epona.testing.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -148,6 +149,26 @@ class ArchitectureTest {
 
         below.add("io.epona.broker");
         check(classes().that().resideInAPackage(BROKER).should().resideInAnyPackage(below.toArray(String[]::new)));
+    }
+
+    @Test
+    void shouldShowTheWholeBrokerStateOnlyToWiringRecoveryAndTools() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.epona.broker.recovery..", TOOLS)
+                .and()
+                .haveNameNotMatching(".*\\.(CoreRecovery|CoreComponents|ReportComponents)")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(BrokerState.class)
+                .because("a class takes the parts that it needs in its constructor")
+                .check(epona);
+        fields().that()
+                .areDeclaredInClassesThat(resideInAPackage("io.epona.broker.recovery.*"))
+                .should()
+                .notHaveRawType(BrokerState.class)
+                .because("compaction and quarantine run while the broker serves")
+                .check(epona);
     }
 
     @Test

@@ -1,9 +1,12 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.ExpiredMessageHandler;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
@@ -15,12 +18,12 @@ import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.message.selector.MessageSelector;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
@@ -62,7 +65,11 @@ public final class BulkMessageOperations {
     /** Longer than a supervisor needs to take over a handover whose command has died. The batch then counts as in flight. */
     private static final long BATCH_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final JournalEffectWriter effects;
+    private final MessageNumberSequence numbers;
+    private final SentMessageRouter router;
+    private final MessageHistoryMetadata history;
     private final OutgoingHandover handover;
     private final DeliveryScheduler deliveries;
     private final ProducerThrottle throttle;
@@ -84,13 +91,24 @@ public final class BulkMessageOperations {
     private long awaitedSinceNs;
 
     public BulkMessageOperations(
-            BrokerState state, DeliveryScheduler deliveries, ProducerThrottle throttle, BrokerEventLoop loop) {
-        this.state = state;
-        this.handover = state.shards().outgoing();
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            MessageNumberSequence numbers,
+            SentMessageRouter router,
+            MessageHistoryMetadata history,
+            DeliveryScheduler deliveries,
+            ProducerThrottle throttle,
+            BrokerEventLoop loop) {
+        this.destinations = destinations;
+        this.effects = effects;
+        this.numbers = numbers;
+        this.router = router;
+        this.history = history;
+        this.handover = destinations.shards().outgoing();
         this.deliveries = deliveries;
         this.throttle = throttle;
         this.loop = loop;
-        this.pause = state.effects().newPause(this::schedule);
+        this.pause = effects.newPause(this::schedule);
     }
 
     /** Processes one batch of a queue's messages, for a user who administers the queue and the target. */
@@ -99,14 +117,14 @@ public final class BulkMessageOperations {
         if (bulkRequest.target() != null) {
             request.require(Permission.ADMINISTER, PermissionScope.queue(bulkRequest.target()));
         }
-        sweep(request, DestinationAdminHandler.requireQueue(state.destinations(), queue), bulkRequest);
+        sweep(request, DestinationAdminHandler.requireQueue(destinations, queue), bulkRequest);
     }
 
     /** Processes one batch once all messages now in the queue are durable, because a move has to read them. */
     void sweep(AdminRequest request, MessageQueue queue, BulkRequest bulkRequest) throws RequestRejectedException {
         MessageSelector selector = request.get(() -> SelectorTextParser.parse(bulkRequest.selector()));
         if (bulkRequest.target() != null
-                && DestinationAdminHandler.requireQueue(state.destinations(), bulkRequest.target()) == queue) {
+                && DestinationAdminHandler.requireQueue(destinations, bulkRequest.target()) == queue) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "source and target are the same queue: queue=" + queue.name());
         }
@@ -115,7 +133,7 @@ public final class BulkMessageOperations {
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending requests: limit=" + PENDING_LIMIT);
         }
         long last = bulkRequest.cursor().lastMessage() == 0
-                ? state.numbers().last()
+                ? numbers.last()
                 : bulkRequest.cursor().lastMessage();
         QueueIterator iterator = new QueueIterator(
                 queue,
@@ -269,7 +287,7 @@ public final class BulkMessageOperations {
 
     /** @param dueMs negative to cancel the messages */
     private void changeDelayed(MessageQueue queue, long dueMs) {
-        try (RecordGroup group = state.effects().openGroup()) {
+        try (RecordGroup group = effects.openGroup()) {
             amendHistory(queue, dueMs < 0 ? MessageHistoryMetadata.CANCELLED : dueMs);
             if (dueMs < 0) {
                 remove(queue);
@@ -287,7 +305,7 @@ public final class BulkMessageOperations {
                 numbers.addLong(foundChunks.get(i).number(foundIndexes.getInt(i)));
             }
         }
-        state.history().onRescheduled(numbers, dueMs);
+        history.onRescheduled(numbers, dueMs);
     }
 
     private static boolean isPersistent(MessageQueue queue, QueueEntryChunk chunk, int index) {
@@ -305,7 +323,7 @@ public final class BulkMessageOperations {
             }
             QueueEntryDeadlines.moveTo(queue, chunk, index, dueMs);
         }
-        new RequeueRecordEncoder(state.effects()).messagesRescheduled(queue.number(), requeued);
+        new RequeueRecordEncoder(effects).messagesRescheduled(queue.number(), requeued);
         deliveries.schedule(queue);
     }
 
@@ -317,7 +335,7 @@ public final class BulkMessageOperations {
             deliveries.statistics().trace().onLeft(queue, chunk.number(index), "removed");
             deliveries.remove(queue, chunk, index, removed);
         }
-        state.effects().messagesRemoved(queue.number(), removed);
+        effects.messagesRemoved(queue.number(), removed);
     }
 
     /**
@@ -331,8 +349,8 @@ public final class BulkMessageOperations {
         if (throttle.isDiskFull() || !throttle.hasRoomFor(length)) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
         }
-        DestinationAdminHandler.requireQueue(state.destinations(), targetName);
-        SendDestination destination = state.destinations().target(targetName, true, DestinationAuthorizer.BROKER);
+        DestinationAdminHandler.requireQueue(destinations, targetName);
+        SendDestination destination = destinations.target(targetName, true, DestinationAuthorizer.BROKER);
         for (int i = 0; i < foundChunks.size(); i++) {
             QueueEntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
@@ -342,12 +360,12 @@ public final class BulkMessageOperations {
                 continue;
             }
             StoredMessage moved = copier.toQueue(original, targetName, chunk.dueMs(index));
-            try (RecordGroup group = state.effects().openGroup()) {
-                state.router().publish(destination, moved, null);
+            try (RecordGroup group = effects.openGroup()) {
+                router.publish(destination, moved, null);
                 removed.clear();
                 deliveries.statistics().trace().onLeft(queue, chunk.number(index), "moved");
                 deliveries.remove(queue, chunk, index, removed);
-                state.effects().messagesRemoved(queue.number(), removed);
+                effects.messagesRemoved(queue.number(), removed);
                 group.end();
             }
         }

@@ -1,13 +1,18 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
+import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
 
@@ -16,20 +21,37 @@ import java.util.List;
  * flight, and its consumers' clients reconnect. Event loop only.
  */
 public final class DestinationDeleter {
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final JournalEffectWriter effects;
+    private final MessageNumberSequence numbers;
+    private final SentMessageRouter router;
+    private final XaBranchStore branches;
+    private final MessageHistoryMetadata history;
     private final DeliveryScheduler deliveries;
     private final ConnectionRegistry connections;
 
-    public DestinationDeleter(BrokerState state, DeliveryScheduler deliveries, ConnectionRegistry connections) {
-        this.state = state;
+    public DestinationDeleter(
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            MessageNumberSequence numbers,
+            SentMessageRouter router,
+            XaBranchStore branches,
+            MessageHistoryMetadata history,
+            DeliveryScheduler deliveries,
+            ConnectionRegistry connections) {
+        this.destinations = destinations;
+        this.effects = effects;
+        this.numbers = numbers;
+        this.router = router;
+        this.branches = branches;
+        this.history = history;
         this.deliveries = deliveries;
         this.connections = connections;
     }
 
     /** @return how many messages were dropped */
     long deleteQueue(MessageQueue queue, boolean isForced) throws RequestRejectedException {
-        long preparedCount =
-                state.branches().countPreparedFor(queue, state.router().lookup());
+        long preparedCount = branches.countPreparedFor(queue, router.lookup());
         if (!isForced && (preparedCount > 0 || !isUnused(queue))) {
             throw new RequestRejectedException(
                     ErrorCode.DESTINATION_IN_USE,
@@ -45,14 +67,14 @@ public final class DestinationDeleter {
      */
     long remove(MessageQueue queue, boolean mayHaveHistory) {
         long count = empty(queue);
-        try (RecordGroup group = state.effects().openGroup()) {
+        try (RecordGroup group = effects.openGroup()) {
             if (mayHaveHistory) {
-                state.history().onDeleted(true, queue.name(), state.numbers().take());
+                history.onDeleted(true, queue.name(), numbers.take());
             }
-            state.destinations().deleteQueue(queue);
+            destinations.deleteQueue(queue);
             group.end();
         }
-        state.history().gaps().onDeleted(true, queue.name());
+        history.gaps().onDeleted(true, queue.name());
         return count;
     }
 
@@ -89,8 +111,7 @@ public final class DestinationDeleter {
                             + " inFlight=" + queue.lockedCount());
         }
         long count = queue.messageCount();
-        long preparedCount =
-                state.branches().countPreparedFor(queue, state.router().lookup());
+        long preparedCount = branches.countPreparedFor(queue, router.lookup());
         if (!isForced && (count > 0 || preparedCount > 0)) {
             throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,
@@ -98,7 +119,7 @@ public final class DestinationDeleter {
                             + subscription.key().describe() + " messages=" + count + " prepared=" + preparedCount);
         }
         deliveries.discard(queue);
-        state.destinations().deleteSubscription(subscription);
+        destinations.deleteSubscription(subscription);
         return count;
     }
 
@@ -109,27 +130,27 @@ public final class DestinationDeleter {
      */
     long drop(DurableSubscription subscription) {
         long count = empty(subscription.queue());
-        state.destinations().deleteSubscription(subscription);
+        destinations.deleteSubscription(subscription);
         return count;
     }
 
     /** @return how many messages were dropped, in all of its subscriptions */
     long deleteTopic(Topic topic, boolean isForced) throws RequestRejectedException {
-        if (!isForced && !state.destinations().ownSubscriptions(topic).isEmpty()) {
+        if (!isForced && !destinations.ownSubscriptions(topic).isEmpty()) {
             throw new RequestRejectedException(
                     ErrorCode.DESTINATION_IN_USE,
                     "topic has subscriptions: name=" + topic.name() + " subscriptions="
-                            + state.destinations().ownSubscriptions(topic).size());
+                            + destinations.ownSubscriptions(topic).size());
         }
         long count = 0;
-        List<DurableSubscription> durable = state.destinations().subscriptions().stream()
+        List<DurableSubscription> durable = destinations.subscriptions().stream()
                 .filter(subscription -> subscription.topic() == topic)
                 .toList();
         for (DurableSubscription subscription : durable) {
             count += drop(subscription);
         }
         // Non-durable subscriptions end with their consumers.
-        for (MessageQueue queue : state.destinations().ownSubscriptions(topic)) {
+        for (MessageQueue queue : destinations.ownSubscriptions(topic)) {
             count += queue.messageCount();
             connections.dropConsumers(queue);
         }
@@ -143,14 +164,14 @@ public final class DestinationDeleter {
      * @param mayHaveHistory false if the journal has none of its messages
      */
     void remove(Topic topic, boolean mayHaveHistory) {
-        try (RecordGroup group = state.effects().openGroup()) {
+        try (RecordGroup group = effects.openGroup()) {
             if (mayHaveHistory) {
-                state.history().onDeleted(false, topic.name(), state.numbers().take());
+                history.onDeleted(false, topic.name(), numbers.take());
             }
-            state.destinations().deleteTopic(topic);
+            destinations.deleteTopic(topic);
             group.end();
         }
-        state.history().gaps().onDeleted(false, topic.name());
+        history.gaps().onDeleted(false, topic.name());
         deliveries.statistics().forgetTopic(topic.name());
     }
 }

@@ -3,14 +3,16 @@ package io.epona.broker.admin;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.schedule.CronScheduleRegistry;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.key.DestinationKey;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransaction;
+import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.shard.ShardMap;
@@ -22,17 +24,26 @@ import java.util.Set;
  * Knows what still depends on a destination that has no messages and no consumers, so that its deletion would lose a message,
  * admit a duplicate or fail a client. Valid for one task of the event loop.
  */
-final class DestinationDependents {
-    private final BrokerState state;
+public final class DestinationDependents {
+    private final XaBranchStore branches;
+    private final CronScheduleRegistry schedules;
+    private final MessageHistoryMetadata history;
     private final DestinationRegistry destinations;
     private final ConnectionRegistry connections;
 
     /** The destinations that transactions or schedules are going to publish to; null until they are needed. */
     private Set<QueueName> awaited;
 
-    DestinationDependents(BrokerState state, ConnectionRegistry connections) {
-        this.state = state;
-        this.destinations = state.destinations();
+    public DestinationDependents(
+            DestinationRegistry destinations,
+            XaBranchStore branches,
+            CronScheduleRegistry schedules,
+            MessageHistoryMetadata history,
+            ConnectionRegistry connections) {
+        this.branches = branches;
+        this.schedules = schedules;
+        this.history = history;
+        this.destinations = destinations;
         this.connections = connections;
     }
 
@@ -58,7 +69,7 @@ final class DestinationDependents {
     /** The deletion would forget the gap that a move has left, although the former shard still retains those messages. */
     private boolean hasHistoryElsewhere(String name, boolean isQueue) {
         return destinations.shards().map() != null
-                && state.history().gaps().lastMissing(isQueue, name.getBytes(StandardCharsets.UTF_8)) > 0;
+                && history.gaps().lastMissing(isQueue, name.getBytes(StandardCharsets.UTF_8)) > 0;
     }
 
     /** Without the queue, a send that gives no kind would go to the topic, which may have no subscription. */
@@ -81,12 +92,12 @@ final class DestinationDependents {
     private Set<QueueName> awaited() {
         if (awaited == null) {
             awaited = new HashSet<>();
-            state.schedules().all().forEach(schedule -> await(schedule.destination(), schedule.isForQueue()));
+            schedules.all().forEach(schedule -> await(schedule.destination(), schedule.isForQueue()));
             connections.transactions().filter(open -> open.sendCount() > 0).forEach(open -> {
                 open.sources().forEach(source -> await(source.nameText(), source.isQueue()));
                 open.targets().forEach(target -> await(target.nameText(), target.isQueue()));
             });
-            state.branches().all().forEach(branch -> awaitTargets(branch.work()));
+            branches.all().forEach(branch -> awaitTargets(branch.work()));
         }
         return awaited;
     }

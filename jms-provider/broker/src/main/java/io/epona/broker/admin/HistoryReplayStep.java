@@ -1,11 +1,12 @@
 package io.epona.broker.admin;
 
 import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.history.search.MessageHistoryReader;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -14,6 +15,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 
@@ -30,7 +32,10 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
     /** The maximum number of tasks per request. */
     private static final int TASKS = 128;
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final JournalEffectWriter effects;
+    private final SentMessageRouter router;
+    private final DuplicateSendDetector duplicateDetector;
     private final ProducerThrottle throttle;
     private final BrokerEventLoop loop;
     private final ReplayRequestHandler replays;
@@ -50,7 +55,10 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
      * @param last the number of the last message to replay
      */
     HistoryReplayStep(
-            BrokerState state,
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            SentMessageRouter router,
+            DuplicateSendDetector duplicateDetector,
             ProducerThrottle throttle,
             BrokerEventLoop loop,
             ReplayRequestHandler replays,
@@ -58,7 +66,10 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
             ReplayParameters parameters,
             MessageHistoryReader history,
             long last) {
-        this.state = state;
+        this.destinations = destinations;
+        this.effects = effects;
+        this.router = router;
+        this.duplicateDetector = duplicateDetector;
         this.throttle = throttle;
         this.loop = loop;
         this.replays = replays;
@@ -102,7 +113,7 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         }
         try {
             SendDestination destination = requireTarget();
-            state.effects().deferrable(true).run(() -> publishSome(destination));
+            effects.deferrable(true).run(() -> publishSome(destination));
         } catch (RequestRejectedException e) {
             history.close();
             end();
@@ -131,7 +142,7 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
 
     private SendDestination requireTarget() throws RequestRejectedException {
         replays.requireSource(parameters);
-        if (state.destinations().findQueue(parameters.target()) == null) {
+        if (destinations.findQueue(parameters.target()) == null) {
             throw new RequestRejectedException(
                     ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + parameters.target());
         } else if (throttle.isDiskFull() || !throttle.hasRoomFor(TASK_LENGTH)) {
@@ -139,18 +150,17 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         } else if (!throttle.heap().tryChargeBatch(HeapBudget.Use.STORAGE, TASK_LENGTH)) {
             throw throttle.heap().reject(ErrorCode.RESOURCES_EXHAUSTED, ObjectSizeEstimates.ENTRY);
         }
-        return state.destinations().target(parameters.target(), true, DestinationAuthorizer.BROKER);
+        return destinations.target(parameters.target(), true, DestinationAuthorizer.BROKER);
     }
 
     private void publishSome(SendDestination destination) {
-        JournalEffectWriter effects = state.effects();
         history.refill(TASK_LENGTH);
         while (history.next(last)) {
             StoredMessage copy =
                     copier.replayToQueue(history.message(), parameters.target(), history.dueMs(replays.nowMs()));
             ProducerSequence origin = new ProducerSequence(parameters.replay(), history.number());
-            state.router().publish(destination, copy, origin);
-            state.duplicateDetector().advance(parameters.replay(), history.number(), effects.lastPosition());
+            router.publish(destination, copy, origin);
+            duplicateDetector.advance(parameters.replay(), history.number(), effects.lastPosition());
             count++;
         }
         // The log pin also advances where nothing matched, so a resumed replay must not need that part again.

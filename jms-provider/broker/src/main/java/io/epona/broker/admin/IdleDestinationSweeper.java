@@ -3,16 +3,16 @@ package io.epona.broker.admin;
 import io.epona.broker.destination.DestinationListener;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.settings.AutoDeletion;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.SecurityAuditLog;
@@ -21,6 +21,7 @@ import io.epona.shaded.org.agrona.collections.IntHashSet;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Deletes the queues and topics that were created on first use, once they have been empty and unused for their idle time.
@@ -42,10 +43,12 @@ public final class IdleDestinationSweeper implements DestinationListener {
 
     private static final int BURST_VISITS = 4 * BURST;
 
-    private final BrokerState state;
+    private final JournalEffectWriter effects;
+    private final SentMessageRouter router;
     private final DestinationRegistry destinations;
     private final DestinationDeleter deleter;
     private final ConnectionRegistry connections;
+    private final Supplier<DestinationDependents> newDependents;
     private final AccessControl access;
     private final HeapBudget heap;
     private final BrokerEventLoop loop;
@@ -79,16 +82,21 @@ public final class IdleDestinationSweeper implements DestinationListener {
     }
 
     public IdleDestinationSweeper(
-            BrokerState state,
-            DeliveryScheduler deliveries,
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            SentMessageRouter router,
+            DestinationDeleter deleter,
+            Supplier<DestinationDependents> newDependents,
             ConnectionRegistry connections,
             AccessControl access,
             HeapBudget heap,
             BrokerEventLoop loop) {
-        this.state = state;
-        this.destinations = state.destinations();
-        this.deleter = new DestinationDeleter(state, deliveries, connections);
+        this.effects = effects;
+        this.router = router;
+        this.destinations = destinations;
+        this.deleter = deleter;
         this.connections = connections;
+        this.newDependents = newDependents;
         this.access = access;
         this.heap = heap;
         this.loop = loop;
@@ -134,9 +142,7 @@ public final class IdleDestinationSweeper implements DestinationListener {
     }
 
     private long changeCount() {
-        return state.effects().writtenLength()
-                + state.router().appender().publishedCount()
-                - connections.consumerCount();
+        return effects.writtenLength() + router.appender().publishedCount() - connections.consumerCount();
     }
 
     private long elapsedMs(long sinceNs) {
@@ -161,11 +167,11 @@ public final class IdleDestinationSweeper implements DestinationListener {
 
     /** @return the delay after which there is more to do even if nothing changes; the highest long for never */
     private long step(int maxVisits) {
-        if (state.effects().reserve().isInUse()) {
+        if (effects.reserve().isInUse()) {
             // The rest of a full disk is for acknowledgements and compaction.
             return Long.MAX_VALUE;
         }
-        DestinationDependents dependents = new DestinationDependents(state, connections);
+        DestinationDependents dependents = newDependents.get();
         long nextMs = candidates.size() > maxVisits ? INTERVAL_MS : Long.MAX_VALUE;
         int deletedCount = 0;
         for (int i = Math.min(maxVisits, candidates.size()); i > 0 && deletedCount < MAX_DELETIONS; i--) {

@@ -1,17 +1,21 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.selector.MessageSelector;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.users.Permission;
@@ -38,7 +42,13 @@ public final class ReplayRequestHandler {
     /** The maximum number of cached log cursors. Other replays have to search for their position. */
     private static final int CURSOR_LIMIT = 64;
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final JournalEffectWriter effects;
+    private final MessageNumberSequence numbers;
+    private final MessageAges ages;
+    private final SentMessageRouter router;
+    private final DuplicateSendDetector duplicateDetector;
+    private final MessageHistoryMetadata metadata;
     private final ProducerThrottle throttle;
     private final BrokerEventLoop loop;
     private final IndexedJournal log;
@@ -56,13 +66,25 @@ public final class ReplayRequestHandler {
 
     /** @param isDurable whether there is a log on disk */
     public ReplayRequestHandler(
-            BrokerState state,
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            MessageNumberSequence numbers,
+            MessageAges ages,
+            SentMessageRouter router,
+            DuplicateSendDetector duplicateDetector,
+            MessageHistoryMetadata metadata,
             ProducerThrottle throttle,
             BrokerEventLoop loop,
             IndexedJournal log,
             boolean isDurable,
             EpochClock clock) {
-        this.state = state;
+        this.destinations = destinations;
+        this.effects = effects;
+        this.numbers = numbers;
+        this.ages = ages;
+        this.router = router;
+        this.duplicateDetector = duplicateDetector;
+        this.metadata = metadata;
         this.throttle = throttle;
         this.loop = loop;
         this.log = log;
@@ -96,7 +118,8 @@ public final class ReplayRequestHandler {
     public void replay(AdminRequest request, ReplayParameters parameters, String nameText, boolean isToBeForgotten)
             throws RequestRejectedException {
         MessageSelector selector = request.get(() -> validate(request, parameters));
-        ResumableReplayName name = new ResumableReplayName(state, parameters, nameText);
+        ResumableReplayName name =
+                new ResumableReplayName(destinations, effects, duplicateDetector, parameters, nameText);
         if (isToBeForgotten) {
             name.forget(parameters.replay());
             request.respondWhenDurable(BulkResult.ofHistory(0, parameters.replay(), 0, true));
@@ -133,19 +156,18 @@ public final class ReplayRequestHandler {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "cannot replay a topic wildcard, specify a topic: topic=" + name);
         }
-        boolean isKnown = isTopic
-                ? state.destinations().findTopic(name) != null
-                : state.destinations().findQueue(name) != null;
+        boolean isKnown = isTopic ? destinations.findTopic(name) != null : destinations.findQueue(name) != null;
         if (!isKnown) {
             throw new RequestRejectedException(
                     ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + parameters.source());
         }
-        DestinationAdminHandler.requireQueue(state.destinations(), parameters.target());
+        DestinationAdminHandler.requireQueue(destinations, parameters.target());
     }
 
     private boolean isKnown(long replay) {
-        DuplicateSendDetector producers = state.duplicateDetector();
-        return replay != 0 && producers.lastSequence(replay) != 0 && producers.lastSequence(endOf(replay)) != 0;
+        return replay != 0
+                && duplicateDetector.lastSequence(replay) != 0
+                && duplicateDetector.lastSequence(endOf(replay)) != 0;
     }
 
     private void begin(
@@ -163,19 +185,17 @@ public final class ReplayRequestHandler {
                     "replay ends before it begins: from=" + text(parameters.fromMs()) + " to="
                             + text(parameters.toMs()));
         }
-        MessageAges ages = state.ages();
         // Sequence 0 stands for an unknown producer.
         long after = Math.max(1, ages.lastNumberBefore(parameters.fromMs()));
-        MessageHistoryReader.requireComplete(state.history(), source(parameters), after);
+        MessageHistoryReader.requireComplete(metadata, source(parameters), after);
         MessageHistoryReader history = open(parameters, selector, after);
-        DuplicateSendDetector producers = state.duplicateDetector();
-        long replay = state.numbers().takeAndMark();
+        long replay = numbers.takeAndMark();
         cursors.put(replay, new ReplayCursor(parameters.source(), parameters.selector(), history));
         long last = parameters.toMs() == 0 ? replay : ages.lastNumberBefore(parameters.toMs());
         note(replay, after);
         note(endOf(replay), Math.min(replay, last));
-        producers.abandon(replay);
-        producers.abandon(endOf(replay));
+        duplicateDetector.abandon(replay);
+        duplicateDetector.abandon(endOf(replay));
         name.assign(replay);
         request.authorizer()
                 .audit(
@@ -206,13 +226,12 @@ public final class ReplayRequestHandler {
     private MessageHistoryReader open(ReplayParameters parameters, MessageSelector selector, long after)
             throws RequestRejectedException {
         SendDestination source = source(parameters);
-        MessageHistoryReader.requireRetained(state.history(), source, after);
-        return new MessageHistoryReader(log, state.history(), source, selector, after);
+        MessageHistoryReader.requireRetained(metadata, source, after);
+        return new MessageHistoryReader(log, metadata, source, selector, after);
     }
 
     private SendDestination source(ReplayParameters parameters) throws RequestRejectedException {
-        return state.destinations()
-                .target(parameters.source().name(), isOfQueue(parameters), DestinationAuthorizer.BROKER);
+        return destinations.target(parameters.source().name(), isOfQueue(parameters), DestinationAuthorizer.BROKER);
     }
 
     private static boolean isOfQueue(ReplayParameters parameters) {
@@ -221,9 +240,7 @@ public final class ReplayRequestHandler {
 
     /** Rejects a replay whose source was deleted since it began, even if there is another of that name. */
     void requireSource(ReplayParameters parameters) throws RequestRejectedException {
-        if (state.history()
-                        .deletedUpTo(isOfQueue(parameters), parameters.source().name())
-                > parameters.replay()) {
+        if (metadata.deletedUpTo(isOfQueue(parameters), parameters.source().name()) > parameters.replay()) {
             throw new RequestRejectedException(
                     ErrorCode.NO_SUCH_DESTINATION, "source was deleted: name=" + parameters.source());
         }
@@ -235,7 +252,7 @@ public final class ReplayRequestHandler {
 
     /** Records that a replay has processed the messages up to a number. */
     void notePassed(long replay, long number) {
-        if (number > state.duplicateDetector().lastSequence(replay)) {
+        if (number > duplicateDetector.lastSequence(replay)) {
             note(replay, number);
         }
     }
@@ -246,15 +263,14 @@ public final class ReplayRequestHandler {
     }
 
     private void note(long producer, long sequence) {
-        state.effects().producerAdvanced(producer, sequence);
-        state.duplicateDetector().advance(producer, sequence, state.effects().lastPosition());
+        effects.producerAdvanced(producer, sequence);
+        duplicateDetector.advance(producer, sequence, effects.lastPosition());
     }
 
     private void advance(AdminRequest request, ReplayParameters parameters, MessageSelector selector)
             throws RequestRejectedException {
-        DuplicateSendDetector producers = state.duplicateDetector();
-        long replayed = producers.lastSequence(parameters.replay());
-        long last = producers.lastSequence(endOf(parameters.replay()));
+        long replayed = duplicateDetector.lastSequence(parameters.replay());
+        long last = duplicateDetector.lastSequence(endOf(parameters.replay()));
         if (!isKnown(parameters.replay())) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE,
@@ -268,8 +284,8 @@ public final class ReplayRequestHandler {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "too many concurrent replays: limit=" + LIMIT);
         }
-        producers.abandon(parameters.replay());
-        producers.abandon(endOf(parameters.replay()));
+        duplicateDetector.abandon(parameters.replay());
+        duplicateDetector.abandon(endOf(parameters.replay()));
         ReplayCursor cursor = cursors.remove(parameters.replay());
         long after = Math.max(replayed, parameters.after());
         if (after >= last) {
@@ -282,7 +298,18 @@ public final class ReplayRequestHandler {
         requireSource(parameters);
         MessageHistoryReader history =
                 cursor != null && cursor.isFor(parameters) ? cursor.historyReader() : open(parameters, selector, after);
-        HistoryReplayStep step = new HistoryReplayStep(state, throttle, loop, this, request, parameters, history, last);
+        HistoryReplayStep step = new HistoryReplayStep(
+                destinations,
+                effects,
+                router,
+                duplicateDetector,
+                throttle,
+                loop,
+                this,
+                request,
+                parameters,
+                history,
+                last);
         steps.put(parameters.replay(), step);
         step.schedule();
     }

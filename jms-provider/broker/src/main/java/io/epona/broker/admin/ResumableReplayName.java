@@ -1,7 +1,9 @@
 package io.epona.broker.admin;
 
 import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
-import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 
@@ -16,16 +18,23 @@ final class ResumableReplayName {
      */
     private static final long RANGE = 1L << 62;
 
-    private final BrokerState state;
+    private final JournalEffectWriter effects;
+    private final DuplicateSendDetector duplicateDetector;
     private final boolean isEmpty;
     private final long producer;
 
     /** @param parameters a request whose target queue exists */
-    ResumableReplayName(BrokerState state, ReplayParameters parameters, String name) {
-        this.state = state;
+    ResumableReplayName(
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            DuplicateSendDetector duplicateDetector,
+            ReplayParameters parameters,
+            String name) {
+        this.effects = effects;
+        this.duplicateDetector = duplicateDetector;
         isEmpty = name.isEmpty();
         // A target that was deleted and recreated has a new number, and none of the messages replayed earlier.
-        int target = state.destinations().findQueue(parameters.target()).number();
+        int target = destinations.findQueue(parameters.target()).number();
         String whole = String.join(
                 "\0", name, parameters.source().toString(), parameters.selector(), Integer.toString(target));
         producer = RANGE
@@ -34,27 +43,27 @@ final class ResumableReplayName {
 
     /** Returns the number of the named replay; 0 if there is none. */
     long replay() {
-        return isEmpty ? 0 : state.duplicateDetector().lastSequence(producer);
+        return isEmpty ? 0 : duplicateDetector.lastSequence(producer);
     }
 
     /** Assigns the name to a replay, whose number must exceed that of all earlier ones. */
     void assign(long replay) {
         if (!isEmpty) {
-            state.effects().producerAdvanced(producer, replay);
-            state.duplicateDetector().advance(producer, replay, state.effects().lastPosition());
+            effects.producerAdvanced(producer, replay);
+            duplicateDetector.advance(producer, replay, effects.lastPosition());
             keep();
         }
     }
 
     /** Restarts the name's retention period. */
     void keep() {
-        state.duplicateDetector().abandon(producer);
+        duplicateDetector.abandon(producer);
     }
 
     /** @param replay the replay that the name must refer to; 0 for any */
     void forget(long replay) {
-        if ((replay == 0 || replay == replay()) && state.duplicateDetector().forget(producer)) {
-            state.effects().producerForgotten(producer);
+        if ((replay == 0 || replay == replay()) && duplicateDetector.forget(producer)) {
+            effects.producerForgotten(producer);
         }
     }
 }

@@ -1,14 +1,16 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.destination.schedule.CronExpression;
 import io.epona.broker.destination.schedule.CronSchedule;
 import io.epona.broker.destination.schedule.CronScheduler;
 import io.epona.broker.destination.schedule.ScheduleSizeValidator;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
@@ -26,11 +28,19 @@ public final class ScheduleRequestHandler {
 
     private static final int CRON_VERSION = 7;
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final EffectsSchemaVersions versions;
+    private final MessageNumberSequence numbers;
     private final CronScheduler scheduler;
 
-    public ScheduleRequestHandler(BrokerState state, CronScheduler scheduler) {
-        this.state = state;
+    public ScheduleRequestHandler(
+            DestinationRegistry destinations,
+            EffectsSchemaVersions versions,
+            MessageNumberSequence numbers,
+            CronScheduler scheduler) {
+        this.destinations = destinations;
+        this.versions = versions;
+        this.numbers = numbers;
         this.scheduler = scheduler;
     }
 
@@ -60,11 +70,11 @@ public final class ScheduleRequestHandler {
             ScheduleSizeValidator.check(properties, definition.body());
             return parse(cron, definition.zone());
         });
-        if (line.needsEffectsVersion7() && !state.versions().allows(CRON_VERSION)) {
+        if (line.needsEffectsVersion7() && !versions.allows(CRON_VERSION)) {
             throw rejection("cron expression is not supported by all nodes, upgrade them first: cron=\"" + cron + '"');
         }
-        state.destinations().target(destination, isForQueue, request.authorizer());
-        long number = state.numbers().take();
+        destinations.target(destination, isForQueue, request.authorizer());
+        long number = numbers.take();
         CronSchedule schedule =
                 new CronSchedule(number, name, line, isForQueue, destination, properties, definition.body());
         request.authorizer().checkRoomFor(schedule.heapBytes());

@@ -2,17 +2,19 @@ package io.epona.broker.admin;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.policy.RouteTable;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueGapFiller;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ShardConnections;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.archive.HistoryGaps;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -32,7 +34,9 @@ public final class ShardMapHandler {
     /** For messages that reach the sources after they were counted. They put the numbers, and so the arrival times, 10 ms ahead of the clock. */
     private static final long SPARE_NUMBERS = 1_000_000;
 
-    private final BrokerState state;
+    private final JournalEffectWriter effects;
+    private final MessageNumberSequence numbers;
+    private final MessageHistoryMetadata history;
     private final DestinationRegistry destinations;
     private final ShardMembership shards;
     private final EffectsSchemaVersions versions;
@@ -42,17 +46,21 @@ public final class ShardMapHandler {
     private long changedMs;
 
     public ShardMapHandler(
-            BrokerState state,
-            EffectsSchemaVersions versions,
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            MessageNumberSequence numbers,
+            MessageHistoryMetadata history,
             ShardConnections connections,
             boolean isDurable,
             EpochClock clock) {
         this.clock = clock;
         this.changedMs = clock.time();
-        this.state = state;
-        this.destinations = state.destinations();
+        this.effects = effects;
+        this.numbers = numbers;
+        this.history = history;
+        this.destinations = destinations;
         this.shards = destinations.shards();
-        this.versions = versions;
+        this.versions = effects.versions();
         this.connections = connections;
         this.isDurable = isDurable;
     }
@@ -114,9 +122,9 @@ public final class ShardMapHandler {
         if (startsToHold(map, shard) && versions.allows(EffectType.HANDOVER_RECEIVED)) {
             reserveNumbers(map);
         }
-        state.effects().require(Durability.FSYNC).run(() -> {
-            try (RecordGroup group = state.effects().openGroup()) {
-                shards.task().set(task, state.effects());
+        effects.require(Durability.FSYNC).run(() -> {
+            try (RecordGroup group = effects.openGroup()) {
+                shards.task().set(task, effects);
                 destinations.setShardMap(shard, map);
                 group.end();
             }
@@ -184,11 +192,11 @@ public final class ShardMapHandler {
 
     /** The backlog that the sources hand over must sort before all that this shard accepts from now on. The record precedes the map's. */
     private void reserveNumbers(ShardMap map) {
-        state.numbers().refine();
-        long after = state.numbers().take();
+        numbers.refine();
+        long after = numbers.take();
         long last = after + shards.incoming().expected() + SPARE_NUMBERS;
-        state.numbers().resumeAfter(last);
-        shards.incoming().reserve(map.version(), after, last, state.effects());
+        numbers.resumeAfter(last);
+        shards.incoming().reserve(map.version(), after, last, effects);
         destinations
                 .queuesAndSubscriptions()
                 .filter(queue -> map.moving()
@@ -203,8 +211,8 @@ public final class ShardMapHandler {
      * gap reaches up to now. Its records precede that of the map, and so are durable with it.
      */
     private void recordHistoryGaps(ShardMap previous, ShardMap next, int shard) {
-        HistoryGaps gaps = state.history().gaps();
-        long now = state.numbers().take();
+        HistoryGaps gaps = history.gaps();
+        long now = numbers.take();
         for (MessageQueue queue : destinations.queues()) {
             if (isLeftBehind(previous, next, shard, queue.name(), true)) {
                 gaps.onLeftBehind(true, queue.name(), now);

@@ -5,9 +5,9 @@ import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.history.search.StoredMessageSearch;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.index.IndexedJournal;
@@ -33,7 +33,8 @@ public final class SubscriptionSeekHandler {
     /** The maximum number of tasks per request. The next request may have to reread a segment to find its position. */
     private static final int TASKS = 512;
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final MessageHistoryMetadata metadata;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final IndexedJournal journal;
     private final boolean isDurable;
@@ -41,12 +42,14 @@ public final class SubscriptionSeekHandler {
 
     /** @param isDurable whether there is a log on disk */
     public SubscriptionSeekHandler(
-            BrokerState state,
+            DestinationRegistry destinations,
+            MessageHistoryMetadata metadata,
             SubscriptionCatchUpCoordinator catchUp,
             IndexedJournal journal,
             boolean isDurable,
             BrokerEventLoop loop) {
-        this.state = state;
+        this.destinations = destinations;
+        this.metadata = metadata;
         this.catchUp = catchUp;
         this.journal = journal;
         this.isDurable = isDurable;
@@ -121,12 +124,7 @@ public final class SubscriptionSeekHandler {
             try {
                 search = search == null
                         ? new StoredMessageSearch(
-                                journal,
-                                state.history(),
-                                after,
-                                0,
-                                MessageIndexQuery.messageId(messageId),
-                                this::mayHaveIt)
+                                journal, metadata, after, 0, MessageIndexQuery.messageId(messageId), this::mayHaveIt)
                         : search;
                 boolean isFound = !search.isLost() && find();
                 taskCount += search.isInRuns() ? 0 : 1;
@@ -203,7 +201,6 @@ public final class SubscriptionSeekHandler {
      * only one of that name.
      */
     private DurableSubscription require(String clientId, String name) throws RequestRejectedException {
-        DestinationRegistry destinations = state.destinations();
         DurableSubscription exact = destinations.subscription(new SubscriptionKey(clientId, name));
         if (exact != null) {
             return exact;

@@ -117,7 +117,7 @@ public final class BrokerCore {
         leadership = components.leadership;
         startupTasks = components.startupTasks();
         scrubberFactory = components::newScrubber;
-        supervisedShard = components.state.destinations().shards().supervised();
+        supervisedShard = components.destinations.shards().supervised();
     }
 
     /** Opens the journal and replays every record to the handler. */

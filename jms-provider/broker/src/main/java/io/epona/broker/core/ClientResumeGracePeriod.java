@@ -3,12 +3,12 @@ package io.epona.broker.core;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.site.SiteStore;
 import io.epona.logging.AsyncLogger;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -30,14 +30,20 @@ final class ClientResumeGracePeriod {
     private final Queue<MessageQueue> queues = new ArrayDeque<>();
 
     ClientResumeGracePeriod(
-            CoreSettings settings, BrokerEventLoop loop, BrokerState state, ConnectionRegistry connections) {
+            CoreSettings settings,
+            BrokerEventLoop loop,
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            MessageNumberSequence numbers,
+            SiteStore site,
+            ConnectionRegistry connections) {
         this.settings = settings;
         this.loop = loop;
-        this.effects = state.effects();
-        this.numbers = state.numbers();
-        this.destinations = state.destinations();
+        this.effects = effects;
+        this.numbers = numbers;
+        this.destinations = destinations;
         this.connections = connections;
-        this.followsForcedPromotion = state.site().isNewlyForced();
+        this.followsForcedPromotion = site.isNewlyForced();
     }
 
     /** Starts the grace period. */

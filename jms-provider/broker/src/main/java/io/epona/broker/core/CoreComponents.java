@@ -5,6 +5,7 @@ import io.epona.broker.admin.BulkMessageOperations;
 import io.epona.broker.admin.ClusterLeaderControl;
 import io.epona.broker.admin.DestinationAdminHandler;
 import io.epona.broker.admin.DestinationDeleter;
+import io.epona.broker.admin.DestinationDependents;
 import io.epona.broker.admin.IdleDestinationSweeper;
 import io.epona.broker.admin.ReplayRequestHandler;
 import io.epona.broker.admin.ScheduleRequestHandler;
@@ -19,11 +20,8 @@ import io.epona.broker.admin.handover.HandoverTarget;
 import io.epona.broker.admin.handover.ScheduleHandover;
 import io.epona.broker.admin.metrics.MetricsHistoryReport;
 import io.epona.broker.admin.metrics.MetricsHistorySampler;
-import io.epona.broker.admin.report.PromotionReport;
+import io.epona.broker.admin.report.ReportComponents;
 import io.epona.broker.admin.report.ReportRequestHandler;
-import io.epona.broker.admin.report.ShardBacklogReport;
-import io.epona.broker.admin.report.ShardDefinitionReport;
-import io.epona.broker.admin.report.ShardReport;
 import io.epona.broker.admin.report.SiteReport;
 import io.epona.broker.core.inbound.AckTimeoutRequestDecoder;
 import io.epona.broker.core.inbound.AdminRequestDecoder;
@@ -33,6 +31,7 @@ import io.epona.broker.core.inbound.GatewayRequestDecoder;
 import io.epona.broker.core.inbound.HandoverRequestDecoder;
 import io.epona.broker.core.inbound.LargeSendReceiver;
 import io.epona.broker.core.inbound.XaRequestDecoder;
+import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.destination.delivery.BacklogIndexUpdater;
 import io.epona.broker.destination.delivery.DeadLetterMover;
@@ -46,6 +45,7 @@ import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.QueueOverflowEvictor;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
@@ -122,7 +122,7 @@ final class CoreComponents {
     final ConnectionAcceptor acceptor;
     final ConnectionRegistry connections;
     final Checkpointer checkpoints;
-    final BrokerState state;
+    final DestinationRegistry destinations;
     final ConsistencyCheck check;
     final HandoverSource handover;
     final IdleDestinationSweeper sweeper;
@@ -131,6 +131,8 @@ final class CoreComponents {
     final ClientResumeGracePeriod gracePeriod;
     final ClusterLeaderControl leadership = new ClusterLeaderControl();
 
+    private final BrokerState state;
+    private final SentMessageRouter router;
     private final CoreSettings settings;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -153,22 +155,24 @@ final class CoreComponents {
         this.loop = loop;
         this.clock = recovered.clock;
         this.state = recovered.state;
+        this.destinations = state.destinations();
         this.journal = recovered.journal;
         this.siteReport = new SiteReport(recovered.site());
         this.cuts = recovered.site().map(SiteAgent::cuts);
         recovered.finish();
         BrokerRecovery recovery = recovered.handler;
-        DestinationPolicyResolver policies = state.destinations().policies();
+        DestinationPolicyResolver policies = destinations.policies();
         this.effects = state.effects();
         this.numbers = state.numbers();
-        this.queueMemory = state.destinations().queueMemory();
+        this.router = state.router();
+        this.queueMemory = destinations.queueMemory();
         this.indexedJournal = new IndexedJournal(journal, policies::indexedProperties, loop);
         QueuedMessageReader reader = state.newReader(journal);
         ProducerThrottle throttle = producerThrottle(settings);
         MessageRemover removal = new MessageRemover(effects, state.references(), state.memory());
         DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
-        DeadLetterMover deadLetters = new DeadLetterMover(
-                journal, effects, state.destinations(), state.router(), removal, throttle, statistics, reader);
+        DeadLetterMover deadLetters =
+                new DeadLetterMover(journal, effects, destinations, router, removal, throttle, statistics, reader);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects);
         RedeliveryHandler redelivery =
                 new RedeliveryHandler(deadLetters, policies, expiry, removal, effects, clock, loop);
@@ -189,18 +193,19 @@ final class CoreComponents {
         recovered.onWork(this::onWork);
         this.largeCommitter = largeCommitter(reader);
         this.catchUp = catchUp(throttle);
-        this.temporaryRequests = new TemporaryDestinationHandler(state.destinations(), deliveries);
+        this.temporaryRequests = new TemporaryDestinationHandler(destinations, deliveries);
         this.branches = branchAssociations();
         this.keyHolds = keyHolds();
         this.connections = connectionRegistry(throttle);
 
         this.resolver = resolver();
-        this.gracePeriod = new ClientResumeGracePeriod(settings, loop, state, connections);
+        this.gracePeriod =
+                new ClientResumeGracePeriod(settings, loop, destinations, effects, numbers, state.site(), connections);
         this.scheduler = scheduler();
         this.handover = handoverSource();
-        this.sweeper = new IdleDestinationSweeper(state, deliveries, connections, access, throttle.heap(), loop);
-        this.metrics = new MetricsHistorySampler(state, deliveries, journal, loop, clock);
-        this.acceptor = acceptor(requests(policies));
+        this.sweeper = sweeper(throttle.heap());
+        this.metrics = new MetricsHistorySampler(destinations, router, deliveries, journal, loop, clock);
+        this.acceptor = acceptor(requests());
         List<JournaledState> recorded = journaledParts();
         this.checkpoints = new Checkpointer(journal, state, recorded, recovery);
         this.quarantine = new DamagedMessageQuarantine(
@@ -219,20 +224,20 @@ final class CoreComponents {
                 resolver::watch,
                 sweeper::begin,
                 this::beginAckTimeouts,
-                state.destinations().temporaries()::awaitOwners,
+                destinations.temporaries()::awaitOwners,
                 () -> loop.schedule(settings.resumeGraceMs(), temporaryRequests::deleteAbandoned));
     }
 
     private void beginAckTimeouts() {
         AckTimeoutSweeper timeouts = new AckTimeoutSweeper(
-                state.destinations().policies(),
+                destinations.policies(),
                 connections,
                 branches,
                 ackTimeoutHandler(),
                 deliveries.statistics(),
                 frames,
                 loop);
-        state.destinations().addListener(timeouts);
+        destinations.addListener(timeouts);
         timeouts.schedule();
     }
 
@@ -249,16 +254,19 @@ final class CoreComponents {
             DeadLetterMover deadLetters,
             ExpiredMessageHandler expiry,
             List<JournaledState> recorded) {
-        BacklogIndexRegistry backlogs = state.destinations().sendDestinations().backlogs();
+        BacklogIndexRegistry backlogs = destinations.sendDestinations().backlogs();
         QueueOverflowEvictor overflow =
                 new QueueOverflowEvictor(backlogs, deadLetters, deliveries, effects, journal, loop, clock);
         BacklogIndexUpdater backlogIndexer = new BacklogIndexUpdater(
-                backlogs, deliveries, state.numbers(), effects, flow.throttle().heap(), clock);
+                backlogs, deliveries, numbers, effects, flow.throttle().heap(), clock);
         MessageDeadlineTimer dueMessages =
                 new MessageDeadlineTimer(deadlines, expiry, deliveries.redelivery(), deadLetters, loop, clock);
         DutyCycle cycle = new DutyCycle(
                 loop,
-                state,
+                effects,
+                numbers,
+                state.ages(),
+                state.duplicateDetector(),
                 awaitingDurability,
                 deliveries,
                 flow,
@@ -268,7 +276,7 @@ final class CoreComponents {
                 overflow,
                 queueMemoryControl(),
                 maintenance(recorded));
-        backlogs.begin(state.destinations().durableQueues(), state.destinations()::queuesOf, backlogIndexer);
+        backlogs.begin(destinations.durableQueues(), destinations::queuesOf, backlogIndexer);
         return cycle;
     }
 
@@ -278,8 +286,15 @@ final class CoreComponents {
 
     private QueueMemoryControl queueMemoryControl() {
         HeapBudget heap = flow.throttle().heap();
-        QueueMemoryControl control =
-                new QueueMemoryControl(queueMemory, heap, new HeapUsageCounter(state, connections), loop);
+        HeapUsageCounter counter = new HeapUsageCounter(
+                destinations,
+                state.bodies(),
+                state.duplicateDetector(),
+                state.large(),
+                state.branches(),
+                state.schedules(),
+                connections);
+        QueueMemoryControl control = new QueueMemoryControl(queueMemory, heap, counter, loop);
         heap.setCensus(control);
         return control;
     }
@@ -287,7 +302,7 @@ final class CoreComponents {
     private SubscriptionCatchUpCoordinator catchUp(ProducerThrottle throttle) {
         return new SubscriptionCatchUpCoordinator(
                 loop,
-                state.destinations(),
+                destinations,
                 numbers,
                 new HistoryMessageInserter(effects, state.references(), state.bodies(), numbers),
                 state.history(),
@@ -307,19 +322,12 @@ final class CoreComponents {
     }
 
     private JournalMaintenance maintenance(List<JournaledState> recorded) {
-        DestinationPolicyResolver policies = state.destinations().policies();
+        DestinationPolicyResolver policies = destinations.policies();
         DestinationRetention retention = new DestinationRetention(
-                state.destinations(),
-                state.router(),
-                numbers,
-                state.ages(),
-                state.history(),
-                effects,
-                indexedJournal,
-                loop,
-                clock);
+                destinations, router, numbers, state.ages(), state.history(), effects, indexedJournal, loop, clock);
         JournalRetention journalRetention = new JournalRetention(journal, policies, clock);
-        journalRetention.keepFor(indexedJournal.pins()::oldest, state, retention);
+        journalRetention.keepFor(
+                indexedJournal.pins()::oldest, state.site(), state.large(), state.history(), retention);
         JournalCompactor compactor =
                 new JournalCompactor(journal, state, recorded, journalRetention, loop::nanoTime, clock);
         return new JournalMaintenance(
@@ -327,88 +335,77 @@ final class CoreComponents {
     }
 
     /** Builds the handlers for all client and administrator requests. */
-    private ClientRequestDecoder requests(DestinationPolicyResolver policies) {
+    private ClientRequestDecoder requests() {
         ResponseSender responses = new ResponseSender(frames, awaitingDurability, effects);
-        DestinationCheckHandler checks = new DestinationCheckHandler(state.destinations(), connections, responses);
-        state.destinations().addListener(checks);
+        DestinationCheckHandler checks = new DestinationCheckHandler(destinations, connections, responses);
+        destinations.addListener(checks);
 
         return new ClientRequestDecoder(
                 new ConsumerRequestHandler(
-                        state.destinations(), deliveries, catchUp, branches, flow.backpressure(), responses, clock),
-                new QueueBrowseHandler(state.destinations(), numbers, deliveries, loop, responses),
+                        destinations, deliveries, catchUp, branches, flow.backpressure(), responses, clock),
+                new QueueBrowseHandler(destinations, numbers, deliveries, loop, responses),
                 temporaryRequests,
                 responses,
                 new GatewayRequestDecoder(checks),
                 new AckTimeoutRequestDecoder(ackTimeoutHandler()),
                 new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), resolver, flow, responses)),
-                adminRequests(policies, responses));
+                adminRequests(responses));
     }
 
-    private AdminRequestDecoder adminRequests(DestinationPolicyResolver policies, ResponseSender responses) {
+    private AdminRequestDecoder adminRequests(ResponseSender responses) {
         boolean isDurable = settings.isDurable();
-        DestinationDeleter deleter = new DestinationDeleter(state, deliveries, connections);
-        BulkMessageOperations bulkOperations = new BulkMessageOperations(state, deliveries, flow.throttle(), loop);
-        ReportRequestHandler reports = reports(policies);
-        ShardConnections shardConnections = shardConnections();
-        ShardMapHandler shardMaps = new ShardMapHandler(state, effects.versions(), shardConnections, isDurable, clock);
-        reports.with(
-                        ReportType.SHARD,
-                        new ShardReport(
-                                state.destinations(),
-                                state.numbers(),
-                                state.branches(),
-                                shardMaps,
-                                shardConnections,
-                                access,
-                                clock))
-                .with(ReportType.SHARD_DEFINITIONS, new ShardDefinitionReport(state.destinations()))
-                .with(
-                        ReportType.SHARD_BACKLOG,
-                        new ShardBacklogReport(
-                                state.destinations(),
-                                state.branches(),
-                                state.schedules(),
-                                shardConnections,
-                                catchUp,
-                                handoverProgress()::rows));
+        DestinationDeleter deleter = deleter();
+        BulkMessageOperations bulkOperations = new BulkMessageOperations(
+                destinations, effects, numbers, router, state.history(), deliveries, flow.throttle(), loop);
+        ShardMapHandler shardMaps = new ShardMapHandler(
+                destinations, effects, numbers, state.history(), shardConnections(), isDurable, clock);
         return new AdminRequestDecoder(
                 responses,
                 new DestinationAdminHandler(
-                        state.destinations(),
-                        access,
-                        deleter,
-                        flow.throttle().heap(),
-                        state.router().duplicates(),
-                        effects.versions()),
+                        destinations, access, deleter, flow.throttle().heap(), router.duplicates(), effects.versions()),
                 bulkOperations,
-                new SubscriptionAdminHandler(state.destinations(), catchUp, bulkOperations, deleter),
-                new ReplayRequestHandler(state, flow.throttle(), loop, indexedJournal, isDurable, clock),
-                new SubscriptionSeekHandler(state, catchUp, indexedJournal, isDurable, loop),
-                new ScheduleRequestHandler(state, scheduler),
-                reports,
+                new SubscriptionAdminHandler(destinations, catchUp, bulkOperations, deleter),
+                new ReplayRequestHandler(
+                        destinations,
+                        effects,
+                        numbers,
+                        state.ages(),
+                        router,
+                        state.duplicateDetector(),
+                        state.history(),
+                        flow.throttle(),
+                        loop,
+                        indexedJournal,
+                        isDurable,
+                        clock),
+                new SubscriptionSeekHandler(destinations, state.history(), catchUp, indexedJournal, isDurable, loop),
+                new ScheduleRequestHandler(destinations, effects.versions(), numbers, scheduler),
+                reports(shardMaps),
                 new BrokerControlHandler(access, connections, leadership, loop),
                 backups(),
                 shardMaps,
                 new HandoverRequestDecoder(handover, handoverTarget()));
     }
 
-    private ReportRequestHandler reports(DestinationPolicyResolver policies) {
-        return new ReportRequestHandler(
-                        state,
-                        deliveries,
-                        flow,
-                        connections,
-                        policies,
-                        scheduler,
-                        indexedJournal,
-                        catchUp,
-                        leadership,
-                        settings,
-                        access,
-                        clock)
-                .with(ReportType.SITE, siteReport)
-                .with(ReportType.PROMOTION, new PromotionReport(state::siteState))
-                .with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics));
+    private ReportRequestHandler reports(ShardMapHandler shardMaps) {
+        ReportComponents reports =
+                new ReportComponents(state, deliveries, connections, indexedJournal, catchUp, settings, access, clock);
+        reports.addBrokerReports(flow, leadership, siteReport);
+        reports.addDestinationReports(scheduler);
+        reports.addShardReports(shardMaps, shardConnections(), handoverProgress()::rows);
+        return reports.handler().with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics));
+    }
+
+    private DestinationDeleter deleter() {
+        return new DestinationDeleter(
+                destinations, effects, numbers, router, state.branches(), state.history(), deliveries, connections);
+    }
+
+    private IdleDestinationSweeper sweeper(HeapBudget heap) {
+        Supplier<DestinationDependents> dependents = () -> new DestinationDependents(
+                destinations, state.branches(), state.schedules(), state.history(), connections);
+        return new IdleDestinationSweeper(
+                destinations, effects, router, deleter(), dependents, connections, access, heap, loop);
     }
 
     private BackupRequestHandler backups() {
@@ -419,9 +416,9 @@ final class CoreComponents {
 
     private HandoverSource handoverSource() {
         return new HandoverSource(
-                state.destinations(),
+                destinations,
                 effects,
-                state.numbers(),
+                numbers,
                 state.bodies(),
                 deliveries,
                 catchUp,
@@ -432,31 +429,25 @@ final class CoreComponents {
     }
 
     private HandoverProgress handoverProgress() {
-        return new HandoverProgress(
-                handover, state.destinations().shards(), shardConnections(), state.branches(), loop);
+        return new HandoverProgress(handover, state.shards(), shardConnections(), state.branches(), loop);
     }
 
     private HandoverTarget handoverTarget() {
         BatchStore store = new BatchStore(
-                state.destinations(),
+                destinations,
                 effects,
-                state.numbers(),
+                numbers,
                 state.bodies(),
                 state.references(),
-                state.router(),
+                router,
                 flow.throttle().heap(),
                 catchUp);
-        return new HandoverTarget(
-                state.destinations(), effects, state.bodies(), flow.throttle(), store, scheduleHandover());
+        return new HandoverTarget(destinations, effects, state.bodies(), flow.throttle(), store, scheduleHandover());
     }
 
     private ScheduleHandover scheduleHandover() {
         return new ScheduleHandover(
-                state.shards(),
-                effects,
-                state.numbers(),
-                scheduler,
-                flow.throttle().heap());
+                state.shards(), effects, numbers, scheduler, flow.throttle().heap());
     }
 
     private TransactionStatusCheckSender transactionChecks() {
@@ -465,22 +456,15 @@ final class CoreComponents {
                 flow.throttle(),
                 clock,
                 state.branches(),
-                state.destinations(),
-                state.router(),
+                destinations,
+                router,
                 state.duplicateDetector(),
                 effects);
     }
 
     private CronScheduler scheduler() {
         return new CronScheduler(
-                loop,
-                flow,
-                clock,
-                state.schedules(),
-                state.duplicateDetector(),
-                state.destinations(),
-                state.router(),
-                effects);
+                loop, flow, clock, state.schedules(), state.duplicateDetector(), destinations, router, effects);
     }
 
     private XaBranchAssociations branchAssociations() {
@@ -493,38 +477,36 @@ final class CoreComponents {
                 windows,
                 loop,
                 deliveries.redelivery(),
-                new BackupFence(state.destinations().shards(), effects));
+                new BackupFence(state.shards(), effects));
     }
 
     private CrossShardKeyHolds keyHolds() {
-        SendKeyReader reader =
-                new SendKeyReader(state.destinations(), state.router().parser());
-        return new CrossShardKeyHolds(
-                state.branches().all(), state.destinations().shards(), reader, numbers);
+        SendKeyReader reader = new SendKeyReader(destinations, router.parser());
+        return new CrossShardKeyHolds(state.branches().all(), state.shards(), reader, numbers);
     }
 
     private LargeTransactionCommitter largeCommitter(QueuedMessageReader reader) {
-        return new LargeTransactionCommitter(state.large(), state.router(), reader, effects, state.references());
+        return new LargeTransactionCommitter(state.large(), router, reader, effects, state.references());
     }
 
     private XaBranchCompleter branchCompleter() {
-        XaBranchDeadLetterSender deadLetters = new XaBranchDeadLetterSender(
-                state.destinations(), state.router(), deliveries.reader(), state.corruption());
+        XaBranchDeadLetterSender deadLetters =
+                new XaBranchDeadLetterSender(destinations, router, deliveries.reader(), state.corruption());
         return new XaBranchCompleter(
                 branches,
                 effects,
-                state.router(),
+                router,
                 largeCommitter,
                 deadLetters,
                 flow.throttle(),
                 deliveries.removal(),
                 deliveries.redelivery(),
-                state.destinations().shards(),
+                state.shards(),
                 keyHolds);
     }
 
     private ShardConnections shardConnections() {
-        return new ShardConnections(connections, state.destinations().shards(), frames);
+        return new ShardConnections(connections, state.shards(), frames);
     }
 
     private CrossShardResolver resolver() {
@@ -532,17 +514,20 @@ final class CoreComponents {
         return new CrossShardResolver(
                 state.branches(),
                 branchCompleter(),
-                state.destinations().shards(),
+                state.shards(),
                 effects,
                 loop,
                 message -> awaitingDurability.addTask(effects.lastPosition(), () -> shardConnections.relay(message)));
     }
 
     private ConnectionRegistry connectionRegistry(ProducerThrottle throttle) {
-        Supplier<TransactionSendBuffer> transactions = () -> new TransactionSendBuffer(
-                settings, state.memory(), state.router(), state.large(), largeCommitter, throttle);
+        Supplier<TransactionSendBuffer> transactions = () ->
+                new TransactionSendBuffer(settings, state.memory(), router, state.large(), largeCommitter, throttle);
         BrokerSessionFactory sessions = new BrokerSessionFactory(
-                state,
+                effects,
+                router,
+                state.memory(),
+                state.duplicateDetector(),
                 settings.limits().messageSize(),
                 flow,
                 deliveries,
@@ -559,7 +544,7 @@ final class CoreComponents {
                 frames,
                 throttle.heap(),
                 effects,
-                state.destinations(),
+                destinations,
                 temporaryRequests,
                 sessions,
                 new PromotionGuard(state.site(), state.duplicateDetector(), effects));
@@ -573,7 +558,7 @@ final class CoreComponents {
                 clock,
                 frames,
                 effects,
-                state.destinations().sendDestinations(),
+                destinations.sendDestinations(),
                 deliveries.statistics(),
                 flow.throttle().heap(),
                 connections,

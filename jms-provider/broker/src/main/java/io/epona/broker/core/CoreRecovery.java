@@ -64,7 +64,19 @@ public final class CoreRecovery {
     public SiteAgent openSite(
             SiteSettings siteSettings, IntSupplier commonVersion, LongSupplier nanoTime, LongSupplier randomIds)
             throws JournalOpenException {
-        site = new SiteAgent(siteSettings, journal, state, handler, commonVersion, clock, nanoTime, randomIds);
+        site = new SiteAgent(
+                siteSettings,
+                journal,
+                state.shards(),
+                state.effects(),
+                state.branches(),
+                state.history(),
+                state.site(),
+                handler,
+                commonVersion,
+                clock,
+                nanoTime,
+                randomIds);
         return site;
     }
 

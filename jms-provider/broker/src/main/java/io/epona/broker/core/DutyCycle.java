@@ -7,7 +7,6 @@ import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.QueueOverflowEvictor;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.message.MessageAges;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.session.outbound.GroupCommitDelay;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
@@ -65,7 +64,10 @@ final class DutyCycle {
 
     DutyCycle(
             BrokerEventLoop loop,
-            BrokerState state,
+            JournalEffectWriter effects,
+            MessageNumberSequence numbers,
+            MessageAges ages,
+            DuplicateSendDetector duplicateDetector,
             ResponsesAwaitingDurability awaitingDurability,
             DeliveryScheduler deliveries,
             FlowControl flow,
@@ -77,11 +79,11 @@ final class DutyCycle {
             JournalMaintenance maintenance) {
         this.loop = loop;
         this.journal = journal;
-        this.effects = state.effects();
-        this.numbers = state.numbers();
-        this.ages = state.ages();
+        this.effects = effects;
+        this.numbers = numbers;
+        this.ages = ages;
         this.nanoTime = loop::nanoTime;
-        this.duplicateDetector = state.duplicateDetector();
+        this.duplicateDetector = duplicateDetector;
         this.awaitingDurability = awaitingDurability;
         this.deliveries = deliveries;
         this.flow = flow;

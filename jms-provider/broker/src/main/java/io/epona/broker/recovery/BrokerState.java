@@ -37,7 +37,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 
-/** The broker's state apart from clients. It is stored in the journal and rebuilt by recovery. */
+/**
+ * The broker's state apart from clients. It is stored in the journal and rebuilt by recovery. Only wiring, recovery and
+ * offline tools use this record; other classes take the parts that they need.
+ */
 public record BrokerState(
         JournalEffectWriter effects,
         JournalReferenceCounts references,

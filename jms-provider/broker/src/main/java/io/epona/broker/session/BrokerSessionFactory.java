@@ -1,15 +1,17 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.BlockedSendQueue;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerCredit;
 import io.epona.broker.destination.flow.SendCapacityCheck;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.security.quota.SessionSendRate;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
@@ -18,7 +20,10 @@ import java.util.function.Supplier;
 
 /** Assembles the parts of a session. Event loop only. */
 public final class BrokerSessionFactory implements BrokerConnection.SessionFactory {
-    private final BrokerState state;
+    private final JournalEffectWriter effects;
+    private final SentMessageRouter router;
+    private final InMemoryMessageStore memory;
+    private final DuplicateSendDetector duplicateDetector;
     private final SentMessageValidator validator;
     private final SendBatch received;
     private final FlowControl flow;
@@ -31,7 +36,10 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
 
     /** @param transactions creates the send buffer of a session */
     public BrokerSessionFactory(
-            BrokerState state,
+            JournalEffectWriter effects,
+            SentMessageRouter router,
+            InMemoryMessageStore memory,
+            DuplicateSendDetector duplicateDetector,
             int messageLimit,
             FlowControl flow,
             DeliveryScheduler deliveries,
@@ -40,9 +48,12 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
             Supplier<TransactionSendBuffer> transactions,
             ResponsesAwaitingDurability awaitingDurability,
             BrokerFrameEncoder frames) {
-        this.state = state;
-        this.validator = new SentMessageValidator(messageLimit, state.versions(), deliveries.statistics());
-        this.received = new SendBatch(state.router().parser());
+        this.effects = effects;
+        this.router = router;
+        this.memory = memory;
+        this.duplicateDetector = duplicateDetector;
+        this.validator = new SentMessageValidator(messageLimit, effects.versions(), deliveries.statistics());
+        this.received = new SendBatch(router.parser());
         this.flow = flow;
         this.deliveries = deliveries;
         this.branches = branches;
@@ -54,7 +65,6 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
 
     @Override
     public BrokerSession create(BrokerConnection connection, int number, long producerId) {
-        JournalEffectWriter effects = state.effects();
         TransactionSendBuffer transaction = transactions.get();
         ProducerCredit credit = newCredit(connection, number);
         BlockedSendQueue blocked = flow.newBlockedSendQueue();
@@ -65,7 +75,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 producerId,
                 credit,
                 effects,
-                state.duplicateDetector(),
+                duplicateDetector,
                 awaitingDurability,
                 frames);
         SessionAcknowledger acknowledger =
@@ -79,9 +89,9 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 blocked,
                 newAdmission(connection, transaction, blocked, confirmer, acknowledger),
                 confirmer,
-                state.router(),
+                router,
                 effects,
-                state.memory(),
+                memory,
                 flow);
         LocalTransactionCommitter committer = new LocalTransactionCommitter(
                 connection.sender(), transaction, blocked, acknowledger, confirmer, effects, flow.throttle(), holds);
@@ -118,8 +128,8 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 validator,
                 new SendCapacityCheck(flow.throttle(), acknowledger::hasUnacknowledged),
                 confirmer,
-                state.router(),
-                state.memory(),
+                router,
+                memory,
                 flow.throttle(),
                 holds,
                 transaction,

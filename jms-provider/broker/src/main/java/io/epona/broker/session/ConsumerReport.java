@@ -3,10 +3,10 @@ package io.epona.broker.session;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ConsumerRow;
@@ -23,13 +23,19 @@ public final class ConsumerReport implements Report<ConsumerRow> {
 
     private static final long LAST_CONSUMER = (1L << CONSUMER_BITS) - 1;
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final XaBranchStore branches;
     private final ConnectionRegistry connections;
     private final boolean isOfSlow;
 
     /** @param isOfSlow whether to report only slow consumers */
-    public ConsumerReport(BrokerState state, ConnectionRegistry connections, boolean isOfSlow) {
-        this.state = state;
+    public ConsumerReport(
+            DestinationRegistry destinations,
+            XaBranchStore branches,
+            ConnectionRegistry connections,
+            boolean isOfSlow) {
+        this.destinations = destinations;
+        this.branches = branches;
         this.connections = connections;
         this.isOfSlow = isOfSlow;
     }
@@ -42,7 +48,7 @@ public final class ConsumerReport implements Report<ConsumerRow> {
     @Override
     public void fill(ReportPageBuilder<ConsumerRow> page, String about, long after) throws RequestRejectedException {
         checkDestination(about);
-        long nowMs = state.branches().nowMs();
+        long nowMs = branches.nowMs();
         int first = (int) (after >>> CONSUMER_BITS);
         long cursor = after;
         int looked = 0;
@@ -77,7 +83,6 @@ public final class ConsumerReport implements Report<ConsumerRow> {
         } catch (IllegalArgumentException e) {
             throw new RequestRejectedException(ErrorCode.INVALID_DESTINATION, e.getMessage());
         }
-        DestinationRegistry destinations = state.destinations();
         boolean isThere = TemporaryDestinations.isTemporary(scope.name())
                 || scope.kind() == PermissionScope.Kind.QUEUE && destinations.findQueue(scope.name()) != null
                 || scope.kind() == PermissionScope.Kind.TOPIC && destinations.findTopic(scope.name()) != null;

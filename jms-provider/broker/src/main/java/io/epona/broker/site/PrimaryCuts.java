@@ -1,7 +1,6 @@
 package io.epona.broker.site;
 
 import io.epona.broker.destination.policy.ShardMembership;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.site.MarkId;
@@ -36,11 +35,18 @@ public final class PrimaryCuts {
 
     private boolean isExposed;
 
-    PrimaryCuts(BrokerState state, MarkWriter marks, PartnerSite partner, long runId) {
-        this.store = state.site();
-        this.membership = state.shards();
-        this.branches = state.branches();
-        this.effects = state.effects();
+    PrimaryCuts(
+            ShardMembership membership,
+            JournalEffectWriter effects,
+            XaBranchStore branches,
+            SiteStore store,
+            MarkWriter marks,
+            PartnerSite partner,
+            long runId) {
+        this.store = store;
+        this.membership = membership;
+        this.branches = branches;
+        this.effects = effects;
         this.marks = marks;
         this.partner = partner;
         this.runId = runId;

@@ -2,7 +2,6 @@ package io.epona.broker.site;
 
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.BranchOutcome;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -53,17 +52,20 @@ final class ShardSite {
     private long waitedMs;
 
     ShardSite(
-            BrokerState state,
+            ShardMembership membership,
+            EffectsSchemaVersions versions,
+            XaBranchStore branches,
+            SiteStore store,
             Journal journal,
             SiteJournal siteJournal,
             RecoveredRecordHandler memory,
             PrimaryCuts primary,
             ShutdownSeal shutdownSeal,
             LongSupplier nanoTime) {
-        this.membership = state.shards();
-        this.branches = state.branches();
-        this.versions = state.versions();
-        this.store = state.site();
+        this.membership = membership;
+        this.branches = branches;
+        this.versions = versions;
+        this.store = store;
         this.journal = journal;
         this.siteJournal = siteJournal;
         this.memory = memory;

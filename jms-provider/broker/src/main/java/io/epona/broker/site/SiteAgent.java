@@ -1,7 +1,7 @@
 package io.epona.broker.site;
 
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.recovery.BrokerRecovery;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
@@ -12,6 +12,7 @@ import io.epona.broker.storage.site.SiteMark;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
+import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
 import io.epona.logging.AsyncLogger;
@@ -77,7 +78,11 @@ public final class SiteAgent {
     public SiteAgent(
             SiteSettings settings,
             Journal journal,
-            BrokerState state,
+            ShardMembership shards,
+            JournalEffectWriter effects,
+            XaBranchStore branches,
+            MessageHistoryMetadata history,
+            SiteStore store,
             BrokerRecovery recovery,
             IntSupplier commonVersion,
             EpochClock clock,
@@ -86,10 +91,10 @@ public final class SiteAgent {
             throws JournalOpenException {
         this.journal = journal;
         this.recovery = recovery;
-        this.store = state.site();
-        this.effects = state.effects();
-        this.versions = state.versions();
-        this.history = state.history();
+        this.store = store;
+        this.effects = effects;
+        this.versions = effects.versions();
+        this.history = history;
         this.commonVersion = commonVersion;
         this.clock = clock;
         this.nanoTime = nanoTime;
@@ -98,7 +103,7 @@ public final class SiteAgent {
         siteJournal = new SiteJournal(journal, store);
         partner = new PartnerSite(nanoTime);
         progress = new StandbyProgress(journal, siteJournal, store, settings.maxLagBytes(), clock);
-        marks = new MarkWriter(journal, store, state.effects(), state.shards(), progress, clock, nanoTime, runId);
+        marks = new MarkWriter(journal, store, effects, shards, progress, clock, nanoTime, runId);
         store.setMarkWriter(marks::write);
         shipper = new LogShipper(journal, siteJournal, store, marks, progress, nanoTime, runId);
         receiver = new LogReceiver(
@@ -107,9 +112,10 @@ public final class SiteAgent {
                 store,
                 recovery,
                 new StandbyRetention(journal, siteJournal, store, settings.historyMs()));
-        PrimaryCuts cuts = new PrimaryCuts(state, marks, partner, runId);
+        PrimaryCuts cuts = new PrimaryCuts(shards, effects, branches, store, marks, partner, runId);
         shutdownSeal = new ShutdownSeal(store, siteJournal, cuts, clock);
-        shard = new ShardSite(state, journal, siteJournal, recovery, cuts, shutdownSeal, nanoTime);
+        shard = new ShardSite(
+                shards, versions, branches, store, journal, siteJournal, recovery, cuts, shutdownSeal, nanoTime);
         dialed = new DialedSite(store, shard, nanoTime);
         startup = new SiteStartup(settings, recovery, journal, store, partner, dialed);
         scrub = new StandbyScrub(journal, nanoTime);

@@ -97,7 +97,11 @@ class SiteAgentTest {
             agent = new SiteAgent(
                     new SiteSettings(startsAsStandby, Long.MAX_VALUE, 0),
                     journal,
-                    state,
+                    state.shards(),
+                    state.effects(),
+                    state.branches(),
+                    state.history(),
+                    state.site(),
                     recovery,
                     () -> EffectsSchemaVersions.SUPPORTED,
                     () -> nowMs,

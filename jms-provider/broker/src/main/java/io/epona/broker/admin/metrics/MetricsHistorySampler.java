@@ -3,8 +3,8 @@ package io.epona.broker.admin.metrics;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.users.PermissionScope;
 import io.epona.journal.Journal;
@@ -26,7 +26,8 @@ public final class MetricsHistorySampler {
     /** The destinations visited in one turn of the event loop, so that very many do not delay sends. */
     private static final int SLICE = 1_000;
 
-    private final BrokerState state;
+    private final DestinationRegistry destinations;
+    private final SentMessageRouter router;
     private final DeliveryScheduler deliveries;
     private final Journal journal;
     private final BrokerEventLoop loop;
@@ -42,8 +43,14 @@ public final class MetricsHistorySampler {
     private BrokerEventLoop.Timer timer = () -> {};
 
     public MetricsHistorySampler(
-            BrokerState state, DeliveryScheduler deliveries, Journal journal, BrokerEventLoop loop, EpochClock clock) {
-        this.state = state;
+            DestinationRegistry destinations,
+            SentMessageRouter router,
+            DeliveryScheduler deliveries,
+            Journal journal,
+            BrokerEventLoop loop,
+            EpochClock clock) {
+        this.destinations = destinations;
+        this.router = router;
         this.deliveries = deliveries;
         this.journal = journal;
         this.loop = loop;
@@ -62,7 +69,6 @@ public final class MetricsHistorySampler {
     }
 
     private void beginScan() {
-        DestinationRegistry destinations = state.destinations();
         List<MessageQueue> queues = new ArrayList<>(destinations.queues());
         destinations.topics().forEach(topic -> queues.addAll(topic.ownSubscriptions()));
         // Before the scan adds destinations, whose first interval would otherwise have no length.
@@ -107,7 +113,7 @@ public final class MetricsHistorySampler {
     private TrafficCounters totals(long messages) {
         long removed = deliveries.removal().removedCount();
         return new TrafficCounters(
-                state.router().appender().publishedCount(),
+                router.appender().publishedCount(),
                 deliveries.statistics().all().acknowledged(removed),
                 messages);
     }
@@ -115,10 +121,10 @@ public final class MetricsHistorySampler {
     /** Returns null if the destination does not exist. */
     private TrafficCounters read(PermissionScope destination) {
         if (destination.kind() == PermissionScope.Kind.TOPIC) {
-            Topic topic = state.destinations().findTopic(destination.name());
+            Topic topic = destinations.findTopic(destination.name());
             return topic == null ? null : TrafficCounters.of(topic, deliveries.statistics());
         }
-        MessageQueue queue = state.destinations().findQueue(destination.name());
+        MessageQueue queue = destinations.findQueue(destination.name());
         return queue == null ? null : TrafficCounters.of(queue, deliveries.statistics());
     }
 

@@ -7,7 +7,6 @@ import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueuePager;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.report.Report;
@@ -21,6 +20,7 @@ import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.journal.Journal;
 import io.epona.protocol.gateway.GatewayUsage;
 import io.epona.protocol.report.StatusRow;
@@ -29,7 +29,10 @@ import org.agrona.concurrent.EpochClock;
 
 /** Reports the state of the whole broker in one row. */
 final class BrokerStatusReport implements Report<StatusRow> {
-    private final BrokerState state;
+    private final EffectsSchemaVersions versions;
+    private final InMemoryMessageStore memory;
+    private final PendingCorruptionReports corruption;
+    private final XaBranchStore branches;
     private final DestinationRegistry destinations;
     private final SentMessageRouter router;
     private final DeliveryScheduler deliveries;
@@ -43,7 +46,12 @@ final class BrokerStatusReport implements Report<StatusRow> {
     private final long startedMs;
 
     BrokerStatusReport(
-            BrokerState state,
+            DestinationRegistry destinations,
+            EffectsSchemaVersions versions,
+            SentMessageRouter router,
+            InMemoryMessageStore memory,
+            PendingCorruptionReports corruption,
+            XaBranchStore branches,
             DeliveryScheduler deliveries,
             FlowControl flow,
             ConnectionRegistry connections,
@@ -51,9 +59,12 @@ final class BrokerStatusReport implements Report<StatusRow> {
             CoreSettings settings,
             AccessControl access,
             EpochClock clock) {
-        this.state = state;
-        this.destinations = state.destinations();
-        this.router = state.router();
+        this.versions = versions;
+        this.memory = memory;
+        this.corruption = corruption;
+        this.branches = branches;
+        this.destinations = destinations;
+        this.router = router;
         this.deliveries = deliveries;
         this.flow = flow;
         this.settings = settings;
@@ -69,12 +80,11 @@ final class BrokerStatusReport implements Report<StatusRow> {
     public void fill(ReportPageBuilder<StatusRow> page, String about, long after) {
         BrokerEventLoop.SocketUsage sockets = connections.socketUsage();
         long nowMs = clock.time();
-        LongSummaryStatistics preparedMs = state.branches().all().stream()
+        LongSummaryStatistics preparedMs = branches.all().stream()
                 .filter(branch -> branch.is(XaBranch.XaBranchState.PREPARED))
                 .mapToLong(XaBranch::preparedMs)
                 .summaryStatistics();
         DequeueCounters exits = deliveries.statistics().all();
-        InMemoryMessageStore memory = state.memory();
         QueuePager pager = destinations.queueMemory().pager();
         page.add(new StatusRow(
                 startedMs,
@@ -96,7 +106,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
                 memory.limit(),
                 budgets(sockets),
                 storage(),
-                state.versions().active(),
+                versions.active(),
                 EffectsSchemaVersions.SUPPORTED,
                 journal.syncTimes().sumNs(),
                 connections.failedRequestCount(),
@@ -137,7 +147,6 @@ final class BrokerStatusReport implements Report<StatusRow> {
 
     private StatusRow.Integrity integrity() {
         MessageQueue quarantine = destinations.findQueue(DestinationSettings.QUARANTINE_QUEUE);
-        PendingCorruptionReports corruption = state.corruption();
         return new StatusRow.Integrity(
                 quarantine == null ? 0 : quarantine.messageCount(),
                 corruption.damagedRecords(),

@@ -1,9 +1,11 @@
 package io.epona.broker.recovery.compaction;
 
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.settings.Retention;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.SegmentMessageNumberRanges;
+import io.epona.broker.storage.site.SiteStore;
+import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
 import io.epona.logging.AsyncLogger;
@@ -44,7 +46,9 @@ public final class JournalRetention {
     private long abandonedEnd;
 
     private LongSupplier pinned = () -> Long.MAX_VALUE;
-    private BrokerState state;
+    private SiteStore site;
+    private LargeTransactionStore large;
+    private MessageHistoryMetadata history;
     private HistoryArchiver archiver;
 
     public JournalRetention(Journal journal, DestinationPolicyResolver policies, EpochClock clock) {
@@ -54,16 +58,22 @@ public final class JournalRetention {
     }
 
     /** Also retains what readers have pinned, and the large transactions that were committed in the retained part. */
-    public void keepFor(LongSupplier oldestPin, BrokerState brokerState, HistoryArchiver historyArchiver) {
+    public void keepFor(
+            LongSupplier oldestPin,
+            SiteStore siteStore,
+            LargeTransactionStore largeStore,
+            MessageHistoryMetadata metadata,
+            HistoryArchiver historyArchiver) {
         archiver = historyArchiver;
         pinned = oldestPin;
-        state = brokerState;
+        site = siteStore;
+        large = largeStore;
+        history = metadata;
     }
 
     /** The first position that must stay in the log, or the append position if none must. */
     long start() {
-        return Math.min(
-                startOfHistory(), state == null ? Long.MAX_VALUE : state.site().pinnedPosition());
+        return Math.min(startOfHistory(), site == null ? Long.MAX_VALUE : site.pinnedPosition());
     }
 
     private long startOfHistory() {
@@ -75,7 +85,7 @@ public final class JournalRetention {
             return journal.appendPosition();
         }
         long wanted = isArchiving() ? pin : Math.min(startOfKept(), pin);
-        if (state != null && wanted >= journal.oldestEndPosition() && beginsNeededTransaction(wanted)) {
+        if (large != null && wanted >= journal.oldestEndPosition() && beginsNeededTransaction(wanted)) {
             wanted = journal.oldestPosition();
         }
         if (isArchiving() && isInUse) {
@@ -136,15 +146,14 @@ public final class JournalRetention {
      * position.
      */
     private boolean beginsNeededTransaction(long position) {
-        if (!state.large().isAnyOpen() && !state.history().hasCommits()) {
+        if (!large.isAnyOpen() && !history.hasCommits()) {
             return false;
         }
-        SegmentMessageNumberRanges segments = state.history().segments();
+        SegmentMessageNumberRanges segments = history.segments();
         long after = segments.dropped();
         long last = segments.before(journal.oldestEndPosition());
-        return state.large().isAnyOpen(after, last)
-                || position != Long.MAX_VALUE
-                        && state.history().isAnyCommittedAfter(after, last, segments.before(position));
+        return large.isAnyOpen(after, last)
+                || position != Long.MAX_VALUE && history.isAnyCommittedAfter(after, last, segments.before(position));
     }
 
     /** Stops retaining the segment at a position if the disk is filling up, unless it is the newest. */

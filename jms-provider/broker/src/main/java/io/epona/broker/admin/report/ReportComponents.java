@@ -1,0 +1,146 @@
+package io.epona.broker.admin.report;
+
+import io.epona.broker.admin.ClusterLeaderControl;
+import io.epona.broker.admin.ShardMapHandler;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.flow.FlowControl;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
+import io.epona.broker.destination.schedule.CronScheduler;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.security.access.AccessControl;
+import io.epona.broker.security.access.EffectivePermissionReport;
+import io.epona.broker.security.access.UserListReport;
+import io.epona.broker.security.quota.QuotaReport;
+import io.epona.broker.session.ConnectionDetailReport;
+import io.epona.broker.session.ConnectionRegistry;
+import io.epona.broker.session.ConnectionReport;
+import io.epona.broker.session.ConsumerReport;
+import io.epona.broker.session.ProtocolReport;
+import io.epona.broker.session.ShardConnections;
+import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.report.ShardBacklogRow;
+import java.util.List;
+import java.util.function.Supplier;
+import org.agrona.concurrent.EpochClock;
+
+/** Wires the reports to the parts of the broker that they read. It is not used once the broker serves. */
+public final class ReportComponents {
+    private final BrokerState state;
+    private final DeliveryScheduler deliveries;
+    private final ConnectionRegistry connections;
+    private final IndexedJournal journal;
+    private final SubscriptionCatchUpCoordinator catchUp;
+    private final CoreSettings settings;
+    private final AccessControl access;
+    private final EpochClock clock;
+    private final DestinationRegistry destinations;
+    private final ReportRequestHandler handler;
+
+    public ReportComponents(
+            BrokerState state,
+            DeliveryScheduler deliveries,
+            ConnectionRegistry connections,
+            IndexedJournal journal,
+            SubscriptionCatchUpCoordinator catchUp,
+            CoreSettings settings,
+            AccessControl access,
+            EpochClock clock) {
+        this.state = state;
+        this.deliveries = deliveries;
+        this.connections = connections;
+        this.journal = journal;
+        this.catchUp = catchUp;
+        this.settings = settings;
+        this.access = access;
+        this.clock = clock;
+        this.destinations = state.destinations();
+        this.handler = new ReportRequestHandler(access);
+    }
+
+    /** The handler that serves the reports that were added. */
+    public ReportRequestHandler handler() {
+        return handler;
+    }
+
+    public void addBrokerReports(FlowControl flow, ClusterLeaderControl leadership, SiteReport site) {
+        handler.with(
+                ReportType.STATUS,
+                new BrokerStatusReport(
+                        destinations,
+                        state.versions(),
+                        state.router(),
+                        state.memory(),
+                        state.corruption(),
+                        state.branches(),
+                        deliveries,
+                        flow,
+                        connections,
+                        journal,
+                        settings,
+                        access,
+                        clock));
+        handler.with(ReportType.CLUSTER, new ClusterReport(leadership::view));
+        handler.with(
+                ReportType.MEMBERSHIP,
+                (page, about, after) -> leadership.membership().ifPresent(page::add));
+        handler.with(ReportType.SYNCS, new FsyncLatencyReport(journal.journal()));
+        handler.with(ReportType.STAGES, new MessageStageLatencyReport(deliveries.stages()));
+        handler.with(ReportType.USERS, new UserListReport(access));
+        handler.with(ReportType.PERMISSIONS, new EffectivePermissionReport(access));
+        handler.with(ReportType.OWN_PERMISSIONS, new OwnPermissionsReport());
+        handler.with(ReportType.CONNECTIONS, new ConnectionReport(connections));
+        handler.with(ReportType.CONNECTION, new ConnectionDetailReport(connections));
+        handler.with(ReportType.QUOTAS, new QuotaReport(connections.quotaAccounts()));
+        handler.with(ReportType.PROTOCOLS, new ProtocolReport(connections));
+        handler.with(ReportType.SITE, site);
+        handler.with(ReportType.PROMOTION, new PromotionReport(state.site()::state));
+    }
+
+    public void addDestinationReports(CronScheduler scheduler) {
+        DestinationPolicyResolver policies = destinations.policies();
+        boolean isDurable = settings.isDurable();
+        handler.with(ReportType.CONSUMERS, new ConsumerReport(destinations, state.branches(), connections, false));
+        handler.with(ReportType.SLOW_CONSUMERS, new ConsumerReport(destinations, state.branches(), connections, true));
+        handler.with(ReportType.BROWSABLE_QUEUE, new QueueExistenceReport(destinations));
+        handler.with(ReportType.DUPLICATE_DETECTION, new DuplicateDetectionReport(destinations, policies));
+        DurableSubscriptionReport subscriptions = new DurableSubscriptionReport(destinations, catchUp, clock);
+        handler.with(ReportType.SUBSCRIPTIONS, subscriptions);
+        handler.with(ReportType.SUBSCRIPTION, new SingleSubscriptionReport(destinations, subscriptions));
+        handler.with(ReportType.SCHEDULES, new ScheduleReport(scheduler));
+        handler.with(ReportType.SCHEDULE_MESSAGE, new ScheduleMessageReport(state.schedules()));
+        handler.with(ReportType.DELAYED_MESSAGES, new DelayedMessageReport(destinations, deliveries));
+        handler.with(
+                ReportType.PAST_MESSAGES,
+                new MessageHistoryReport(state.router().lookup(), journal, state.history(), state.ages(), isDurable));
+        handler.with(ReportType.HISTORY_START, new HistoryStartReport(destinations, state.history()));
+        handler.with(
+                ReportType.MESSAGE_TRACE,
+                new MessageTraceReport(destinations, deliveries, journal, state.history(), isDurable));
+        handler.with(
+                ReportType.DESTINATIONS,
+                new DestinationReport(
+                        destinations,
+                        policies,
+                        deliveries.statistics(),
+                        deliveries.rates(),
+                        state.history().archive(),
+                        clock));
+    }
+
+    public void addShardReports(
+            ShardMapHandler maps, ShardConnections shardConnections, Supplier<List<ShardBacklogRow>> handover) {
+        handler.with(
+                ReportType.SHARD,
+                new ShardReport(
+                        destinations, state.numbers(), state.branches(), maps, shardConnections, access, clock));
+        handler.with(ReportType.SHARD_DEFINITIONS, new ShardDefinitionReport(destinations));
+        handler.with(
+                ReportType.SHARD_BACKLOG,
+                new ShardBacklogReport(
+                        destinations, state.branches(), state.schedules(), shardConnections, catchUp, handover));
+    }
+}
