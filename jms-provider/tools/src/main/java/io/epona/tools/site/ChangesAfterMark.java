@@ -12,6 +12,7 @@ import io.epona.broker.effects.ProducerForgottenDecoder;
 import io.epona.broker.history.catchup.SubscriptionCatchUpProgress;
 import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.MessageTargets;
 import io.epona.journal.JournalRecordView;
@@ -23,11 +24,12 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import org.agrona.DirectBuffer;
+import java.util.function.Consumer;
 
 /** Collects from the records after the mark what a comparison of two states cannot tell. Not thread-safe. */
 final class ChangesAfterMark {
     private static final long NONE = Long.MAX_VALUE;
+    private static final Consumer<JournalRecordView> IGNORE = view -> {};
 
     private final StateAtMark atMark;
     private final boolean infers;
@@ -71,48 +73,87 @@ final class ChangesAfterMark {
     }
 
     void onRecord(JournalRecordView view) {
-        DirectBuffer buffer = view.buffer();
-        int offset = view.offset();
-        switch (view.type()) {
-            case MessagesRemovedDecoder.TEMPLATE_ID ->
-                onRemoved(new MessagesRemovedDecoder().wrapAndApplyHeader(buffer, offset, header), view.position());
-            case PendingCommittedDecoder.TEMPLATE_ID ->
-                onSent(new PendingCommittedDecoder()
-                        .wrapAndApplyHeader(buffer, offset, header)
-                        .shift());
-            case ProducerAdvancedDecoder.TEMPLATE_ID ->
-                onProducer(new ProducerAdvancedDecoder()
-                        .wrapAndApplyHeader(buffer, offset, header)
-                        .producerId());
-            case ProducerForgottenDecoder.TEMPLATE_ID ->
-                onProducer(new ProducerForgottenDecoder()
-                        .wrapAndApplyHeader(buffer, offset, header)
-                        .producerId());
-            case BranchPreparedDecoder.TEMPLATE_ID ->
-                branches.onPrepared(new BranchPreparedDecoder().wrapAndApplyHeader(buffer, offset, header));
-            case BranchCompletedDecoder.TEMPLATE_ID ->
-                branches.onCompleted(new BranchCompletedDecoder().wrapAndApplyHeader(buffer, offset, header));
-            case HandoverTakenDecoder.TEMPLATE_ID -> {
-                isGroupHandover = true;
-                handovers.onTaken(new HandoverTakenDecoder().wrapAndApplyHeader(buffer, offset, header));
-            }
-            case HandoverReceivedDecoder.TEMPLATE_ID ->
-                handovers.onReceived(
-                        new HandoverReceivedDecoder().wrapAndApplyHeader(buffer, offset, header),
-                        groupQueue,
-                        groupInserted.isEmpty() ? 0 : groupInserted.getLong(0),
-                        groupInserted.size());
-            default -> onMessages(view);
+        EffectType type = EffectType.of(view.type());
+        if (type != null) {
+            handlerOf(type).accept(view);
         }
         if (view.endsGroup()) {
             endGroup(view.position());
         }
     }
 
+    private Consumer<JournalRecordView> handlerOf(EffectType type) {
+        return switch (type) {
+            case MESSAGE_ADDED, MESSAGE_BATCH, MESSAGE_RELOCATED -> this::onMessages;
+            case MESSAGES_REMOVED -> this::onRemoved;
+            case PENDING_COMMITTED -> this::onPendingCommitted;
+            case PRODUCER_ADVANCED -> this::onProducerAdvanced;
+            case PRODUCER_FORGOTTEN -> this::onProducerForgotten;
+            case BRANCH_PREPARED -> this::onBranchPrepared;
+            case BRANCH_COMPLETED -> this::onBranchCompleted;
+            case HANDOVER_TAKEN -> this::onHandoverTaken;
+            case HANDOVER_RECEIVED -> this::onHandoverReceived;
+            // These take effect with the commit or prepare that follows them.
+            case PENDING_ADDED, BRANCH_SENT, BRANCH_ACKNOWLEDGED, BRANCH_PENDING -> IGNORE;
+            // Definitions are compared between the two states.
+            case DESTINATION_CREATED, DESTINATION_DELETED, SUBSCRIPTION_CREATED, SUBSCRIPTION_DELETED -> IGNORE;
+            case PROPERTIES_SET, SCHEDULE_CREATED, SCHEDULE_DELETED -> IGNORE;
+            // These neither add a message to a queue nor remove one.
+            case TRANSACTION_COMMITTED, SEQUENCE_REJECTED, DUPLICATE_IDS_ADDED, BRANCH_FORGOTTEN -> IGNORE;
+            case CONSUMERS_ATTACHED, CONSUMERS_DETACHED, MESSAGES_RETURNED -> IGNORE;
+            case HISTORY_RESCHEDULED, HISTORY_DELETED, HISTORY_COMMITTED -> IGNORE;
+            case HISTORY_RETAINED, HISTORY_ARCHIVED, HISTORY_TRUNCATED -> IGNORE;
+            case BODY_CHUNK_ADDED, BODY_REFERENCED, BODY_DELETED -> IGNORE;
+            case NUMBERS_GIVEN, BATCH_AGREED, FORMAT_ACTIVATED, SEGMENTS_DROPPED -> IGNORE;
+            case SHARD_MAP_SET, SHARD_TASK_SET, DEFINITION_CHANGED -> IGNORE;
+            case SITE_STATE_SET, SITE_MARKED, LOG_SPOOLED, SHARD_CUT_SET -> IGNORE;
+            // These are not in a log.
+            case MESSAGES_INDEXED, PENDING_INDEXED, HISTORY_INDEXED, BODY_INDEXED, BATCH_LINKED -> IGNORE;
+        };
+    }
+
+    private void onPendingCommitted(JournalRecordView view) {
+        onSent(new PendingCommittedDecoder()
+                .wrapAndApplyHeader(view.buffer(), view.offset(), header)
+                .shift());
+    }
+
+    private void onProducerAdvanced(JournalRecordView view) {
+        onProducer(new ProducerAdvancedDecoder()
+                .wrapAndApplyHeader(view.buffer(), view.offset(), header)
+                .producerId());
+    }
+
+    private void onProducerForgotten(JournalRecordView view) {
+        onProducer(new ProducerForgottenDecoder()
+                .wrapAndApplyHeader(view.buffer(), view.offset(), header)
+                .producerId());
+    }
+
+    private void onBranchPrepared(JournalRecordView view) {
+        branches.onPrepared(new BranchPreparedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header));
+    }
+
+    private void onBranchCompleted(JournalRecordView view) {
+        branches.onCompleted(new BranchCompletedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header));
+    }
+
+    private void onHandoverTaken(JournalRecordView view) {
+        isGroupHandover = true;
+        handovers.onTaken(new HandoverTakenDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header));
+    }
+
+    private void onHandoverReceived(JournalRecordView view) {
+        handovers.onReceived(
+                new HandoverReceivedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header),
+                groupQueue,
+                groupInserted.isEmpty() ? 0 : groupInserted.getLong(0),
+                groupInserted.size());
+    }
+
     private void onMessages(JournalRecordView view) {
-        if (!message.wrap(view) || message.transaction() != 0) {
-            return;
-        } else if (message.isSpilled()) {
+        message.wrap(view);
+        if (message.isSpilled()) {
             // A non-persistent message has an index in its batch too.
             if (message.isRelocated()) {
                 groupInserted.addLong(message.number());
@@ -159,7 +200,9 @@ final class ChangesAfterMark {
         }
     }
 
-    private void onRemoved(MessagesRemovedDecoder effect, long position) {
+    private void onRemoved(JournalRecordView view) {
+        MessagesRemovedDecoder effect =
+                new MessagesRemovedDecoder().wrapAndApplyHeader(view.buffer(), view.offset(), header);
         if (isGroupHandover) {
             handovers.onRemoved();
         }
@@ -167,7 +210,7 @@ final class ChangesAfterMark {
             if (isGroupHandover && wasSent(removed.number())) {
                 sentAndHandedOver
                         .computeIfAbsent((int) effect.queue(), key -> new PagedMessageIndex(memory))
-                        .put(removed.number(), position, 0, 0);
+                        .put(removed.number(), view.position(), 0, 0);
             } else {
                 // The commit of a large transaction removes its own messages from the subscriptions
                 // that do not select them.
