@@ -101,6 +101,7 @@ import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaBranchCompleter;
 import io.epona.broker.transaction.xa.XaBranchDeadLetterSender;
 import io.epona.broker.transaction.xa.XaReplayWindows;
+import io.epona.broker.transaction.xa.XaVerbDispatcher;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
 import io.epona.protocol.report.ReportType;
@@ -348,7 +349,7 @@ final class CoreComponents {
                 responses,
                 new GatewayRequestDecoder(checks),
                 new AckTimeoutRequestDecoder(ackTimeoutHandler()),
-                new XaRequestDecoder(new XaRequestExecutor(branches, branchCompleter(), resolver, flow, responses)),
+                new XaRequestDecoder(new XaRequestExecutor(branches, xaDispatcher(), resolver, flow, responses)),
                 adminRequests(responses));
     }
 
@@ -489,10 +490,10 @@ final class CoreComponents {
         return new LargeTransactionCommitter(state.large(), router, reader, effects, state.references());
     }
 
-    private XaBranchCompleter branchCompleter() {
+    private XaVerbDispatcher xaDispatcher() {
         XaBranchDeadLetterSender deadLetters =
                 new XaBranchDeadLetterSender(destinations, router, deliveries.reader(), state.corruption());
-        return new XaBranchCompleter(
+        XaBranchCompleter completer = new XaBranchCompleter(
                 branches,
                 effects,
                 router,
@@ -501,8 +502,8 @@ final class CoreComponents {
                 flow.throttle(),
                 deliveries.removal(),
                 deliveries.redelivery(),
-                state.shards(),
-                keyHolds);
+                keyHolds::release);
+        return new XaVerbDispatcher(branches, completer, effects, state.shards(), keyHolds);
     }
 
     private ShardConnections shardConnections() {
@@ -513,7 +514,7 @@ final class CoreComponents {
         ShardConnections shardConnections = shardConnections();
         return new CrossShardResolver(
                 state.branches(),
-                branchCompleter(),
+                xaDispatcher(),
                 state.shards(),
                 effects,
                 loop,

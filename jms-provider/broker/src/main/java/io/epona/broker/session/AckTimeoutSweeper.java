@@ -249,7 +249,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
 
     /** A local transaction has a branch only once the application has committed it. That may wait for a destination of another shard. */
     private static boolean isTimed(XaBranch branch) {
-        return branch.is(XaBranch.XaBranchState.ACTIVE) && !XidFormat.isCrossShard(branch.xid());
+        return branch.isActive() && !XidFormat.isCrossShard(branch.xid());
     }
 
     /** Returns null if none of the queues that the branch has consumed from has a timeout. */

@@ -11,9 +11,9 @@ import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.transaction.xa.CrossShardResolver;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
-import io.epona.broker.transaction.xa.XaBranchCompleter;
 import io.epona.broker.transaction.xa.XaBranchResult;
 import io.epona.broker.transaction.xa.XaCompleteRequest;
+import io.epona.broker.transaction.xa.XaVerbDispatcher;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.logging.AsyncLogger;
@@ -49,7 +49,7 @@ public final class XaRequestExecutor {
     private static final long RETRY_MS = 20;
 
     private final XaBranchAssociations branches;
-    private final XaBranchCompleter completion;
+    private final XaVerbDispatcher dispatcher;
     private final CrossShardResolver resolver;
     private final BrokerEventLoop loop;
     private final FlowControl flow;
@@ -62,13 +62,13 @@ public final class XaRequestExecutor {
 
     public XaRequestExecutor(
             XaBranchAssociations branches,
-            XaBranchCompleter completion,
+            XaVerbDispatcher dispatcher,
             CrossShardResolver resolver,
             FlowControl flow,
             ResponseSender responses) {
         this.resolver = resolver;
         this.branches = branches;
-        this.completion = completion;
+        this.dispatcher = dispatcher;
         this.flow = flow;
         this.loop = flow.loop();
         this.responses = responses;
@@ -101,7 +101,7 @@ public final class XaRequestExecutor {
     /** Notes that the application has finished a branch, whose first phase waits for another shard. */
     public void onPreparing(BrokerConnection connection, BranchXid xid) {
         XaBranch branch = branches.store().find(xid);
-        if (branch != null && branch.is(XaBranch.XaBranchState.ACTIVE)) {
+        if (branch != null) {
             branch.onPreparing(() -> connection.clientSocket() != null);
         }
     }
@@ -138,9 +138,9 @@ public final class XaRequestExecutor {
         };
         long waitedMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - sinceNs);
         BranchXid xid = requested.xid();
-        if (waitedMs < PARTS_TIMEOUT_MS && completion.shouldWaitForParts(requested) && !waiting.containsKey(xid)) {
+        if (waitedMs < PARTS_TIMEOUT_MS && dispatcher.shouldWaitForParts(requested) && !waiting.containsKey(xid)) {
             waiting.put(xid, new WaitingRequest(retry, loop.schedule(PARTS_TIMEOUT_MS - waitedMs, () -> wake(xid))));
-        } else if (waitedMs < DESTINATION_TIMEOUT_MS && completion.shouldWaitForDestination(requested)) {
+        } else if (waitedMs < DESTINATION_TIMEOUT_MS && dispatcher.shouldWaitForDestination(requested)) {
             loop.schedule(RETRY_MS, retry);
         } else if (waitedMs >= DESTINATION_TIMEOUT_MS
                 || !awaitKeys(requested, DESTINATION_TIMEOUT_MS - waitedMs, retry)) {
@@ -152,7 +152,7 @@ public final class XaRequestExecutor {
 
     /** Returns false if no key is held. Otherwise the request is retried when the hold ends, or after the timeout. */
     private boolean awaitKeys(XaCompleteRequest requested, long timeoutMs, Runnable retry) {
-        DestinationSendGate gate = completion.keyGate(requested);
+        DestinationSendGate gate = dispatcher.keyGate(requested);
         if (gate != null) {
             flow.await(gate, timeoutMs, retry);
         }
@@ -177,12 +177,12 @@ public final class XaRequestExecutor {
         XaBranchResult result = verb == BranchVerb.ROLLBACK && XaBranchAssociations.isAssociated(session, xid)
                 ? XaBranchResult.protocol("a session is still associated with the branch: xid=" + xid)
                 : authorizeAndComplete(connection, requested);
-        if (requested.shards() != 0) {
+        if (requested.isCrossShard()) {
             if (verb == BranchVerb.PREPARE) {
                 int generation = connection.generation();
                 BooleanSupplier isClientConnected = () -> connection.isServing(session, generation);
                 resolver.onPrepare(xid, isClientConnected);
-                completion.holdKeys(xid, isClientConnected);
+                dispatcher.holdKeys(xid, isClientConnected);
             }
             resolver.watch();
         }
@@ -190,7 +190,7 @@ public final class XaRequestExecutor {
             connection.authorizer().audit("decided", "xid", xid, "as", verb, "xaCode", result.code());
         }
         long epoch = branches.backupFence().epoch();
-        boolean isVote = verb == BranchVerb.PREPARE && requested.shards() == 0;
+        boolean isVote = verb == BranchVerb.PREPARE && !requested.isCrossShard();
         session.afterDurable(socket -> {
             if (isVote) {
                 // The transaction manager may commit another branch through a process without the cut's token.
@@ -216,7 +216,7 @@ public final class XaRequestExecutor {
             } else if (XidFormat.isChecked(xid)) {
                 requireGroupMember(connection.authorizer(), verb, xid);
             }
-            return completion.complete(requested);
+            return dispatcher.complete(requested);
         } catch (RequestRejectedException e) {
             return XaBranchResult.protocol(e.code().label() + " " + e.getMessage());
         }
@@ -229,7 +229,7 @@ public final class XaRequestExecutor {
     private void requireGroupMember(ConnectionAuthorizer authorizer, BranchVerb verb, BranchXid xid)
             throws RequestRejectedException {
         XaBranch branch = branches.store().find(xid);
-        if (verb == BranchVerb.PREPARE || branch != null && branch.is(XaBranch.XaBranchState.PREPARED)) {
+        if (verb == BranchVerb.PREPARE || branch != null && branch.isPrepared()) {
             PermissionScope queue = PermissionScope.queue(TransactionStatusCheckProtocol.queueOf(
                     new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
             if (!authorizer.has(Permission.SEND, queue)) {
@@ -268,7 +268,7 @@ public final class XaRequestExecutor {
         List<BranchListingRow> listed = new ArrayList<>();
         for (XaBranch branch : branches.store().all()) {
             // A transaction manager would roll back a cross-shard transaction, which is not in its log.
-            if (isAll || branch.is(XaBranch.XaBranchState.PREPARED) && branch.shards() == 0) {
+            if (isAll || branch.isPrepared() && !branch.isCrossShard()) {
                 listed.add(new BranchListingRow(branch.xid(), stateOf(branch), branch, 0));
             }
         }
@@ -291,7 +291,7 @@ public final class XaRequestExecutor {
         return switch (branch.state()) {
             case ACTIVE -> BranchState.ACTIVE;
             case ROLLED_BACK -> BranchState.ROLLED_BACK;
-            case PREPARED -> BranchState.PREPARED;
+            case PREPARED, COMMITTING -> BranchState.PREPARED;
         };
     }
 }

@@ -118,8 +118,8 @@ public final class PrimaryCuts {
         Set<Long> prepared = new HashSet<>();
         Set<Long> unprepared = new HashSet<>();
         for (XaBranch branch : branches.all()) {
-            if (branch.shards() == 0 && !XidFormat.isCrossShard(branch.xid())) {
-                (branch.is(XaBranch.XaBranchState.PREPARED) ? prepared : unprepared).add(ShardCut.hashOf(branch.xid()));
+            if (!branch.isCrossShard() && !XidFormat.isCrossShard(branch.xid())) {
+                (branch.isPrepared() ? prepared : unprepared).add(ShardCut.hashOf(branch.xid()));
             }
         }
         ShardCut.Part part =

@@ -124,7 +124,7 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
             messageCount += queue.messageCount();
         }
         List<BranchXid> inDoubt = state.branches().all().stream()
-                .filter(branch -> branch.shards() == 0)
+                .filter(branch -> !branch.isCrossShard())
                 .map(XaBranch::xid)
                 .toList();
         return new Recovery(endPosition, messageCount, problems, inDoubt, site);

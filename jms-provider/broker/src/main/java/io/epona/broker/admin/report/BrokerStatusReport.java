@@ -81,7 +81,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
         BrokerEventLoop.SocketUsage sockets = connections.socketUsage();
         long nowMs = clock.time();
         LongSummaryStatistics preparedMs = branches.all().stream()
-                .filter(branch -> branch.is(XaBranch.XaBranchState.PREPARED))
+                .filter(XaBranch::isPrepared)
                 .mapToLong(XaBranch::preparedMs)
                 .summaryStatistics();
         DequeueCounters exits = deliveries.statistics().all();

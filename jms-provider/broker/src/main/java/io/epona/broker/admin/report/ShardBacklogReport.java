@@ -83,7 +83,7 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
                 .forEach(connection -> add(page, "transaction", connection));
         for (XaBranch branch : branches.all()) {
             if (branch.work().sendingAfter() <= last && (moving == null || sendsTo(moving, branch.work()))
-                    || last == ALL && branch.is(XaBranch.XaBranchState.PREPARED)) {
+                    || last == ALL && branch.isPrepared()) {
                 add(page, "transaction", "xid=" + branch.xid());
             }
         }
@@ -109,7 +109,7 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     /** Adds the prepared transactions that a shard coordinates, and that a third shard may have committed. */
     private void addCoordinatedBy(ReportPageBuilder<ShardBacklogRow> page, int shard) {
         for (XaBranch branch : branches.all()) {
-            if (Integer.bitCount(branch.shards()) > 2 && ShardSets.lowest(branch.shards()) == shard) {
+            if (Integer.bitCount(branch.shards()) > 2 && branch.isCoordinatedBy(shard)) {
                 add(page, "transaction", "xid=" + branch.xid() + " shards=" + ShardSets.list(branch.shards()));
             }
         }

@@ -10,7 +10,7 @@ import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ShardConnections;
-import io.epona.broker.transaction.xa.XaBranch.XaBranchState;
+import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -68,7 +68,7 @@ public final class ShardReport implements Report<ShardRow> {
                         .queuesAndSubscriptions()
                         .mapToLong(MessageQueue::messageCount)
                         .sum(),
-                branches.all().stream().filter(branch -> branch.shards() != 0).count(),
+                branches.all().stream().filter(XaBranch::isCrossShard).count(),
                 health(shards),
                 behind.size(),
                 behind.isEmpty() ? "" : behind.get(0),
@@ -80,7 +80,7 @@ public final class ShardReport implements Report<ShardRow> {
 
     private ShardHealthRow health(ShardMembership shards) {
         long oldestUnsettledMs = branches.all().stream()
-                .filter(branch -> branch.shards() != 0 && branch.is(XaBranchState.PREPARED))
+                .filter(XaBranch::isCrossShard)
                 .mapToLong(branch -> Math.max(0, clock.time() - branch.preparedMs()))
                 .max()
                 .orElse(0);

@@ -7,7 +7,6 @@ import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.transaction.SendKeyReader;
 import io.epona.broker.transaction.SendKeys;
 import io.epona.broker.transaction.TransactionSendBuffer;
-import io.epona.protocol.shard.ShardSets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -51,7 +50,7 @@ public final class CrossShardKeyHolds {
 
         private String describe() {
             return "an earlier cross-shard transaction with the same key is in doubt: xid=" + branch.xid()
-                    + " coordinator=" + ShardSets.lowest(branch.shards());
+                    + " coordinator=" + branch.coordinator();
         }
 
         boolean precedes(long arrival) {
@@ -82,8 +81,7 @@ public final class CrossShardKeyHolds {
     }
 
     private boolean mayHold(XaBranch branch) {
-        return branch.shards() != 0
-                && ShardSets.lowest(branch.shards()) != membership.shard()
+        return branch.roleOn(membership.shard()) == XaRole.PARTICIPANT
                 && branch.work().sentCount() > 0;
     }
 
@@ -101,7 +99,7 @@ public final class CrossShardKeyHolds {
     }
 
     /** Called when a branch has committed or rolled back. */
-    void release(XaBranch branch) {
+    public void release(XaBranch branch) {
         Hold hold = find(branch);
         if (hold != null) {
             hold.isReleased = true;
@@ -154,7 +152,7 @@ public final class CrossShardKeyHolds {
         if (own != null) {
             own.isStillPreparing = () -> false;
         }
-        long arrival = branch.is(XaBranch.XaBranchState.PREPARED) ? branch.number() - 1 : branch.arrive(arrival());
+        long arrival = branch.isPrepared() ? branch.number() - 1 : branch.arrive(arrival());
         return hasAnyBefore(arrival) ? gateFor(reader.keysOf(branch.work(), branch.producers()), arrival) : null;
     }
 

@@ -34,7 +34,7 @@ public final class CrossShardResolver {
     private static final long SWEEP_MS = 1_000;
 
     private final XaBranchStore store;
-    private final XaBranchCompleter completer;
+    private final XaVerbDispatcher dispatcher;
     private final ShardMembership membership;
     private final JournalEffectWriter effects;
     private final BrokerEventLoop loop;
@@ -52,13 +52,13 @@ public final class CrossShardResolver {
     /** @param relay sends a message to another shard once everything appended so far is durable */
     public CrossShardResolver(
             XaBranchStore store,
-            XaBranchCompleter completer,
+            XaVerbDispatcher dispatcher,
             ShardMembership membership,
             JournalEffectWriter effects,
             BrokerEventLoop loop,
             Consumer<BranchResolution> relay) {
         this.store = store;
-        this.completer = completer;
+        this.dispatcher = dispatcher;
         this.membership = membership;
         this.effects = effects;
         this.loop = loop;
@@ -80,7 +80,7 @@ public final class CrossShardResolver {
      */
     public void onPrepare(BranchXid xid, BooleanSupplier isClientConnected) {
         XaBranch branch = store.find(xid);
-        if (branch != null && completer.isCoordinator(branch)) {
+        if (branch != null && branch.isCoordinatedBy(membership.shard())) {
             unresolved.computeIfAbsent(xid, key -> new Progress()).isClientConnected = isClientConnected;
         }
     }
@@ -98,7 +98,7 @@ public final class CrossShardResolver {
             }
         }
         for (XaBranch branch : List.copyOf(store.all())) {
-            if (branch.shards() != 0 && isOverdue(branch.xid(), earlier) && !awaitsClient(branch)) {
+            if (branch.isCrossShard() && isOverdue(branch.xid(), earlier) && !awaitsClient(branch)) {
                 resolve(branch);
             }
         }
@@ -121,25 +121,29 @@ public final class CrossShardResolver {
     }
 
     private void resolve(XaBranch branch) {
-        if (completer.isCoordinator(branch)) {
+        if (branch.isCoordinatedBy(membership.shard())) {
             LOGGER.warn(
                     "cross-shard transaction was not committed in time, and is rolled back: xid={} shards={} connection={}",
                     branch.xid(),
                     ShardSets.list(branch.shards()),
                     branch.origin().connection());
             rollBack(branch);
-        } else if (!ShardSets.contains(membership.map().shards(), ShardSets.lowest(branch.shards()))) {
+        } else if (!ShardSets.contains(membership.map().shards(), branch.coordinator())) {
             // A pinned commit would have kept the coordinator from being removed.
             rollBack(branch);
         } else {
-            relay.accept(message(ResolutionStep.QUERY, ShardSets.lowest(branch.shards()), branch.xid()));
+            relay.accept(message(ResolutionStep.QUERY, branch.coordinator(), branch.xid()));
         }
     }
 
     /** The application has asked to commit, so its messages are not to blame. */
     private void rollBack(XaBranch branch) {
         branch.work().markUncounted();
-        completer.complete(BranchVerb.ROLLBACK, branch.xid(), 0, branch.shards());
+        complete(BranchVerb.ROLLBACK, branch);
+    }
+
+    private void complete(BranchVerb verb, XaBranch branch) {
+        dispatcher.complete(new XaCompleteRequest(verb, branch.xid(), 0, branch.shards(), null, false, false));
     }
 
     private BranchResolution message(ResolutionStep step, int to, BranchXid xid) {
@@ -164,12 +168,12 @@ public final class CrossShardResolver {
                     outcome != null && outcome.isCommitted() ? ResolutionStep.COMMIT : ResolutionStep.ROLLBACK,
                     sender,
                     xid);
-        } else if (message.step() == ResolutionStep.DONE && outcome != null && outcome.shards() != 0) {
+        } else if (message.step() == ResolutionStep.DONE && outcome != null && outcome.isPinned()) {
             confirm(outcome, message.from());
         } else if (message.step() == ResolutionStep.ROLLBACK && isCoordinatedBy(branch, sender)) {
             rollBack(branch);
         } else if (message.step() == ResolutionStep.COMMIT && isCoordinatedBy(branch, sender)) {
-            completer.complete(BranchVerb.COMMIT, xid, 0, branch.shards());
+            complete(BranchVerb.COMMIT, branch);
         }
         // On a full disk the branch stays prepared, and the coordinator repeats its decision.
         return message.step() == ResolutionStep.COMMIT && store.find(xid) == null
@@ -178,10 +182,7 @@ public final class CrossShardResolver {
     }
 
     private boolean isCoordinatedBy(XaBranch branch, int shard) {
-        return branch != null
-                && branch.shards() != 0
-                && ShardSets.lowest(branch.shards()) == shard
-                && shard != membership.shard();
+        return branch != null && branch.isCoordinatedBy(shard) && shard != membership.shard();
     }
 
     /** A deposed leader may lack the transaction because its successor has prepared it. It cannot make a record durable. */

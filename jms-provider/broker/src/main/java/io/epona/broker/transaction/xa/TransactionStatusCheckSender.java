@@ -97,7 +97,7 @@ public final class TransactionStatusCheckSender {
             // An earlier build has also requested checks of branches with legacy format ids.
             if (XidFormat.isChecked(branch.xid()) && duplicateDetector.lastSequence(branch.number()) == REQUESTED) {
                 requested.add(branch);
-            } else if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+            } else if (branch.isPrepared()) {
                 add(branch);
             }
         }

@@ -6,13 +6,17 @@ import io.epona.broker.storage.effect.XaBranchRecordEncoder.BranchOrigin;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
-/** An XA transaction branch, from its start until its completion is reported. */
+/**
+ * An XA transaction branch, from its start until its completion is reported. It owns its state and its {@link XaRole},
+ * by which {@link XaVerb} chooses the action for a request. Event loop only.
+ */
 public final class XaBranch {
     /** The lifecycle state of a branch. */
     public enum XaBranchState {
@@ -21,10 +25,16 @@ public final class XaBranch {
         /** The broker has rolled the branch back, and the transaction manager has not completed it yet. */
         ROLLED_BACK,
         /** The branch waits for the commit or rollback decision, without a timeout. */
-        PREPARED;
+        PREPARED,
+        /** The transaction manager has committed the prepared branch, and only its sends are published so far. */
+        COMMITTING;
 
         boolean permits(XaBranchState next) {
-            return this == ACTIVE && next != ACTIVE;
+            return switch (this) {
+                case ACTIVE -> next == ROLLED_BACK || next == PREPARED;
+                case PREPARED, COMMITTING -> next == COMMITTING;
+                case ROLLED_BACK -> false;
+            };
         }
     }
 
@@ -56,7 +66,6 @@ public final class XaBranch {
     private long number;
     private long preparedMs;
     private int shards;
-    private boolean isCommitting;
     private long position;
     private long recordedLength;
     private long reportedAgeMs = Long.MAX_VALUE;
@@ -75,9 +84,11 @@ public final class XaBranch {
         return xid;
     }
 
-    /** Notes that a client has begun the first phase. */
+    /** Notes that a client has begun the first phase of an active branch. */
     public void onPreparing(BooleanSupplier isClientConnected) {
-        isPreparerConnected = isClientConnected;
+        if (isActive()) {
+            isPreparerConnected = isClientConnected;
+        }
     }
 
     /** Whether the first phase has begun, and its client is still there to finish it. */
@@ -113,8 +124,17 @@ public final class XaBranch {
         return state;
     }
 
-    public boolean is(XaBranchState other) {
-        return state == other;
+    public boolean isActive() {
+        return state == XaBranchState.ACTIVE;
+    }
+
+    boolean isRolledBack() {
+        return state == XaBranchState.ROLLED_BACK;
+    }
+
+    /** Whether the branch is journaled as prepared, which a committing one still is. */
+    public boolean isPrepared() {
+        return state == XaBranchState.PREPARED || isCommitting();
     }
 
     private void transitionTo(XaBranchState next) {
@@ -123,6 +143,7 @@ public final class XaBranch {
                     "illegal XA branch transition: xid=" + xid + " from=" + state + " to=" + next);
         }
         state = next;
+        isPreparerConnected = null;
         stopTimer();
     }
 
@@ -152,9 +173,14 @@ public final class XaBranch {
         }
     }
 
+    /** Whether parts may still be on their way that only the client which started the branch knows of. */
+    boolean isEarlyAndActive() {
+        return firstPart != null && isActive();
+    }
+
     /** Whether this part began the branch, and not another one with the same Xid. Recovery restores only the sessions. */
     boolean beganWith(XaBranchPart part) {
-        return firstPart == null ? is(XaBranchState.PREPARED) && involves(part.producerId()) : firstPart.equals(part);
+        return firstPart == null ? isPrepared() && involves(part.producerId()) : firstPart.equals(part);
     }
 
     /** Whether the prepare record has room for this session. */
@@ -234,16 +260,41 @@ public final class XaBranch {
         return rollbackReason;
     }
 
-    /**
-     * @param branchNumber identifies the branch in the journal
-     * @param participants see {@link #shards}
-     */
-    public void prepare(long branchNumber, long nowMs, int participants) {
-        shards = participants;
+    /** @param branchNumber identifies the branch in the journal */
+    void prepare(long branchNumber, long nowMs) {
         transitionTo(XaBranchState.PREPARED);
         number = branchNumber;
         preparedMs = nowMs;
         work.releaseAttachments();
+    }
+
+    /** @param participants see {@link #shards} */
+    public void prepare(long branchNumber, long nowMs, int participants) {
+        prepare(branchNumber, nowMs);
+        shards = participants;
+    }
+
+    /** Whether the branch is prepared as part of a transaction that the shards decide, and no transaction manager. */
+    public boolean isCrossShard() {
+        return shards != 0;
+    }
+
+    /** The shard that decides a cross-shard branch. */
+    int coordinator() {
+        assert isCrossShard();
+        return ShardSets.lowest(shards);
+    }
+
+    public boolean isCoordinatedBy(int shard) {
+        return isCrossShard() && coordinator() == shard;
+    }
+
+    /** The role is derived on use, because recovery may read the branch before the broker's shard number. */
+    XaRole roleOn(int ownShard) {
+        if (!isCrossShard()) {
+            return XaRole.MANAGED;
+        }
+        return isCoordinatedBy(ownShard) ? XaRole.COORDINATOR : XaRole.PARTICIPANT;
     }
 
     /** The set of shards that have prepared or will prepare a cross-shard transaction; 0 if a transaction manager decides the branch. */
@@ -253,12 +304,11 @@ public final class XaBranch {
 
     /** Whether its transaction manager has committed it, and only its sends are published so far. */
     public boolean isCommitting() {
-        return isCommitting;
+        return state == XaBranchState.COMMITTING;
     }
 
     public void markCommitting() {
-        assert is(XaBranchState.PREPARED);
-        isCommitting = true;
+        transitionTo(XaBranchState.COMMITTING);
     }
 
     public long number() {

@@ -114,7 +114,7 @@ public final class XaBranchAssociations {
         XaAssociation former = session.association();
         if (former != null) {
             leave(session);
-            if (former.branch() != null && former.branch().is(XaBranch.XaBranchState.ACTIVE)) {
+            if (former.branch() != null && former.branch().isActive()) {
                 rollBack(former.branch(), XAException.XA_RBPROTO, "session started another branch");
             }
         }
@@ -160,7 +160,7 @@ public final class XaBranchAssociations {
 
     private XaBranchResult begin(XaParticipantSession session, XaStartRequest start, XaBranch known) {
         XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(start.xid());
-        if (known != null || outcome != null && (outcome.isHeuristic() || outcome.shards() != 0)) {
+        if (known != null || outcome != null && (outcome.isHeuristic() || outcome.isPinned())) {
             return new XaBranchResult(XAException.XAER_DUPID, "branch exists: xid=" + start.xid());
         }
         if (outcome != null) {
@@ -182,9 +182,9 @@ public final class XaBranchAssociations {
     private XaBranchResult join(XaParticipantSession session, XaStartRequest start, XaBranch known) {
         if (known == null) {
             return XaBranchResult.UNKNOWN;
-        } else if (known.is(XaBranch.XaBranchState.PREPARED)) {
+        } else if (known.isPrepared()) {
             return XaBranchResult.protocol("branch is prepared: xid=" + start.xid());
-        } else if (known.is(XaBranch.XaBranchState.ROLLED_BACK)) {
+        } else if (known.isRolledBack()) {
             return XaBranchResult.rolledBack(known);
         }
         enter(session, start, known);
@@ -224,12 +224,12 @@ public final class XaBranchAssociations {
     }
 
     private void enter(XaParticipantSession session, XaStartRequest start, XaBranch branch) {
-        if (branch.is(XaBranch.XaBranchState.ACTIVE) && !branch.hasRoomFor(session)) {
+        if (branch.isActive() && !branch.hasRoomFor(session)) {
             String reason = ErrorCode.PERMANENT + "too many sessions: limit=" + Protocol.MAX_GROUP_COUNT;
             rollBack(branch, XAException.XA_RBOTHER, reason);
         }
         XaBranch.XaBranchPart part = part(session, start.part());
-        boolean isRepetition = !branch.is(XaBranch.XaBranchState.ACTIVE)
+        boolean isRepetition = !branch.isActive()
                 || branch.hasPart(part)
                 || start.kind() == BranchStart.REPLAY && windows.isSpent(part);
         if (!isRepetition) {
@@ -239,7 +239,7 @@ public final class XaBranchAssociations {
     }
 
     private void onTimeout(XaBranch branch) {
-        if (branch.is(XaBranch.XaBranchState.ACTIVE)) {
+        if (branch.isActive()) {
             rollBack(branch, XAException.XA_RBTIMEOUT, "timeout: timeoutMs=" + branch.timeoutMs());
             loop.requestCycle();
         }
@@ -288,10 +288,10 @@ public final class XaBranchAssociations {
             branch.work().markUncounted();
         }
         XaBranchResult result = XaBranchResult.OK;
-        if (branch == null || branch.is(XaBranch.XaBranchState.PREPARED) || association.isRepetition()) {
+        if (branch == null || branch.isPrepared() || association.isRepetition()) {
             // The branch already has this work, transferred before the client was disconnected.
             requeue(session, end);
-        } else if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
+        } else if (branch.isRolledBack()) {
             requeue(session, end);
             result = XaBranchResult.rolledBack(branch);
         } else if (end.kind() == BranchEnd.FAIL) {
@@ -308,9 +308,9 @@ public final class XaBranchAssociations {
         XaBranch branch = store.find(end.xid());
         if (branch == null) {
             return XaBranchResult.UNKNOWN;
-        } else if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
+        } else if (branch.isRolledBack()) {
             return XaBranchResult.rolledBack(branch);
-        } else if (end.kind() == BranchEnd.FAIL && !branch.is(XaBranch.XaBranchState.PREPARED)) {
+        } else if (end.kind() == BranchEnd.FAIL && !branch.isPrepared()) {
             // After a rejected early start, the Xid is another branch's.
             if (branch.involves(session.producerId())) {
                 if (end.isUncounted()) {
@@ -395,10 +395,7 @@ public final class XaBranchAssociations {
         XaAssociation association = session.association();
         leave(session);
         XaBranch branch = association == null ? null : association.branch();
-        if (branch != null
-                && branch.is(XaBranch.XaBranchState.ACTIVE)
-                && branch.partCount() == 0
-                && !branch.hasAssociatedSession()) {
+        if (branch != null && branch.isActive() && branch.partCount() == 0 && !branch.hasAssociatedSession()) {
             store.remove(branch);
         }
     }
@@ -407,7 +404,7 @@ public final class XaBranchAssociations {
     public void onEnded(XaParticipantSession session) {
         leave(session);
         for (XaBranch branch : store.all().toArray(new XaBranch[0])) {
-            if (branch.is(XaBranch.XaBranchState.ACTIVE) && branch.involves(session.producerId())) {
+            if (branch.isActive() && branch.involves(session.producerId())) {
                 rollBack(branch, XAException.XA_RBCOMMFAIL, "connection of a participating session was closed");
             }
         }

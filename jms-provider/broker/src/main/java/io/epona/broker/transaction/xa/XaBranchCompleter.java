@@ -7,10 +7,8 @@ import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.destination.flow.ProducerThrottle;
-import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -18,19 +16,16 @@ import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
 import io.epona.logging.AsyncLogger;
-import io.epona.protocol.BranchXid;
-import io.epona.protocol.ErrorCode;
-import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.wire.BranchVerb;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import javax.transaction.xa.XAException;
 
 /**
- * Prepares, commits and rolls back XA branches. Outcomes are remembered, so every request can be retried if its
- * response was lost; one that is forgotten is reported as unknown. A response is valid once the last effect is durable.
+ * Prepares, commits and rolls back XA branches. The table in {@link XaVerb} says which action is legal in which state.
+ * Event loop only.
  */
 public final class XaBranchCompleter {
     private static final AsyncLogger LOGGER = AsyncLogger.of(XaBranchCompleter.class);
@@ -44,9 +39,9 @@ public final class XaBranchCompleter {
     private final MessageRemover removal;
     private final RedeliveryHandler redelivery;
     private final XaBranchStore store;
-    private final ShardMembership membership;
-    private final CrossShardKeyHolds holds;
+    private final Consumer<XaBranch> onCompleted;
 
+    /** @param onCompleted called when a branch is completed with a journaled outcome */
     public XaBranchCompleter(
             XaBranchAssociations branches,
             JournalEffectWriter effects,
@@ -56,10 +51,8 @@ public final class XaBranchCompleter {
             ProducerThrottle throttle,
             MessageRemover removal,
             RedeliveryHandler redelivery,
-            ShardMembership membership,
-            CrossShardKeyHolds holds) {
-        this.holds = holds;
-        this.membership = membership;
+            Consumer<XaBranch> onCompleted) {
+        this.onCompleted = onCompleted;
         this.branches = branches;
         this.effects = effects;
         this.router = router;
@@ -71,176 +64,21 @@ public final class XaBranchCompleter {
         this.store = branches.store();
     }
 
-    public XaBranchResult complete(XaCompleteRequest request) {
-        XaBranch branch = store.find(request.xid());
-        if (branch == null && membership.isMissing()) {
-            // The branch may be prepared on another shard. After XAER_NOTA, its transaction manager would forget it.
-            return new XaBranchResult(
-                    XAException.XAER_RMFAIL, ErrorCode.WRONG_SHARD.label() + " " + ShardMembership.MISSING);
-        } else if (request.firstPart() != null) {
-            XaBranchResult absent = branches.earlyStarts().checkPresent(request, branch);
-            if (absent != null) {
-                return absent;
-            }
-        } else if (request.isFirstPhase() && isEarlyAndActive(branch)) {
-            // Only the client that started the branch knows whether all its parts have arrived.
-            return reject(branch, XAException.XA_RBCOMMFAIL, "branch was started early by another client");
-        }
-        if (branch != null && request.isUncounted() && request.verb() == BranchVerb.ROLLBACK) {
-            branch.work().markUncounted();
-        } else if (branch != null && request.isSendsOnly() && request.verb() == BranchVerb.COMMIT) {
-            return commitSends(branch);
-        }
-        return complete(request.verb(), request.xid(), request.parts(), request.shards());
-    }
-
-    private static boolean isEarlyAndActive(XaBranch branch) {
-        return branch != null && branch.firstPart() != null && branch.is(XaBranch.XaBranchState.ACTIVE);
-    }
-
-    XaBranchResult complete(BranchVerb verb, BranchXid xid, long parts, int shards) {
-        XaBranch branch = store.find(xid);
-        if (shards != 0 && (membership.map() == null || !ShardSets.contains(shards, membership.shard()))) {
-            return XaBranchResult.protocol("broker is not a shard of this transaction: xid=" + xid);
-        } else if (branch != null && branch.shards() != shards && isDecidedElsewhere(verb, branch)) {
-            return new XaBranchResult(XAException.XAER_RMFAIL, "cross-shard transaction is being resolved: xid=" + xid);
-        }
-        return switch (verb) {
-            case PREPARE -> branch == null ? preparedBefore(xid) : prepare(branch, parts, shards);
-            case COMMIT -> branch == null ? committedBefore(xid, false) : commit(branch);
-            case COMMIT_ONE_PHASE -> branch == null ? committedBefore(xid, parts > 0) : commitOnePhase(branch, parts);
-            case ROLLBACK -> branch == null ? rolledBackBefore(xid) : rollBack(branch);
-            case FORGET -> forget(xid);
-            case DEAD_LETTER -> branch == null ? rolledBackBefore(xid) : deadLetter(branch);
-            case OPERATOR_COMMIT -> branch == null ? decidedBefore(xid, true) : operatorCommit(branch);
-            case OPERATOR_ROLLBACK -> branch == null ? decidedBefore(xid, false) : operatorRollBack(branch);
-            default -> throw new ProtocolViolationException(ErrorCode.MALFORMED_FRAME, "unknown XA verb: verb=" + verb);
-        };
-    }
-
-    /** A transaction manager sees a cross-shard transaction as a one-phase commit, and can at most roll it back on its coordinator. */
-    private boolean isDecidedElsewhere(BranchVerb verb, XaBranch branch) {
-        return branch.shards() != 0
-                && (verb == BranchVerb.COMMIT || verb == BranchVerb.ROLLBACK && !isCoordinator(branch));
-    }
-
-    boolean isCoordinator(XaBranch branch) {
-        return branch.shards() != 0 && ShardSets.lowest(branch.shards()) == membership.shard();
-    }
-
-    /** Whether the request has overtaken a part of a branch that was started early. */
-    public boolean shouldWaitForParts(XaCompleteRequest request) {
-        XaBranch branch = store.find(request.xid());
-        return request.isFirstPhase()
-                && isEarlyAndActive(branch)
-                && branch.firstPart().equals(request.firstPart())
-                && branch.partCount() < request.parts();
-    }
-
-    /** Whether preparing the branch must wait for a destination that is paused or full. */
-    public boolean shouldWaitForDestination(XaCompleteRequest request) {
-        XaBranch branch = store.find(request.xid());
-        if (!request.isFirstPhase() || branch == null || !branch.is(XaBranch.XaBranchState.ACTIVE)) {
-            return false;
-        }
-        return branch.work().waitsForDestination();
-    }
-
-    /**
-     * The gate of an earlier cross-shard transaction that the request must wait for, or null. A cross-shard transaction waits at
-     * its commit, because its prepares could wait for each other. Any other waits in its first phase, while it can still roll back.
-     */
-    public DestinationSendGate keyGate(XaCompleteRequest request) {
-        XaBranch branch = store.find(request.xid());
-        if (branch == null) {
-            return null;
-        }
-        boolean isOrdered = branch.shards() == 0
-                ? request.isFirstPhase() && request.shards() == 0 && branch.is(XaBranch.XaBranchState.ACTIVE)
-                : request.verb() == BranchVerb.COMMIT;
-        return isOrdered ? holds.gateFor(branch) : null;
-    }
-
-    /** Called after a request to prepare a cross-shard transaction: see {@link CrossShardKeyHolds#onPrepare}. */
-    public void holdKeys(BranchXid xid, BooleanSupplier isClientConnected) {
-        XaBranch branch = store.find(xid);
-        if (branch != null) {
-            holds.onPrepare(branch, isClientConnected);
-        }
-    }
-
-    private XaBranchResult preparedBefore(BranchXid xid) {
-        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
-        if (outcome == null) {
-            return XaBranchResult.NO_OUTCOME;
-        } else if (outcome.isReadOnly()) {
-            return XaBranchResult.READ_ONLY;
-        } else if (outcome.outcome() == BranchOutcome.COMMITTED) {
-            return XaBranchResult.protocol("branch is committed: xid=" + xid);
-        }
-        return outcome.isHeuristic() ? heuristic(outcome) : rolledBack(xid);
-    }
-
-    /**
-     * @param hasUnpreparedWork whether the client has parts of the branch. Clients before version 16 then report
-     *     XAER_NOTA as a rollback
-     */
-    private XaBranchResult committedBefore(BranchXid xid, boolean hasUnpreparedWork) {
-        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
-        if (outcome == null) {
-            return hasUnpreparedWork ? XaBranchResult.HAZARD : XaBranchResult.NO_OUTCOME;
-        } else if (outcome.isHeuristic()) {
-            return heuristic(outcome);
-        }
-        return outcome.outcome() == BranchOutcome.COMMITTED ? XaBranchResult.OK : rolledBack(xid);
-    }
-
-    private XaBranchResult rolledBackBefore(BranchXid xid) {
-        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
-        if (outcome == null) {
-            return XaBranchResult.NO_OUTCOME;
-        } else if (outcome.outcome() == BranchOutcome.COMMITTED) {
-            return new XaBranchResult(XAException.XAER_NOTA, "branch is committed: xid=" + xid);
-        }
-        return outcome.isHeuristic() ? heuristic(outcome) : XaBranchResult.OK;
-    }
-
-    /** Answers an operator's repeated or late request, which succeeds if the branch ended as requested. */
-    private XaBranchResult decidedBefore(BranchXid xid, boolean isCommitWanted) {
-        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().find(xid);
-        if (outcome == null) {
-            return XaBranchResult.UNKNOWN;
-        } else if (outcome.isCommitted() == isCommitWanted) {
-            return XaBranchResult.OK;
-        }
-        return XaBranchResult.protocol(
-                "branch completed with a different outcome: xid=" + xid + " outcome=" + outcome.outcome());
-    }
-
-    private static XaBranchResult heuristic(XaOutcomeTable.XaOutcomeEntry outcome) {
-        return new XaBranchResult(
-                outcome.isCommitted() ? XAException.XA_HEURCOM : XAException.XA_HEURRB,
-                "decided by an operator: completedMs=" + outcome.completedMs());
-    }
-
-    private static XaBranchResult rolledBack(BranchXid xid) {
-        return XaBranchResult.rolledBack(ErrorCode.TRANSACTION_ROLLED_BACK, "transaction was rolled back: xid=" + xid);
-    }
-
-    private XaBranchResult prepare(XaBranch branch, long parts, int shards) {
-        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
-            return XaBranchResult.OK;
-        }
-        XaBranchResult rejection = checkPreconditions(branch, parts, shards);
-        if (rejection != null) {
-            return rejection;
-        } else if (branch.work().isEmpty() && shards == 0) {
+    /** Requires that {@link #checkPreconditions} has passed. */
+    XaBranchResult prepare(XaBranch branch) {
+        if (branch.work().isEmpty()) {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.READ_ONLY;
-        } else if (throttle.isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
+        }
+        return recordPrepare(branch, number -> branch.prepare(number, store.nowMs()));
+    }
+
+    /** @param transition makes the branch prepared under a number, if the disk has room for it */
+    XaBranchResult recordPrepare(XaBranch branch, LongConsumer transition) {
+        if (throttle.isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
             return rejectBlocked(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
         }
-        branch.prepare(router.numbers().take(), store.nowMs(), shards);
+        transition.accept(router.numbers().take());
         try (RecordGroup group = effects.openGroup()) {
             branches.windows().spend(branch);
             store.recordPrepared(branch, effects);
@@ -251,18 +89,14 @@ public final class XaBranchCompleter {
     }
 
     /** Whether the branch's in-memory sends can be journaled now, however small the segments are. */
-    private boolean hasRoom(XaBranch branch) {
+    boolean hasRoom(XaBranch branch) {
         long length = branch.work().memoryLength();
-        return branch.is(XaBranch.XaBranchState.PREPARED)
-                ? effects.reserve().hasRoomForPreparedSends(length)
-                : throttle.hasRoomFor(length);
+        return branch.isPrepared() ? effects.reserve().hasRoomForPreparedSends(length) : throttle.hasRoomFor(length);
     }
 
     /** The response if the branch cannot be prepared or committed now, otherwise null. */
-    private XaBranchResult checkPreconditions(XaBranch branch, long parts, int shards) {
-        if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
-            return endRolledBack(branch);
-        } else if (branch.hasAssociatedSession()) {
+    XaBranchResult checkPreconditions(XaBranch branch, long parts) {
+        if (branch.hasAssociatedSession()) {
             return XaBranchResult.protocol("a session is still associated with the branch: xid=" + branch.xid());
         } else if (branch.partCount() < parts) {
             String counts = "expected=" + parts + " received=" + branch.partCount();
@@ -272,29 +106,22 @@ public final class XaBranchCompleter {
             return reject(branch, XAException.XA_RBROLLBACK, "destination of a send was deleted: " + gone);
         }
         DestinationSendGate closed = branch.work().closedGate();
-        if (closed != null) {
-            return rejectBlocked(branch, XAException.XA_RBOTHER, closed.describe());
-        }
-        DestinationSendGate held = shards == 0 ? holds.gateFor(branch) : null;
-        if (held != null) {
-            return rejectBlocked(branch, XAException.XA_RBTRANSIENT, held.describe());
-        }
-        return null;
+        return closed == null ? null : rejectBlocked(branch, XAException.XA_RBOTHER, closed.describe());
     }
 
     /** Rejects a branch under backpressure. By the code, the client knows that its rollbacks elsewhere are uncounted too. */
-    private XaBranchResult rejectBlocked(XaBranch branch, int code, String reason) {
+    XaBranchResult rejectBlocked(XaBranch branch, int code, String reason) {
         branch.work().markUncounted();
         return reject(branch, code, reason);
     }
 
     /** Rolls back and completes a branch that cannot be prepared or committed. */
-    private XaBranchResult reject(XaBranch branch, int code, String reason) {
+    XaBranchResult reject(XaBranch branch, int code, String reason) {
         branches.rollBack(branch, code, reason);
         return endRolledBack(branch);
     }
 
-    private XaBranchResult endRolledBack(XaBranch branch) {
+    XaBranchResult endRolledBack(XaBranch branch) {
         end(branch, BranchOutcome.ROLLED_BACK, false);
         return XaBranchResult.rolledBack(branch);
     }
@@ -305,14 +132,9 @@ public final class XaBranchCompleter {
         store.outcomes().putVolatile(branch, outcome, isReadOnly, store.nowMs());
     }
 
-    private XaBranchResult commitOnePhase(XaBranch branch, long parts) {
-        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
-            return XaBranchResult.protocol("branch is prepared: xid=" + branch.xid());
-        }
-        XaBranchResult rejection = checkPreconditions(branch, parts, 0);
-        if (rejection != null) {
-            return rejection;
-        } else if (branch.work().isEmpty()) {
+    /** Requires that {@link #checkPreconditions} has passed. */
+    XaBranchResult commitOnePhase(XaBranch branch) {
+        if (branch.work().isEmpty()) {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.OK;
         } else if (!hasRoom(branch)) {
@@ -322,23 +144,14 @@ public final class XaBranchCompleter {
         return XaBranchResult.OK;
     }
 
-    private XaBranchResult commit(XaBranch branch) {
-        if (branch.is(XaBranch.XaBranchState.ROLLED_BACK)) {
-            return endRolledBack(branch);
-        } else if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
-            return XaBranchResult.protocol("branch is not prepared: xid=" + branch.xid());
-        } else if (!hasRoom(branch)) {
-            // The branch stays prepared, and the transaction manager retries.
-            return new XaBranchResult(XAException.XAER_RMFAIL, throttle.describeFullDisk());
-        }
-        DestinationSendGate held = branch.shards() == 0 ? null : holds.gateFor(branch);
-        if (held != null && isCoordinator(branch)) {
-            branch.work().markUncounted();
-            undo(branch, BranchOutcome.ROLLED_BACK);
-            return XaBranchResult.rolledBack(ErrorCode.TRANSACTION_ROLLED_BACK, held.describe());
-        } else if (held != null) {
-            // The coordinator repeats its decision.
-            return new XaBranchResult(XAException.XAER_RMFAIL, held.describe());
+    /** The branch stays prepared, and the transaction manager retries. */
+    XaBranchResult retryOnFullDisk() {
+        return new XaBranchResult(XAException.XAER_RMFAIL, throttle.describeFullDisk());
+    }
+
+    XaBranchResult commit(XaBranch branch) {
+        if (!hasRoom(branch)) {
+            return retryOnFullDisk();
         }
         apply(branch, BranchOutcome.COMMITTED);
         return XaBranchResult.OK;
@@ -346,12 +159,10 @@ public final class XaBranchCompleter {
 
     /**
      * Publishes the sends of a branch that its transaction manager has decided to commit. The branch stays prepared, and so blocks the
-     * groups that it has consumed from until the other shards have its sends too. Its new records replace the old ones, as in a compaction.
+     * groups that it has consumed from until the client has committed it everywhere else. Its new records replace the old ones, as in a compaction.
      */
-    private XaBranchResult commitSends(XaBranch branch) {
-        if (!branch.is(XaBranch.XaBranchState.PREPARED) || branch.shards() != 0) {
-            return XaBranchResult.protocol("branch is not prepared by a transaction manager: xid=" + branch.xid());
-        } else if (branch.work().sentCount() == 0) {
+    XaBranchResult commitSends(XaBranch branch) {
+        if (branch.work().sentCount() == 0) {
             return XaBranchResult.OK;
         } else if (!effects.reserve().hasRoomForPreparedSends(branch.recordedLength())) {
             // The whole commit takes less room, and may be what frees the disk.
@@ -362,12 +173,16 @@ public final class XaBranchCompleter {
         return XaBranchResult.OK;
     }
 
+    void apply(XaBranch branch, BranchOutcome outcome) {
+        apply(branch, () -> store.recordOutcome(branch.xid(), outcome, effects));
+    }
+
     /** Publishes the sends and removes the consumed messages, in one record group with the outcome. */
-    private void apply(XaBranch branch, BranchOutcome outcome) {
+    void apply(XaBranch branch, Runnable recordOutcome) {
         publish(branch, () -> {
             branch.work().consumed().forEach(this::remove);
             branch.work().clear();
-            complete(branch, outcome);
+            complete(branch, recordOutcome);
         });
     }
 
@@ -411,20 +226,23 @@ public final class XaBranchCompleter {
     }
 
     private void complete(XaBranch branch, BranchOutcome outcome) {
+        complete(branch, () -> store.recordOutcome(branch.xid(), outcome, effects));
+    }
+
+    private void complete(XaBranch branch, Runnable recordOutcome) {
         try (RecordGroup group = effects.openGroup()) {
-            if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
+            if (!branch.isPrepared()) {
                 branches.windows().spend(branch);
             }
-            boolean isPinned = outcome == BranchOutcome.COMMITTED && isCoordinator(branch);
-            store.recordOutcome(branch.xid(), outcome, isPinned ? branch.shards() : 0, effects);
+            recordOutcome.run();
             group.end();
         }
         store.remove(branch);
-        holds.release(branch);
+        onCompleted.accept(branch);
     }
 
-    private XaBranchResult rollBack(XaBranch branch) {
-        if (branch.is(XaBranch.XaBranchState.ACTIVE) && branch.hasAssociatedSession()) {
+    XaBranchResult rollBack(XaBranch branch) {
+        if (branch.isActive() && branch.hasAssociatedSession()) {
             // Sessions have their own sockets, so this can overtake an end. That end then requeues its deliveries.
             reject(branch, XAException.XA_RBROLLBACK, "rolled back before a session had ended its part");
         } else {
@@ -434,7 +252,7 @@ public final class XaBranchCompleter {
     }
 
     /**
-     * A client that routes does not roll back a branch that is committing, unless it could not see that. Other shards may then have
+     * A client does not roll back a branch that is committing, unless it could not see that. Other brokers may then have
      * discarded sends already, so the consumed messages must be redelivered all the same.
      */
     private static XaBranchResult resultOfRollback(XaBranch branch) {
@@ -458,7 +276,7 @@ public final class XaBranchCompleter {
     private void undo(XaBranch branch, BranchOutcome outcome) {
         List<MessageQueue> queues = List.copyOf(branch.work().consumed().keySet());
         branch.work().undo(redelivery);
-        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
+        if (branch.isPrepared()) {
             complete(branch, outcome);
             long position = effects.lastPosition();
             queues.forEach(queue -> queue.withhold(0, position));
@@ -468,12 +286,11 @@ public final class XaBranchCompleter {
     }
 
     /** Dead-letters the sends of a branch whose outcome nobody knows. */
-    private XaBranchResult deadLetter(XaBranch branch) {
-        if (!branch.is(XaBranch.XaBranchState.PREPARED)
-                || !branch.work().consumed().isEmpty()) {
-            return XaBranchResult.protocol("branch is not prepared, or has consumed messages: xid=" + branch.xid());
+    XaBranchResult deadLetter(XaBranch branch) {
+        if (!branch.work().consumed().isEmpty()) {
+            return XaVerb.DEAD_LETTER.rejection(branch.xid());
         } else if (!hasRoom(branch)) {
-            return new XaBranchResult(XAException.XAER_RMFAIL, throttle.describeFullDisk());
+            return retryOnFullDisk();
         }
         Runnable sending = deadLetters.prepare(branch);
         if (sending == null) {
@@ -488,21 +305,8 @@ public final class XaBranchCompleter {
         return XaBranchResult.OK;
     }
 
-    private XaBranchResult forget(BranchXid xid) {
-        if (store.find(xid) != null) {
-            return XaBranchResult.protocol("branch is not completed: xid=" + xid);
-        } else if (store.outcomes().find(xid) == null) {
-            return XaBranchResult.UNKNOWN;
-        } else if (store.outcomes().find(xid).shards() == 0) {
-            store.forgetOutcome(xid, effects);
-        }
-        return XaBranchResult.OK;
-    }
-
-    private XaBranchResult operatorCommit(XaBranch branch) {
-        if (!branch.is(XaBranch.XaBranchState.PREPARED)) {
-            return XaBranchResult.protocol("branch is not prepared: xid=" + branch.xid());
-        } else if (!hasRoom(branch)) {
+    XaBranchResult operatorCommit(XaBranch branch) {
+        if (!hasRoom(branch)) {
             return XaBranchResult.protocol(throttle.describeFullDisk());
         }
         LOGGER.warn(
@@ -513,17 +317,25 @@ public final class XaBranchCompleter {
         return XaBranchResult.OK;
     }
 
-    private XaBranchResult operatorRollBack(XaBranch branch) {
+    XaBranchResult operatorRollBack(XaBranch branch) {
+        logOperatorRollback(branch, XaBranch.XaBranchState.PREPARED);
+        undo(branch, BranchOutcome.HEURISTICALLY_ROLLED_BACK);
+        return resultOfRollback(branch);
+    }
+
+    XaBranchResult operatorAbort(XaBranch branch) {
+        logOperatorRollback(branch, branch.state());
+        if (branch.isActive()) {
+            branches.rollBack(branch, XAException.XA_RBROLLBACK, "rolled back by an operator");
+        }
+        return XaBranchResult.OK;
+    }
+
+    private static void logOperatorRollback(XaBranch branch, XaBranch.XaBranchState state) {
         LOGGER.warn(
                 "rollback by operator: xid={} state={} clientId={}",
                 branch.xid(),
-                branch.state(),
+                state,
                 branch.origin().clientId());
-        if (branch.is(XaBranch.XaBranchState.PREPARED)) {
-            undo(branch, BranchOutcome.HEURISTICALLY_ROLLED_BACK);
-        } else if (branch.is(XaBranch.XaBranchState.ACTIVE)) {
-            branches.rollBack(branch, XAException.XA_RBROLLBACK, "rolled back by an operator");
-        }
-        return resultOfRollback(branch);
     }
 }

@@ -21,6 +21,10 @@ public record XaCompleteRequest(
         XaBranch.XaBranchPart firstPart,
         boolean isUncounted,
         boolean isSendsOnly) {
+    public boolean isCrossShard() {
+        return shards != 0;
+    }
+
     boolean isFirstPhase() {
         return verb == BranchVerb.PREPARE || verb == BranchVerb.COMMIT_ONE_PHASE;
     }

@@ -87,6 +87,11 @@ public final class XaOutcomeTable {
             return shards;
         }
 
+        /** Whether the outcome must be kept until other shards have confirmed it. */
+        boolean isPinned() {
+            return shards != 0;
+        }
+
         /** Whether this is the unjournaled outcome of the branch that began early with this part. */
         boolean isVolatileOf(XaBranch.XaBranchPart part) {
             return part.equals(firstPart);
@@ -134,7 +139,7 @@ public final class XaOutcomeTable {
 
     private void put(XaOutcomeEntry entry) {
         remove(entry.xid);
-        (entry.isHeuristic() ? heuristic : entry.shards == 0 ? ordinary : pinned).put(entry.xid, entry);
+        (entry.isHeuristic() ? heuristic : entry.isPinned() ? pinned : ordinary).put(entry.xid, entry);
         if (entry.position != NOWHERE) {
             recorded.add(entry);
         }
