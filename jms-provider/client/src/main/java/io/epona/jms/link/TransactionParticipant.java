@@ -25,6 +25,9 @@ import jakarta.jms.JMSException;
  * Any thread; blocking methods wait through a reconnect.
  */
 public final class TransactionParticipant {
+    private static final ErrorCodeAndText LOST_WORK = new ErrorCodeAndText(
+            ErrorCode.WRONG_SHARD, "a shard was removed before this session had settled its work there");
+
     private final SessionLink link;
     private final SessionLock lock;
     private final SessionXaBranches.Owner session;
@@ -91,6 +94,16 @@ public final class TransactionParticipant {
     /** Why the current transaction can no longer commit; usually null. Lock held. */
     public ErrorCodeAndText rollbackCause() {
         return transaction.rollbackCause();
+    }
+
+    /** Why the current work cannot commit once this shard is removed. Lock held. */
+    public ErrorCodeAndText removalCause() {
+        return isRollbackOnly() ? rollbackCause() : LOST_WORK;
+    }
+
+    /** See {@link LocalTransactionState#markRollbackOnly}. Lock held. */
+    public void markRollbackOnly(ErrorCodeAndText cause) {
+        transaction.markRollbackOnly(cause);
     }
 
     /** See {@link LocalTransactionState#hasRejectedCommit}. Lock held. */

@@ -27,6 +27,11 @@ public final class TimedOutDeliveries {
         }
     }
 
+    /** Takes over the cause from the session's part on a shard that was removed. */
+    public void setCause(ErrorCodeAndText inherited) {
+        cause = inherited;
+    }
+
     /** Why the current work cannot be committed or acknowledged as a whole; null if nothing has timed out. */
     public ErrorCodeAndText cause() {
         return cause;

@@ -68,6 +68,11 @@ public final class LocalTransactionState {
         }
     }
 
+    /** Fails the current work, local or XA, because it has lost its part on another shard. */
+    public void markRollbackOnly(ErrorCodeAndText cause) {
+        consumers.timedOut().setCause(cause);
+    }
+
     /** Whether an outage has made the current transaction rollback-only. */
     public boolean hasFailedInOutage() {
         return rollbackCause != null;

@@ -165,7 +165,8 @@ public final class CommitCoordinator {
             moveTo(CommitOutcome.RUNNING);
             return decide(undecided.branch());
         } else if (outcome instanceof CommitOutcome.Unknown unknown) {
-            throw unknown.cause().toException();
+            moveTo(shards.isTransacted() ? new CommitOutcome.Forgotten(unknown.cause()) : CommitOutcome.NONE);
+            return unknown.cause().toException();
         }
         shards.link().await(() -> outcome != CommitOutcome.RUNNING, SessionLink.Wait.unlimited("commit"));
         return null;
@@ -198,7 +199,9 @@ public final class CommitCoordinator {
                 working = working();
             }
         } catch (JMSException e) {
-            if (shards.count() == 1 && !shards.link().isOverdue()) {
+            if (shards.count() == 1
+                    && !shards.link().isOverdue()
+                    && working.stream().noneMatch(shards::isRemoved)) {
                 throw e;
             }
             // The session can go on with the other shards or after the outage, but not with this transaction.
@@ -291,19 +294,17 @@ public final class CommitCoordinator {
         return failure;
     }
 
-    /**
-     * Notes that a shard was removed. Lock held.
-     *
-     * @return whether all work on it was settled
-     */
-    boolean onRemoved(ClientSession session) {
+    /** Gives up the commit that awaits a shard which was removed. Lock held. */
+    void onRemoved(ClientSession session) {
+        CommitOutcome unknown = new CommitOutcome.Unknown(new ErrorCodeAndText(
+                ErrorCode.OUTCOME_UNKNOWN,
+                "outcome of the commit is unknown: shard was removed: shard=" + session.shard()));
         if (outcome instanceof CommitOutcome.Pending pending && pending.session() == session) {
-            moveTo(new CommitOutcome.Unknown(new ErrorCodeAndText(
-                    ErrorCode.OUTCOME_UNKNOWN,
-                    "outcome of the commit is unknown: shard was removed: shard=" + session.shard())));
+            moveTo(unknown);
+        } else if (outcome instanceof CommitOutcome.Undecided undecided) {
+            moveTo(unknown);
+            undecided.branch().forget(true);
         }
-        return !(outcome instanceof CommitOutcome.Undecided || outcome instanceof CommitOutcome.Unknown)
-                && !session.transactions().hasWork();
     }
 
     /** Leaves an undecided transaction to the shards, because the session is closed. */

@@ -25,7 +25,7 @@ sealed interface CommitOutcome {
     /** The broker has forgotten the outcome. A repeated commit says so again, until there is new work or a rollback. */
     record Forgotten(ErrorCodeAndText cause) implements CommitOutcome {}
 
-    /** The shard was removed before it responded. Every further call says so. */
+    /** The shard was removed before it responded. The next call says so, and it then counts as forgotten. */
     record Unknown(ErrorCodeAndText cause) implements CommitOutcome {}
 
     /** Whether another commit may begin. */
@@ -42,8 +42,8 @@ sealed interface CommitOutcome {
         } else if (next instanceof Undecided) {
             return this instanceof Running;
         } else if (next instanceof Unknown) {
-            return this instanceof Pending;
+            return this instanceof Pending || this instanceof Undecided;
         }
-        return !(this instanceof Unknown);
+        return true;
     }
 }

@@ -251,18 +251,14 @@ public final class ShardedConnection {
         if (!followAddresses(map) || !replaceLinks(map)) {
             return;
         }
-        boolean hasLostWork = false;
         for (ShardedSession session : sessions.toArray(new ShardedSession[0])) {
-            hasLostWork |= !session.apply(() -> topology);
+            session.apply(() -> topology);
         }
         for (Link link : links) {
             if (!former.contains(link)) {
                 link.firstAttempt.begin(link.connection.loop(), map.id(), link.shard);
                 link.connection.connectInBackground(clientId);
             }
-        }
-        if (hasLostWork) {
-            fail(ShardedSession.LOST_WORK);
         }
         for (Link link : former) {
             if (!links.contains(link)) {

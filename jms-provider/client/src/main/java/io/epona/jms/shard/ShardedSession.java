@@ -23,9 +23,6 @@ import java.util.function.Supplier;
 
 /** The protocol side of a JMS session, across all shards. Any thread; blocking methods are marked, and take the session lock themselves. */
 public final class ShardedSession {
-    static final ErrorCodeAndText LOST_WORK = new ErrorCodeAndText(
-            ErrorCode.WRONG_SHARD, "a shard was removed before this connection had settled its work there");
-
     private final SessionShards shards;
     private final SessionLock lock;
     private final SendRouter router;
@@ -58,27 +55,25 @@ public final class ShardedSession {
     }
 
     /**
-     * Follows the connection's topology, which is read under the lock so that no older one replaces a newer.
-     *
-     * @return false if a shard is gone on which the session has unsettled work; the session has then failed
+     * Follows the connection's topology, which is read under the lock so that no older one replaces a newer. Work
+     * that is unsettled on a removed shard fails its transaction, and nothing else.
      */
-    boolean apply(Supplier<Topology> topology) {
+    void apply(Supplier<Topology> topology) {
         lock.lock();
         try {
             List<ClientSession> removed = shards.apply(topology.get());
             lock.signalResponse();
-            boolean isSettled = true;
             for (ClientSession session : removed) {
-                isSettled &= transactions.onRemoved(session);
+                transactions.onRemoved(session);
+                if (session.transactions().hasWork()) {
+                    // Before the lock is released, or a commit could go on without the removed shard's part.
+                    ErrorCodeAndText cause = session.transactions().removalCause();
+                    shards.first().transactions().markRollbackOnly(cause);
+                    branches.onLostWork(cause);
+                }
                 session.link().setRemoved(session.shard());
             }
             consumers.follow();
-            if (!isSettled) {
-                branches.onLostWork();
-                // Before the lock is released, or a commit could go on without the removed shard's part.
-                shards.opened().forEach(session -> session.link().fail(LOST_WORK));
-            }
-            return isSettled;
         } finally {
             lock.unlock();
         }

@@ -3,6 +3,7 @@ package io.epona.jms.shard;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.BranchPlacements;
@@ -194,9 +195,9 @@ public final class XaCoordinator {
     }
 
     /** A shard was removed with messages that the session has received. Lock held. */
-    void onLostWork() {
+    void onLostWork(ErrorCodeAndText cause) {
         if (isAssociated()) {
-            association.current().markRollbackOnly(ShardedSession.LOST_WORK.text());
+            association.current().markRollbackOnly(cause.text());
         }
     }
 

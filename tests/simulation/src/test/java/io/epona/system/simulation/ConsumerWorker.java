@@ -176,7 +176,7 @@ final class ConsumerWorker implements Worker {
         mayHang = false;
         isHanging = true;
         onRequeue();
-        workload.observer.onConsumerHangs(mode.toString());
+        workload.observer.count("consumer hangs", mode.toString());
         Coroutine.delay(workload.beginHang());
         try {
             Scenario scenario = workload.scenario;

@@ -44,7 +44,6 @@ final class Observer {
     private final Scenario scenario;
     private Consumer<String> trace;
     private Set<String> occurred;
-    private boolean hasConsumerHung;
 
     /** @param occurred collects the kinds of faults and outcomes */
     Observer(VirtualScheduler scheduler, Scenario scenario, Consumer<String> trace, Set<String> occurred) {
@@ -95,23 +94,10 @@ final class Observer {
         } else if (!EXPLICABLE.contains(code)
                 && !(code == ErrorCode.WRONG_SHARD && scenario.has(Feature.SHARD_MOVES))) {
             fail("unexpected exception: call=" + call + " " + e.getMessage(), e);
-        } else if (scenario.isHealthy()
-                && (isUnknown || !mayBeRejected)
-                && !hasMissedFence(e)
-                && !hasHungThroughDrain(e)) {
+        } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected) && !hasMissedFence(e)) {
             fail("call failed without a fault: call=" + call + " " + e.getMessage(), e);
         }
         return isUnknown ? Outcome.UNKNOWN : Outcome.REJECTED;
-    }
-
-    void onConsumerHangs(String mode) {
-        hasConsumerHung = true;
-        count("consumer hangs", mode);
-    }
-
-    /** The acknowledgement timeout lets a drain finish while a hung consumer has unsettled work there, which fails its connection. */
-    private boolean hasHungThroughDrain(JMSException e) {
-        return hasConsumerHung && e.getMessage().contains("a shard was removed before this connection had settled");
     }
 
     static boolean isRecall(JMSException e) {
@@ -125,7 +111,7 @@ final class Observer {
     private boolean hasMissedFence(JMSException e) {
         ErrorCode code = codeOf(e);
         boolean isRolledBack =
-                code == ErrorCode.TRANSACTION_ROLLED_BACK && e.getMessage().contains(KEY_MOVED);
+                code == ErrorCode.TRANSACTION_ROLLED_BACK && hasMissedFence(e.getMessage());
         boolean isResponsePending =
                 code == ErrorCode.OUTCOME_UNKNOWN && e.getMessage().contains("shard was removed");
         return (code == ErrorCode.WRONG_SHARD || isRolledBack || isResponsePending) && mayMissFence();
@@ -133,7 +119,7 @@ final class Observer {
 
     /** Like the above, for the reason of an XA branch's rollback. */
     boolean hasMissedFence(String rollbackReason) {
-        return rollbackReason.contains(KEY_MOVED) && mayMissFence();
+        return (rollbackReason.contains(KEY_MOVED) || rollbackReason.contains("a shard was removed")) && mayMissFence();
     }
 
     private boolean mayMissFence() {

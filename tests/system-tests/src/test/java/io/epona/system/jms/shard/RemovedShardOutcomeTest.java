@@ -1,6 +1,7 @@
 package io.epona.system.jms.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.demo.ConditionPoller;
@@ -81,6 +82,9 @@ class RemovedShardOutcomeTest extends ShardedJmsTest {
 
         commit.run();
         commit.run();
+
+        send(session, ORDERS, null, "next");
+        session.commit();
     }
 
     @ParameterizedTest
@@ -124,7 +128,9 @@ class RemovedShardOutcomeTest extends ShardedJmsTest {
         assertEquals(List.of("overdue"), receive(connect(uri(0)).createSession().createConsumer(ORDERS), 1));
 
         admin.shards().drain(2, MoveOptions.DEFAULT);
-        failure.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+        // Shard 0 sends the map before this confirmation.
+        send(session, new EponaQueue("other"), null, "m");
+        assertFalse(failure.isDone());
 
         acknowledged.acknowledge();
         assertFails(ErrorCode.ACK_TIMED_OUT, "not acknowledged", overdue::acknowledge);

@@ -1,6 +1,7 @@
 package io.epona.system.jms.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -213,8 +214,14 @@ class ShardMoveTest extends ShardedJmsTest {
 
             admin.shards().drain(2, MoveOptions.DEFAULT);
 
-            failure.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
-            assertFails(ErrorCode.WRONG_SHARD, "a shard was removed", session::commit);
+            // Shard 0 sends the map before this confirmation.
+            send(connection.createSession(), ORDERS, null, "other session");
+
+            assertFails(ErrorCode.TRANSACTION_ROLLED_BACK, "a shard was removed", session::commit);
+            send(session, ORDERS, null, "next");
+            session.commit();
+            assertEquals(List.of("other session", "next"), receive(early.createConsumer(ORDERS), 2));
+            assertFalse(failure.isDone());
         }
     }
 
