@@ -333,7 +333,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         session.xa().checkBranchNotEnded();
         InboundDelivery delivery = consumer.peek();
         while (delivery != null) {
-            if (!isExpired(delivery)) {
+            if (!session.isExpired(delivery)) {
                 if (peeked == null || peeked.delivery() != delivery) {
                     peeked = new Received(session.peek(consumer.source(), delivery), consumer.source(), delivery);
                 }
@@ -356,7 +356,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private InboundDelivery takeUnexpired(boolean mayFetch) throws JMSException {
         session.xa().checkBranchNotEnded();
         InboundDelivery delivery = session.xa().mayDeliver() ? consumer.next(mayFetch) : null;
-        while (delivery != null && isExpired(delivery)) {
+        while (delivery != null && session.isExpired(delivery)) {
             consumer.source().expire(delivery);
             delivery = consumer.next(mayFetch);
         }
@@ -369,11 +369,6 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         return known != null && known.delivery() == delivery
                 ? known.message()
                 : session.decode(consumer.source(), delivery);
-    }
-
-    static boolean isExpired(InboundDelivery delivery) {
-        long expirationMs = delivery.expirationMs();
-        return expirationMs != 0 && expirationMs <= WallClock.nowMs();
     }
 
     @Override

@@ -463,4 +463,9 @@ final class JmsSessionState {
             lock.unlock();
         }
     }
+
+    boolean isExpired(InboundDelivery delivery) {
+        long expirationMs = delivery.expirationMs();
+        return expirationMs != 0 && expirationMs <= lock.epochMs();
+    }
 }

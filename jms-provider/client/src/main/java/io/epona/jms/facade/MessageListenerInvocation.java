@@ -77,7 +77,7 @@ final class MessageListenerInvocation implements ListenerInvocation {
         InboundDelivery delivery = first;
         while (call(delivery) && !scope.hasFailed()) {
             delivery = rest.peek();
-            if (delivery == null || EponaConsumer.isExpired(delivery) || !rest.claim()) {
+            if (delivery == null || session.isExpired(delivery) || !rest.claim()) {
                 return;
             }
             // The next call must not see an interrupt that the application has left.

@@ -133,7 +133,7 @@ final class ServerSessionRunner {
     /** Returns null if the message has expired or cannot be decoded. */
     private EponaMessage decode(ShardConsumer load, InboundDelivery delivery) {
         try {
-            if (!EponaConsumer.isExpired(delivery)) {
+            if (!session.isExpired(delivery)) {
                 return session.decode(load, delivery);
             }
             load.expire(delivery);

@@ -46,4 +46,7 @@ public interface ClientPlatform {
 
     /** The source of ids that must be unique and unpredictable, and of jitter. */
     RandomGenerator newRandom();
+
+    /** The time of day, for timestamps and expirations. */
+    long epochMs();
 }

@@ -16,6 +16,7 @@ import java.util.function.LongSupplier;
 public final class SessionLock {
     private final ClientLoop loop;
     private final FailureScope scope;
+    private final ClientPlatform platform;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition response;
     private final Condition arrival;
@@ -44,6 +45,7 @@ public final class SessionLock {
     public SessionLock(ClientLoop loop, FailureScope scope, ClientPlatform platform) {
         this.scope = scope;
         this.loop = loop;
+        this.platform = platform;
         response = platform.newCondition(lock);
         arrival = platform.newCondition(lock);
     }
@@ -51,6 +53,11 @@ public final class SessionLock {
     /** The time of the clock that all waits use. Any thread. */
     public long nowNs() {
         return loop.nowNs();
+    }
+
+    /** See {@link ClientPlatform#epochMs}. Any thread. */
+    public long epochMs() {
+        return platform.epochMs();
     }
 
     /** Takes an exception that may have left the guarded state half changed, if possible before the lock is released. Any thread. */

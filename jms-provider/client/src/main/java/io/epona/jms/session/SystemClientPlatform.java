@@ -56,4 +56,9 @@ final class SystemClientPlatform implements ClientPlatform {
     public RandomGenerator newRandom() {
         return new SecureRandom();
     }
+
+    @Override
+    public long epochMs() {
+        return WallClock.nowMs();
+    }
 }

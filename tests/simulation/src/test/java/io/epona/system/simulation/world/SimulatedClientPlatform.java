@@ -71,6 +71,11 @@ public final class SimulatedClientPlatform implements ClientPlatform {
         return new SplittableRandom(scheduler.random().nextLong());
     }
 
+    @Override
+    public long epochMs() {
+        return scheduler.nowMs();
+    }
+
     private static final class CoroutineFuture extends CompletableFuture<Void> {
         @Override
         public Void get() throws InterruptedException, ExecutionException {

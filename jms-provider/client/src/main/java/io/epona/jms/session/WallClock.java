@@ -1,4 +1,4 @@
-package io.epona.jms.facade;
+package io.epona.jms.session;
 
 /** The time of day, for timestamps and expirations. */
 final class WallClock {
