@@ -130,6 +130,7 @@
             <validValue name="ALL">2</validValue>
             <validValue name="SCHEDULES">3</validValue>
             <validValue name="DUPLICATE_IDS">4</validValue>
+            <validValue name="REMAINING_KEYS" sinceVersion="28">6</validValue>
         </enum>
         <enum name="BatchOutcome" encodingType="uint8">
             <validValue name="PENDING">0</validValue>

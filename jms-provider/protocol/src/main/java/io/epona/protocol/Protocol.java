@@ -120,6 +120,9 @@ public final class Protocol {
     /** The first version with {@code StartFetch}. */
     public static final int START_FETCH_VERSION = 28;
 
+    /** The first version in which a move's source reports its remaining keys, and the work that would stall consumers. */
+    public static final int REMAINING_KEYS_VERSION = 28;
+
     /** The first version in which an imported message can name its subscriptions, and bypass routes. */
     public static final int IMPORT_TARGETS_VERSION = 28;
 

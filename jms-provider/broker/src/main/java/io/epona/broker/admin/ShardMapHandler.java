@@ -72,6 +72,9 @@ public final class ShardMapHandler {
         if (!map.equals(shards.map())) {
             ShardTask task = shards.task().get();
             adopt(request, shard, map, task == null || task.isEndedBy(shards.map(), map) ? null : task);
+        } else if (map.moving() == null && map.equals(shards.durableMap())) {
+            // Every move begins with such a repetition, and then looks for open transactions.
+            connections.flushClients();
         }
         request.doneWhenDurable();
     }

@@ -17,6 +17,9 @@ import io.epona.broker.admin.handover.BatchStore;
 import io.epona.broker.admin.handover.HandoverProgress;
 import io.epona.broker.admin.handover.HandoverSource;
 import io.epona.broker.admin.handover.HandoverTarget;
+import io.epona.broker.admin.handover.HoldRelease;
+import io.epona.broker.admin.handover.HoldSurvey;
+import io.epona.broker.admin.handover.OpenWork;
 import io.epona.broker.admin.handover.ScheduleHandover;
 import io.epona.broker.admin.metrics.MetricsHistoryReport;
 import io.epona.broker.admin.metrics.MetricsHistorySampler;
@@ -33,6 +36,7 @@ import io.epona.broker.core.inbound.LargeSendReceiver;
 import io.epona.broker.core.inbound.XaRequestDecoder;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
+import io.epona.broker.destination.delivery.ArrivingKeyHold;
 import io.epona.broker.destination.delivery.BacklogIndexUpdater;
 import io.epona.broker.destination.delivery.DeadLetterMover;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
@@ -174,7 +178,8 @@ final class CoreComponents {
         DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters =
                 new DeadLetterMover(journal, effects, destinations, router, removal, throttle, statistics, reader);
-        ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects);
+        ArrivingKeyHold hold = new ArrivingKeyHold(state.shards(), reader, clock);
+        ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects, hold);
         RedeliveryHandler redelivery =
                 new RedeliveryHandler(deadLetters, policies, expiry, removal, effects, clock, loop);
         this.deliveries = new DeliveryScheduler(
@@ -424,13 +429,19 @@ final class CoreComponents {
                 deliveries,
                 catchUp,
                 scheduleHandover(),
-                new DeliveryRecall(connections, frames, loop),
+                new DeliveryRecall(connections, deliveries, frames, loop),
+                new HoldSurvey(state.shards(), openWork(), deliveries, catchUp, loop),
                 loop,
                 settings.wholeFrameLimit());
     }
 
+    private OpenWork openWork() {
+        SendKeyReader keys = new SendKeyReader(destinations, router.parser());
+        return new OpenWork(destinations, shardConnections(), state.branches(), keys);
+    }
+
     private HandoverProgress handoverProgress() {
-        return new HandoverProgress(handover, state.shards(), shardConnections(), state.branches(), loop);
+        return new HandoverProgress(handover, openWork(), state.shards(), shardConnections(), state.branches(), loop);
     }
 
     private HandoverTarget handoverTarget() {
@@ -443,7 +454,9 @@ final class CoreComponents {
                 router,
                 flow.throttle().heap(),
                 catchUp);
-        return new HandoverTarget(destinations, effects, state.bodies(), flow.throttle(), store, scheduleHandover());
+        HoldRelease release = new HoldRelease(state.shards(), openWork(), deliveries);
+        return new HandoverTarget(
+                destinations, effects, state.bodies(), flow.throttle(), store, release, scheduleHandover());
     }
 
     private ScheduleHandover scheduleHandover() {

@@ -327,10 +327,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         deliveries.poll(consumer, onDone);
     }
 
-    void recallPrefetched(long deliveryId) {
-        consumer.prefetched().recall(deliveryId, deliveries.nowMs());
-    }
-
     void revokeCredit() {
         consumer.clearCredit();
     }
@@ -559,6 +555,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         updatePrefetchLimit(socket);
         for (int i = 0; i < count; i++) {
             QueuedMessageReader message = deliveries.readForDelivery(chunk, from + i, isHistory(chunk, from + i));
+            if (deliveries.extendExpiration(chunk, from + i)) {
+                encoding.disableCache();
+            }
             if (!connection.supportsCompression()) {
                 consumer.chargeBytes(message.decompress());
             }

@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
@@ -19,6 +20,7 @@ public final class DeliveryRecall {
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ConnectionRegistry connections;
+    private final DeliveryScheduler deliveries;
     private final BrokerFrameEncoder frames;
     private final BrokerEventLoop loop;
     /** By queue number. */
@@ -26,7 +28,12 @@ public final class DeliveryRecall {
 
     private record Blocker(long messageNumber, long sinceNs) {}
 
-    public DeliveryRecall(ConnectionRegistry connections, BrokerFrameEncoder frames, BrokerEventLoop loop) {
+    public DeliveryRecall(
+            ConnectionRegistry connections,
+            DeliveryScheduler deliveries,
+            BrokerFrameEncoder frames,
+            BrokerEventLoop loop) {
+        this.deliveries = deliveries;
         this.connections = connections;
         this.frames = frames;
         this.loop = loop;
@@ -55,7 +62,7 @@ public final class DeliveryRecall {
             for (BrokerConsumer consumer : connection.consumers().all()) {
                 if (consumer.queue() == queue && consumer.unacknowledgedCount() > 0 && consumer.isWritable()) {
                     long deliveryId = consumer.queueConsumer().deliveryIdOf(messageNumber);
-                    consumer.recallPrefetched(deliveryId);
+                    deliveries.recallForMove(consumer.queueConsumer(), deliveryId);
                     frames.recallBatch(
                             connection.clientSocket(),
                             consumer.number(),

@@ -2,12 +2,17 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -51,6 +56,16 @@ public final class ShardConnections {
         }
     }
 
+    /** Repeats the map. A client's confirmation brings along the transacted sends that it has buffered. */
+    public void flushClients() {
+        for (BrokerConnection connection : List.copyOf(connections.from(0))) {
+            ShardAccess access = connection.authorizer().shards();
+            if (access.isRouting() && !access.isBehind()) {
+                connection.write(socket -> frames.shardMapChanged(socket, shards.shard(), shards.durableMap()));
+            }
+        }
+    }
+
     /** Sends a message to another shard, through the next client that routes, since the last one may be unable to reach that shard. */
     public void relay(BranchResolution resolution) {
         Stream.concat(connections.from(lastRelay + 1).stream(), connections.from(0).stream())
@@ -89,6 +104,43 @@ public final class ShardConnections {
         });
     }
 
+    /**
+     * A consumer as a move sees it.
+     *
+     * @param isOpen false if it only has messages left to settle
+     * @param connection describes its connection
+     */
+    public record Receiver(
+            QueueConsumer consumer, long producerId, boolean isOpen, boolean isRouting, String connection) {}
+
+    /** The consumers of the queues that match. */
+    public Map<MessageQueue, List<Receiver>> receivers(Predicate<MessageQueue> isMeant) {
+        Map<MessageQueue, List<Receiver>> byQueue = new LinkedHashMap<>();
+        for (BrokerConnection connection : connections.from(0)) {
+            for (BrokerConsumer consumer : connection.consumers().all()) {
+                if (isMeant.test(consumer.queue())) {
+                    byQueue.computeIfAbsent(consumer.queue(), queue -> new ArrayList<>())
+                            .add(new Receiver(
+                                    consumer.queueConsumer(),
+                                    consumer.session().producerId(),
+                                    !consumer.isClosed() && !consumer.isLoaded(),
+                                    connection.authorizer().shards().isRouting(),
+                                    nameOf(connection)));
+                }
+            }
+        }
+        return byQueue;
+    }
+
+    /** Visits the sessions whose open transaction has sent anything, each with a description of its connection. */
+    public void forEachSending(BiConsumer<BrokerSession, String> visitor) {
+        for (BrokerConnection connection : connections.from(0)) {
+            connection.sessions().stream()
+                    .filter(session -> session.transaction().sendCount() > 0)
+                    .forEach(session -> visitor.accept(session, nameOf(connection)));
+        }
+    }
+
     /** Describes the connections that own temporary destinations. */
     public List<String> withTemporaries() {
         return describe(connection -> !connection.temporaries().isEmpty());
@@ -97,7 +149,11 @@ public final class ShardConnections {
     private List<String> describe(Predicate<BrokerConnection> isMeant) {
         return connections.from(0).stream()
                 .filter(isMeant)
-                .map(connection -> "connection=" + connection.id() + " address=" + connection.address())
+                .map(ShardConnections::nameOf)
                 .toList();
+    }
+
+    private static String nameOf(BrokerConnection connection) {
+        return "connection=" + connection.id() + " address=" + connection.address();
     }
 }

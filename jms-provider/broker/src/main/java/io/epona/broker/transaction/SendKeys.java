@@ -1,15 +1,18 @@
 package io.epona.broker.transaction;
 
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.message.MessageGroupKey;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** The keys that a transaction sends to each destination. A message's key is its group or, if it has none, its session. */
 public final class SendKeys {
     /** Stands for every key of a destination. */
-    private static final long ALL = Long.MAX_VALUE;
+    private static final long ALL = MovingKeys.ANY_KEY;
 
     private final Map<String, LongHashSet> byQueue = new HashMap<>();
     private final Map<String, LongHashSet> byTopic = new HashMap<>();
@@ -46,6 +49,12 @@ public final class SendKeys {
     public boolean contains(SendDestination destination, long group, long producerId) {
         LongHashSet keys = (destination.isQueue() ? byQueue : byTopic).get(destination.nameText());
         return keys != null && (keys.contains(keyOf(group, producerId)) || keys.contains(ALL));
+    }
+
+    /** Visits the keys of each queue, or of each topic. Those of a branch whose sessions are not known are all keys. */
+    public void forEach(boolean ofQueues, BiConsumer<String, Set<Long>> visitor) {
+        (ofQueues ? byQueue : byTopic)
+                .forEach((name, keys) -> visitor.accept(name, keys.isEmpty() ? Set.of(ALL) : keys));
     }
 
     /** Whether both send one key to the same destination. */

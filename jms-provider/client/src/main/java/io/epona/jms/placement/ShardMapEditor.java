@@ -24,6 +24,7 @@ import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -36,6 +37,9 @@ final class ShardMapEditor {
     /** How long senders wait at the fence for a connection that does not confirm it. That one's sends are then rejected. */
     private static final long FENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** How long senders wait for a target that cannot take the duplicate ids, before the move backs off. */
+    private static final long CLOSED_NS = TimeUnit.SECONDS.toNanos(10);
+
     /** The advice in the error of a timeout. */
     static final String REPEAT = ", repeat the command to continue";
 
@@ -45,6 +49,7 @@ final class ShardMapEditor {
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_POLL_MS = 200;
     private static final long RACE_POLL_MS = 10;
+    private static final long FLUSH_MS = 20;
     private static final int REPORTED_BLOCKERS = 3;
 
     private final ShardFanOut shards;
@@ -57,6 +62,7 @@ final class ShardMapEditor {
     private boolean hasLostRace;
 
     private final ShardHandover handover;
+    private final MoveHolds holds;
 
     /** Describes what is being waited for; empty once there is nothing. */
     interface Blockers {
@@ -73,6 +79,7 @@ final class ShardMapEditor {
         this.link = shards.link();
         this.lock = link.lock();
         this.options = options;
+        this.holds = new MoveHolds(shards);
         this.handover = new ShardHandover(shards, lock::nowNs, options.progress());
     }
 
@@ -235,6 +242,7 @@ final class ShardMapEditor {
         if (rule.phase() != MovePhase.NONE) {
             checkSchedules(rule, rule.shards() & ~rule.finalShards());
             if (!options.isForced()) {
+                awaitOpenWork(rule);
                 // Their non-durable subscribers would miss what the targets accept.
                 await("connections have not reached all shards", this::behind);
             }
@@ -249,6 +257,16 @@ final class ShardMapEditor {
         }
         offer(next);
         return next;
+    }
+
+    /** Nothing is held yet, so this wait costs applications nothing. Work that begins during it does not prolong it. */
+    private void awaitOpenWork(ShardRule rule) throws JMSException {
+        // The shards have just asked their clients for the transacted sends that those have buffered.
+        pause(FLUSH_MS);
+        Set<String> open = Set.copyOf(holds.stalls(rule));
+        await(
+                "the move has not started, since it would stall consumers",
+                () -> holds.stalls(rule).stream().filter(open::contains).toList());
     }
 
     /** A schedule sends on its own shard, and leaves that only in the handover of a source. */
@@ -318,6 +336,7 @@ final class ShardMapEditor {
     private void handOver(ShardMap map) throws JMSException {
         boolean isClosed = map.moving().phase() == MovePhase.CLOSED;
         List<Integer> sources = ShardSets.list(map.moving().sources());
+        holds.survey(map);
         for (int number : sources) {
             AdminSession source = shards.on(number);
             if (isClosed) {
@@ -325,7 +344,7 @@ final class ShardMapEditor {
             } else if (options.isForced()) {
                 handover.step(map, source, HandoverScope.SCHEDULES, 0).forEach(options.progress());
             } else {
-                await(unfinished(source), () -> handOverSchedules(map, source));
+                awaitHandover(map, unfinished(source), () -> handOverSchedules(map, source));
             }
         }
         if (!isClosed && !options.isForced()) {
@@ -333,6 +352,34 @@ final class ShardMapEditor {
                 awaitDrained(map, shards.on(number));
             }
         }
+    }
+
+    /** Like {@link #await}, while applications wait too: an assigned move releases what it can, and a closed one has a deadline. */
+    private void awaitHandover(ShardMap map, String what, Blockers blockers) throws JMSException {
+        long startNs = lock.nowNs();
+        await(what, () -> {
+            List<String> lines = blockers.find();
+            if (lines.isEmpty()) {
+                return lines;
+            } else if (map.moving().phase() == MovePhase.ASSIGNED) {
+                holds.survey(map);
+            } else if (lock.nowNs() - startNs >= CLOSED_NS && !lines.get(0).startsWith(ShardHandover.IN_PROGRESS)) {
+                backOff(map, what + ": " + String.join("; ", lines));
+            }
+            return lines;
+        });
+    }
+
+    /** Cancels a closed move, which lets its senders go on, and throws. The move back of a cancel is not undone in turn. */
+    private void backOff(ShardMap map, String reason) throws JMSException {
+        if (first().task() instanceof ShardTask.Cancel) {
+            return;
+        }
+        ShardTask cancel = ShardTask.Cancel.of(map.moving());
+        ShardMap next = assign(map, cancel);
+        publish(next);
+        finishMove(next, cancel);
+        throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "move has backed off, since senders wait: " + reason);
     }
 
     /** Only the end of the hold may give a full target room. The schedules are postponed until then, and follow the move. */
@@ -349,7 +396,7 @@ final class ShardMapEditor {
     /** A target without the ids would accept a resend, so only a forced move goes on without them. */
     private void copyDuplicateIds(ShardMap map, AdminSession source) throws JMSException {
         MissingDefinitionCopier definitions = new MissingDefinitionCopier(shards, map.moving(), source, lock::nowNs);
-        await(unfinished(source), () -> {
+        awaitHandover(map, unfinished(source), () -> {
             List<String> lines = handover.step(map, source, HandoverScope.DUPLICATE_IDS, 0);
             if (options.isForced() && !lines.isEmpty() && !lines.get(0).startsWith(ShardHandover.IN_PROGRESS)) {
                 options.progress().accept("warning: shard " + source.shard() + " has not handed over " + lines.get(0));
@@ -366,7 +413,8 @@ final class ShardMapEditor {
     private void awaitDrained(ShardMap map, AdminSession source) throws JMSException {
         String what = "shard " + source.shard() + " has earlier messages";
         String closedAt = Long.toString(ShardState.read(source).lastMessage());
-        await(
+        awaitHandover(
+                map,
                 what,
                 () -> ShardState.backlog(source, closedAt).stream()
                         .filter(line -> line.startsWith("transaction") || line.endsWith(ShardBacklogRow.CATCHING_UP))
@@ -374,7 +422,8 @@ final class ShardMapEditor {
         copyDuplicateIds(map, source);
         long committedAt = ShardState.read(source).lastMessage();
         MissingDefinitionCopier definitions = new MissingDefinitionCopier(shards, map.moving(), source, lock::nowNs);
-        await(
+        awaitHandover(
+                map,
                 what,
                 () -> ShardHandover.isSupportedBy(source)
                         ? definitions.repair(handover.step(map, source, HandoverScope.MOVING_KEYS, committedAt))

@@ -8,6 +8,7 @@ import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.PutBacklogEncoder;
 import io.epona.protocol.wire.TakeBacklogEncoder;
 import java.util.List;
@@ -20,8 +21,9 @@ public final class HandoverRequests {
 
     /** Gives a source the receipt for its last fragment, and asks for the next. */
     public static AdminRequest<BacklogOffer> take(BacklogSelection selection, BacklogReceipt receipt) {
+        boolean isSurvey = selection.scope() == HandoverScope.REMAINING_KEYS;
         return new AdminRequest<>(
-                VERSION,
+                isSurvey ? MinVersion.of(Protocol.REMAINING_KEYS_VERSION) : VERSION,
                 ShardRouting.ADDRESSED,
                 BacklogOffer.class,
                 "take backlog",

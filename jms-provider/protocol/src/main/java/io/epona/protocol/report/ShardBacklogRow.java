@@ -18,6 +18,9 @@ public record ShardBacklogRow(String kind, String subject) implements Row {
      */
     public static final String HANDOVER = "handover";
 
+    /** With a rule's destinations, asks the report for the open work behind which their move would stall consumers. */
+    public static final String STALLS = "stalls=";
+
     /** Ends the subject of a backlog to which a catch-up or a seek is still adding history. */
     public static final String CATCHING_UP = " catchingUp=true";
 }

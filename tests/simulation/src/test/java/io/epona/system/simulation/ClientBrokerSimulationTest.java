@@ -99,6 +99,7 @@ class ClientBrokerSimulationTest {
             "shards without supervisors",
             "shard added",
             "slots moved",
+            "bystanders moved",
             "shard replaced",
             "shard readdressed",
             "shard drained",

@@ -180,8 +180,7 @@ final class ConsumerWorker implements Worker {
         Coroutine.delay(workload.beginHang());
         try {
             Scenario scenario = workload.scenario;
-            boolean isUndisturbed =
-                    scenario.isHealthy() && !scenario.has(Feature.SHARD_MOVES) && !scenario.has(Feature.SLOW_MACHINE);
+            boolean isUndisturbed = scenario.isHealthy() && !scenario.has(Feature.SLOW_MACHINE);
             if (!mode.isAutomatic() && session.commit() && isUndisturbed) {
                 workload.observer.fail("acknowledgement has succeeded after its timeout: worker=" + this, null);
             }

@@ -95,7 +95,9 @@ final class ShardOperator {
                 && switch (target) {
                     case SOLO -> true;
                     case COMPETED -> scenario.has(Feature.COMPETING_CONSUMERS);
-                    // The bystander of a healthy run sends there, and may not be fenced.
+                    case BLOCKING -> scenario.has(Feature.BLOCKING_QUEUE);
+                    // The bystander of a healthy run sends to these two, and may not be fenced.
+                    case REFUSING -> scenario.has(Feature.REFUSING_QUEUE) && !scenario.isHealthy();
                     case SINK ->
                         hasRoom && !scenario.isHealthy() && !mustBeWhole(target) && workload.random.nextInt(4) > 0;
                     case NEWS -> hasRoom && workload.uses(Feature.TOPIC, 2);
@@ -153,6 +155,15 @@ final class ShardOperator {
             movable.add(ParkedWork.DESTINATION);
         }
         changes = Coroutine.start(machine.process(), "shard operator", () -> {
+            MoveBystanders bystanders = new MoveBystanders(workload, machine);
+            if (scenario.isHealthy()) {
+                bystanders.start();
+                movable.add(MoveBystanders.DESTINATIONS);
+                List<Integer> targets = Scenario.oneOf(workload.random, List.of(List.of(1), List.of(0, 1)));
+                repeat(
+                        "bystanders moved",
+                        shards -> shards.move(MoveBystanders.DESTINATIONS, targets, false, options()));
+            }
             if (movesJobs()) {
                 moveJobs();
             }
@@ -180,6 +191,9 @@ final class ShardOperator {
                         shards.drain(THIRD, options());
                     }
                 });
+            }
+            if (scenario.isHealthy()) {
+                bystanders.check();
             }
         });
     }
@@ -214,8 +228,13 @@ final class ShardOperator {
             }
         });
         repeat("drain ended without its command", shards -> {
+            long startNs = workload.scheduler.nowNs();
             while (shards.addresses().containsKey(THIRD)) {
-                if (!isSupervised) {
+                if (scenario.faults().contains(Fault.FULL_DISK)
+                        && workload.scheduler.nowNs() - startNs > RESOLUTION_NS) {
+                    // The drain may have backed off from a target that could not take the duplicate ids.
+                    shards.drain(THIRD, options());
+                } else if (!isSupervised) {
                     shards.resume(options());
                 }
                 Coroutine.delay(VirtualScheduler.ms(500));

@@ -83,6 +83,14 @@ final class SimulatedShards implements AutoCloseable {
         });
     }
 
+    /** Connects to one shard alone. Call it in a script. */
+    EponaAdmin adminOf(int shard) throws JMSException {
+        return SimulatedAdmins.connect(
+                scenario.uri(shard, "&shardRouting=0"),
+                scenario.accounts().credentials(Login.OPERATOR),
+                machine.newPlatform());
+    }
+
     /** Returns a started connection. Call it in a script. */
     XAConnection connect() throws JMSException {
         XAConnection connection = scenario.accounts()

@@ -41,18 +41,20 @@ class SplitBatchSimulationTest {
     private final List<String> batch = new ArrayList<>();
     private final List<String> settled = new ArrayList<>();
     private final List<String> failures = new ArrayList<>();
+    private Session sender;
 
     @AfterEach
     void close() {
         shards.close();
     }
 
+    /** All texts have one key, since they come from one session. */
     private void send(String group, List<String> texts) throws JMSException {
-        Session session = shards.connect().createSession();
+        sender = sender == null ? shards.connect().createSession() : sender;
         for (String text : texts) {
-            Message message = session.createTextMessage(text);
+            Message message = sender.createTextMessage(text);
             message.setStringProperty("JMSXGroupID", group);
-            session.createProducer(ORDERS).send(message);
+            sender.createProducer(ORDERS).send(message);
         }
     }
 

@@ -60,7 +60,8 @@ final class BacklogSearch {
         List<MessageQueue> queues = destinations
                 .queuesAndSubscriptions()
                 .filter(queue -> queue.messageCount() > 0)
-                .sorted(Comparator.comparingInt(MessageQueue::number))
+                // A short queue is released sooner if it need not wait for a long one.
+                .sorted(Comparator.comparingLong(MessageQueue::messageCount).thenComparingInt(MessageQueue::number))
                 .toList();
         for (MessageQueue queue : queues) {
             for (int target : ShardSets.list(targetsOf(queue.fullName(), map, rule))) {

@@ -114,8 +114,13 @@ public final class BatchStore {
                 checkLastValue(queue, destination, message);
             }
         }
+        // The hold spares a queue with consumers from eviction. Unless partitions merge, it only gets its own backlog.
+        boolean isSpared =
+                !batch.isDraining() && queue.consumerCount() > 0 && Integer.bitCount(rule.initialShards()) == 1;
         for (Map.Entry<String, LongSummaryStatistics> each : sizes.entrySet()) {
-            checkLimits(queue, each.getKey(), each.getValue());
+            if (!isSpared) {
+                checkLimits(queue, each.getKey(), each.getValue());
+            }
         }
         return queue;
     }

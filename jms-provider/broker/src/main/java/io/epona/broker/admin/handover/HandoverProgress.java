@@ -28,6 +28,7 @@ public final class HandoverProgress {
     private static final int MAX_DESCRIBED = 5;
 
     private final HandoverSource source;
+    private final OpenWork work;
     private final ShardMembership shards;
     private final ShardConnections connections;
     private final XaBranchStore branches;
@@ -35,19 +36,32 @@ public final class HandoverProgress {
 
     public HandoverProgress(
             HandoverSource source,
+            OpenWork work,
             ShardMembership shards,
             ShardConnections connections,
             XaBranchStore branches,
             BrokerEventLoop loop) {
         this.source = source;
+        this.work = work;
         this.shards = shards;
         this.connections = connections;
         this.branches = branches;
         this.loop = loop;
     }
 
-    /** The rows for {@link ShardBacklogRow#HANDOVER}; none unless messages are being handed over. */
-    public List<ShardBacklogRow> rows() {
+    /**
+     * The rows for {@link ShardBacklogRow#HANDOVER} or {@link ShardBacklogRow#STALLS}.
+     *
+     * @throws IllegalArgumentException if the destinations are invalid
+     */
+    public List<ShardBacklogRow> rows(String about) {
+        return about.equals(ShardBacklogRow.HANDOVER)
+                ? searchRows()
+                : work.stalls(ShardRule.onFirstShard(about.substring(ShardBacklogRow.STALLS.length())));
+    }
+
+    /** There are none unless messages are being handed over. */
+    private List<ShardBacklogRow> searchRows() {
         BacklogSearch search = source.search();
         if (search == null
                 || shards.map() == null

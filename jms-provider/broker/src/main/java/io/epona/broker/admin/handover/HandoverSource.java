@@ -27,6 +27,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
+import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -34,6 +35,9 @@ import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Gives messages, schedules and duplicate ids away. It has at most one open batch, which stays locked, also through a restart, until a client brings the
@@ -56,6 +60,7 @@ public final class HandoverSource {
     private final ScheduleHandover schedules;
     private final DuplicateIdHandover duplicateIds;
     private final DeliveryRecall recall;
+    private final HoldSurvey survey;
     private final int fragmentLength;
     /** Null if no batch is open, or if its content was gone after a restart. */
     private LockedBatch locked;
@@ -64,6 +69,9 @@ public final class HandoverSource {
 
     private BacklogSearch search;
     private Refusal scheduleRefusal;
+
+    /** The version of the map for which the last search has ended. */
+    private long sweptVersion;
 
     /**
      * Locks the messages of a recovered batch.
@@ -79,6 +87,7 @@ public final class HandoverSource {
             SubscriptionCatchUpCoordinator catchUp,
             ScheduleHandover schedules,
             DeliveryRecall recall,
+            HoldSurvey survey,
             BrokerEventLoop loop,
             int frameLimit) {
         this.destinations = destinations;
@@ -90,6 +99,7 @@ public final class HandoverSource {
         this.catchUp = catchUp;
         this.schedules = schedules;
         this.recall = recall;
+        this.survey = survey;
         this.duplicateIds = new DuplicateIdHandover(destinations, effects);
         this.loop = loop;
         this.fragmentLength = Math.min(FRAGMENT_LENGTH, frameLimit / 2);
@@ -107,17 +117,37 @@ public final class HandoverSource {
         return queue == null ? null : new LockedMessages(batch, queue, deliveries, effects);
     }
 
-    /** Applies a target's receipt, and offers the next fragment of the open batch, or of a new one. */
+    /** Applies a target's receipt, and offers the next fragment of the open batch or of a new one; or reports the remaining keys. */
     public void take(AdminRequest request, BacklogSelection selection, BacklogReceipt receipt)
             throws RequestRejectedException {
         request.check(() -> request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER));
+        BacklogOffer offer = selection.scope() == HandoverScope.REMAINING_KEYS
+                ? request.get(() -> remainingKeys(selection))
+                : nextFragment(request, selection, receipt);
+        request.whenDurable(
+                () -> request.respond(socket -> HandoverResponseEncoder.taken(socket, request.number(), offer)));
+    }
+
+    private BacklogOffer remainingKeys(BacklogSelection selection) throws RequestRejectedException {
+        checkIsSource(selection);
+        long version = selection.mapVersion();
+        Predicate<MessageQueue> isSwept = queue -> sweptVersion == version;
+        if (search != null && search.mapVersion() == version) {
+            Set<MessageQueue> left =
+                    search.sweeps().stream().map(QueueSweep::queue).collect(Collectors.toSet());
+            isSwept = isSwept.or(queue -> !left.contains(queue));
+        }
+        byte[] content = survey.report(isSwept, fragmentLength);
+        return BacklogOffer.of(new BatchFragment(0, version, shards.shard(), 0, 0, 0, 0, content));
+    }
+
+    private BacklogOffer nextFragment(AdminRequest request, BacklogSelection selection, BacklogReceipt receipt)
+            throws RequestRejectedException {
         if (shards.outgoing().open() != null) {
             effects.require(Durability.FSYNC).run(() -> settle(request.authorizer(), receipt));
         }
         BacklogOffer otherwise = locked == null ? openNext(request, selection) : null;
-        BacklogOffer offer = locked == null ? otherwise : request.get(() -> read(request.authorizer(), receipt));
-        request.whenDurable(
-                () -> request.respond(socket -> HandoverResponseEncoder.taken(socket, request.number(), offer)));
+        return locked == null ? otherwise : request.get(() -> read(request.authorizer(), receipt));
     }
 
     private BacklogOffer read(ConnectionAuthorizer authorizer, BacklogReceipt receipt) {
@@ -210,6 +240,7 @@ public final class HandoverSource {
         if (!found.batch().isEmpty()) {
             open(selection, found.queue().number(), found.target(), found.batch());
         } else if (search.isComplete()) {
+            sweptVersion = search.mapVersion();
             recall.clear();
             search = null;
             return BacklogOffer.COMPLETE;
@@ -263,7 +294,7 @@ public final class HandoverSource {
                 switch (selection.scope()) {
                     case ALL -> !ShardSets.contains(map.shardsWithSlots(), shards.shard());
                     case SCHEDULES -> phase == MovePhase.NONE || phase == MovePhase.ASSIGNED;
-                    case DUPLICATE_IDS -> isLosingSlots && phase != MovePhase.FENCED;
+                    case DUPLICATE_IDS, REMAINING_KEYS -> isLosingSlots && phase != MovePhase.FENCED;
                     default -> isLosingSlots && phase == MovePhase.ASSIGNED;
                 };
         if (!isSource) {

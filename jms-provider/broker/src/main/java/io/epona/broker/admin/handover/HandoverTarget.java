@@ -38,6 +38,7 @@ public final class HandoverTarget {
     private final JournalEffectWriter effects;
     private final ProducerThrottle throttle;
     private final BatchStore store;
+    private final HoldRelease release;
     private final ScheduleHandover schedules;
     private final DuplicateIdHandover duplicateIds;
     private final Map<Integer, BatchAssembler> bySource = new HashMap<>();
@@ -48,23 +49,28 @@ public final class HandoverTarget {
             ExternalBodyStore bodies,
             ProducerThrottle throttle,
             BatchStore store,
+            HoldRelease release,
             ScheduleHandover schedules) {
         this.shards = destinations.shards();
         this.effects = effects;
         this.bodies = bodies;
         this.throttle = throttle;
         this.store = store;
+        this.release = release;
         this.schedules = schedules;
         this.duplicateIds = new DuplicateIdHandover(destinations, effects);
     }
 
     /**
-     * Takes a fragment. Without one, it says whether it would take a batch.
+     * Takes a fragment. Without one, it says whether it would take a batch, and any content is a source's remaining keys.
      *
      * @param expected how many messages the next move may bring; 0 if that is not known
      */
     public void put(AdminRequest request, long expected, BatchFragment fragment) throws RequestRejectedException {
         request.check(() -> request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER));
+        if (fragment.batch() == 0 && fragment.content().length > 0) {
+            request.check(() -> release.apply(fragment));
+        }
         BacklogReceipt receipt;
         WriteDurabilityScope scope = effects.require(Durability.FSYNC);
         try {
@@ -153,6 +159,7 @@ public final class HandoverTarget {
             MessageQueue queue = store.admit(authorizer, batch, fragment.mapVersion());
             if (assembler.isComplete()) {
                 store.store(fragment, assembler.finish(), queue);
+                release.onStored(queue);
             }
         }
         return assembler.isComplete();

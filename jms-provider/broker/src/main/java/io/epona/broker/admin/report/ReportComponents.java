@@ -24,7 +24,7 @@ import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardBacklogRow;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.agrona.concurrent.EpochClock;
 
 /** Wires the reports to the parts of the broker that they read. It is not used once the broker serves. */
@@ -132,7 +132,7 @@ public final class ReportComponents {
     }
 
     public void addShardReports(
-            ShardMapHandler maps, ShardConnections shardConnections, Supplier<List<ShardBacklogRow>> handover) {
+            ShardMapHandler maps, ShardConnections shardConnections, Function<String, List<ShardBacklogRow>> handover) {
         handler.with(
                 ReportType.SHARD,
                 new ShardReport(

@@ -25,7 +25,7 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /**
  * Reports what keeps a move from ending on this shard: the moving rule's open transactions, its subscriptions that are reading history,
@@ -40,7 +40,7 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     private final CronScheduleRegistry schedules;
     private final ShardConnections connections;
     private final SubscriptionCatchUpCoordinator catchUp;
-    private final Supplier<List<ShardBacklogRow>> handover;
+    private final Function<String, List<ShardBacklogRow>> handover;
 
     public ShardBacklogReport(
             DestinationRegistry destinations,
@@ -48,7 +48,7 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
             CronScheduleRegistry schedules,
             ShardConnections connections,
             SubscriptionCatchUpCoordinator catchUp,
-            Supplier<List<ShardBacklogRow>> handover) {
+            Function<String, List<ShardBacklogRow>> handover) {
         this.handover = handover;
         this.destinations = destinations;
         this.branches = branches;
@@ -68,8 +68,8 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
         if (about.matches(ShardBacklogRow.COORDINATOR + "\\d{1,2}")) {
             addCoordinatedBy(page, Integer.parseInt(about.substring(ShardBacklogRow.COORDINATOR.length())));
             return;
-        } else if (about.equals(ShardBacklogRow.HANDOVER)) {
-            handover.get().forEach(row -> add(page, row.kind(), row.subject()));
+        } else if (about.equals(ShardBacklogRow.HANDOVER) || about.startsWith(ShardBacklogRow.STALLS)) {
+            addHandover(page, about);
             return;
         } else if (!about.matches("\\d{0,18}")) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "not a message number: about=" + about);
@@ -103,6 +103,14 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
             if (map != null && destinations.shards().shard() != 0) {
                 connections.withTemporaries().forEach(connection -> add(page, "temporary", connection));
             }
+        }
+    }
+
+    private void addHandover(ReportPageBuilder<ShardBacklogRow> page, String about) throws RequestRejectedException {
+        try {
+            handover.apply(about).forEach(row -> add(page, row.kind(), row.subject()));
+        } catch (IllegalArgumentException e) {
+            throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, e.getMessage());
         }
     }
 

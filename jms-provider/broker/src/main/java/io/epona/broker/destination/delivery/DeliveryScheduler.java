@@ -9,11 +9,13 @@ import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueDispatchTurn;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueObserverView;
 import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.MessageStageLatencies;
+import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.Tracking;
 import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -102,7 +104,7 @@ public final class DeliveryScheduler {
         this.message = message;
         this.origins = origins;
         this.turn = new QueueDispatchTurn(message, origins::originOf);
-        this.hold = new ArrivingKeyHold(policies.shards(), message);
+        this.hold = expiry.hold();
         this.leaving = new LeavingKeyHold(policies.shards(), message, loop, this::schedule);
         this.rates = new DeliveryRateLimiter(policies, loop, this::schedule);
         this.recalls = new RecallSweeper(loop, clock, policies);
@@ -124,6 +126,10 @@ public final class DeliveryScheduler {
 
     public DeliveryRateLimiter rates() {
         return rates;
+    }
+
+    public ArrivingKeyHold hold() {
+        return hold;
     }
 
     public RedeliveryHandler redelivery() {
@@ -257,6 +263,7 @@ public final class DeliveryScheduler {
 
     /** Gives each scheduled queue one turn, and returns whether any needs another. */
     public boolean dispatch() {
+        hold.onDutyCycle();
         if (!journal.mayDeliver()) {
             return false;
         }
@@ -264,13 +271,14 @@ public final class DeliveryScheduler {
         long nowMs = clock.time();
         dispatchMs = nowMs;
         message.beginDispatch();
+        turn.spare(hold.spared());
         int sharers = scheduled.size();
         for (int turns = sharers; turns > 0; turns--) {
             if (turns > 1 && (sharers - turns) % CpuCachePrefetcher.LIMIT == 0) {
                 prefetch.beforeTurns(scheduled, Math.min(turns, CpuCachePrefetcher.LIMIT));
             }
             MessageQueue queue = scheduled.poll();
-            if (policies.isDeliveryPaused(queue.fullName())) {
+            if (policies.isDeliveryPaused(queue.fullName()) || hold.holdsAll(queue)) {
                 queue.setScheduled(false);
                 rates.endTurn(queue, 0, false);
                 endTurn(queue, Long.MAX_VALUE);
@@ -305,8 +313,30 @@ public final class DeliveryScheduler {
         leaving.begin(queue);
     }
 
+    /** Asks a consumer for its prefetched messages, unless its application has received those up to this delivery. */
+    public void recallForMove(QueueConsumer consumer, long deliveryId) {
+        if (mayRecall(consumer.queue())) {
+            consumer.prefetched().recall(deliveryId, clock.time());
+        }
+    }
+
+    /** Recalled messages count against a limit again, which must not evict them. */
+    private boolean mayRecall(MessageQueue queue) {
+        QueueName name = queue.fullName();
+        if (!queue.mayEvict() || hold.isLeaving(queue)) {
+            return true;
+        } else if (name.isWildcard()) {
+            return false;
+        }
+        DestinationLimits limits = policies.limits(name.destination(), name.isTopic());
+        return !limits.isForOldest()
+                || limits.maxAgeMs() == 0
+                        && (limits.maxMessages() == 0 || queue.messageCount() <= limits.maxMessages())
+                        && (limits.maxBytes() == 0 || queue.byteCount() <= limits.maxBytes());
+    }
+
     private DispatchStopReason runTurn(MessageQueue queue, long durablePosition, long nowMs, int sharers) {
-        QueueEntryFilter arriving = hold.filterFor(queue.fullName());
+        QueueEntryFilter arriving = hold.filterFor(queue);
         queue.restrict(arriving == null ? leaving.filterFor(queue) : arriving);
         expiry.begin(nowMs);
         statistics.trace().begin(queue, nowMs);
@@ -359,7 +389,7 @@ public final class DeliveryScheduler {
 
     /** Whether a message has expired and must not be delivered. */
     public boolean isExpired(QueueEntryChunk chunk, int index) {
-        return chunk.isExpired(index, clock.time());
+        return chunk.isExpired(index, clock.time()) && !hold.sparesFromExpiry(chunk, index);
     }
 
     public QueuedMessageReader reader() {
@@ -398,6 +428,15 @@ public final class DeliveryScheduler {
         return message;
     }
 
+    /** Postpones the expiration of the message that was just read for delivery, if a move has delayed it, and returns whether it has. */
+    public boolean extendExpiration(QueueEntryChunk chunk, int index) {
+        long extensionMs = hold.extensionMs(chunk, index);
+        if (extensionMs > 0) {
+            message.pointAt(copier.withExpiration(message.current(), chunk.expirationMs(index) + extensionMs));
+        }
+        return extensionMs > 0;
+    }
+
     /**
      * Reads a message for browsing, without delivering it. The result is valid until the next message is read.
      *
@@ -407,7 +446,7 @@ public final class DeliveryScheduler {
     public QueuedMessageReader readForBrowsing(QueueEntryChunk chunk, int index, MessageSelector selector) {
         long nowMs = clock.time();
         boolean isEarly = chunk.dueMs(index) > nowMs && chunk.deliveryCount(index) == 0;
-        if (isEarly || chunk.isExpired(index, nowMs)) {
+        if (isEarly || isExpired(chunk, index)) {
             return null;
         }
         if (!message.read(chunk, index)) {

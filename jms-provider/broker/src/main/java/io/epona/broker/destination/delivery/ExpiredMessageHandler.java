@@ -19,13 +19,21 @@ public final class ExpiredMessageHandler implements QueueEntryVisitor {
     private final DeadLetterMover deadLetters;
     private final MessageRemover removal;
     private final JournalEffectWriter effects;
+    private final ArrivingKeyHold hold;
     private final LongArrayList dropped = new LongArrayList();
     private long nowMs;
 
-    public ExpiredMessageHandler(DeadLetterMover deadLetters, MessageRemover removal, JournalEffectWriter effects) {
+    public ExpiredMessageHandler(
+            DeadLetterMover deadLetters, MessageRemover removal, JournalEffectWriter effects, ArrivingKeyHold hold) {
+        this.hold = hold;
         this.deadLetters = deadLetters;
         this.removal = removal;
         this.effects = effects;
+    }
+
+    /** Decides which expired messages a move spares. */
+    ArrivingKeyHold hold() {
+        return hold;
     }
 
     /** Starts a batch of messages from one queue. {@link #end} must follow. */

@@ -37,9 +37,7 @@ final class LeavingKeyHold {
     /** Begins or extends the hold of a queue, unless the move has ended. */
     void begin(MessageQueue queue) {
         ShardRule rule = shards.map() == null ? null : shards.map().moving();
-        if (rule == null
-                || !rule.concerns(
-                        queue.fullName().destination(), !queue.fullName().isTopic())) {
+        if (rule == null || !ArrivingKeyHold.concerns(rule, queue)) {
             return;
         }
         MovingKeys keys = new MovingKeys(rule, shards.shard(), reader);

@@ -21,6 +21,9 @@ public final class MessageDeadlineTimer {
     /** Retry interval for messages that a former consumer may still hold. */
     private static final long HOLDER_CHECK_MS = 20;
 
+    /** Retry interval for expired messages that a move spares. */
+    private static final long SPARED_CHECK_MS = 250;
+
     private static final long NO_TIMER = Long.MAX_VALUE;
 
     private final DeadlineHeap<QueueEntryChunk> deadlines;
@@ -31,6 +34,7 @@ public final class MessageDeadlineTimer {
     private final EpochClock clock;
     private BrokerEventLoop.Timer timer;
     private long timerMs = NO_TIMER;
+    private boolean hasSpared;
 
     public MessageDeadlineTimer(
             DeadlineHeap<QueueEntryChunk> deadlines,
@@ -59,14 +63,31 @@ public final class MessageDeadlineTimer {
             if (!queue.awaitedHolders().isEmpty()) {
                 QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
             } else {
-                expiry.begin(nowMs);
-                QueueEntryDeadlines.onDeadline(
-                        queue, chunk, nowMs, expiry, redelivery::deadLetterDeferred, redelivery::deadLetterRejected);
-                expiry.end(queue);
+                process(queue, chunk, nowMs);
             }
             chunk = left > 1 && !deadLetters.isSaturated() && !deadLetters.isDiskFull()
                     ? deadlines.pollDue(nowMs)
                     : null;
+        }
+    }
+
+    private void process(MessageQueue queue, QueueEntryChunk chunk, long nowMs) {
+        hasSpared = false;
+        expiry.begin(nowMs);
+        QueueEntryDeadlines.onDeadline(
+                queue, chunk, nowMs, this::expire, redelivery::deadLetterDeferred, redelivery::deadLetterRejected);
+        expiry.end(queue);
+        if (hasSpared) {
+            deadlines.remove(chunk);
+            QueueEntryDeadlines.postpone(queue, chunk, nowMs + SPARED_CHECK_MS);
+        }
+    }
+
+    private void expire(QueueEntryChunk chunk, int index) {
+        if (expiry.hold().sparesFromExpiry(chunk, index)) {
+            hasSpared = true;
+        } else {
+            expiry.onEntry(chunk, index);
         }
     }
 

@@ -24,6 +24,12 @@ public final class MovingKeys {
     /** The result of {@link #targetOf} for a message that may have any key, since it has neither a group nor an id, or is corrupt. */
     public static final int UNKNOWN = -2;
 
+    /** The result of {@link #keyOf} for a message that may have any key. */
+    public static final long ANY_KEY = Long.MAX_VALUE;
+
+    /** The result of {@link #keyOf} for a message whose order the move need not keep. */
+    public static final long NO_KEY = MessageGroupKey.NONE;
+
     /** Stands for the slot of a wildcard subscription's message whose topic the rule does not place. */
     private static final int OTHER_RULE = -3;
 
@@ -78,6 +84,27 @@ public final class MovingKeys {
     boolean mayBeArriving(QueueEntryChunk chunk, int index) {
         int slot = slotOf(chunk, index);
         return slot >= 0 ? rule.sourceOf(slot) != shard : slot == UNKNOWN || slot == FOREIGN;
+    }
+
+    /** A message's group, or else its {@linkplain #keyOfSender sender}; {@link #ANY_KEY} or {@link #NO_KEY}. */
+    public long keyOf(QueueEntryChunk chunk, int index) {
+        int slot = slotOf(chunk, index);
+        if (slot == OTHER_RULE || slot == UNORDERED) {
+            return NO_KEY;
+        } else if (slot == UNKNOWN) {
+            return ANY_KEY;
+        }
+        return chunk.group(index) == MessageGroupKey.NONE ? keyOfSlot(slot) : MessageGroupKey.key(chunk.group(index));
+    }
+
+    /** The key of a session's messages without a group. Its producer id may differ between shards, but not its slot. */
+    public static long keyOfSender(long producerId) {
+        return keyOfSlot(ShardRule.slotOfProducer(producerId));
+    }
+
+    /** The keys of groups are even. */
+    private static long keyOfSlot(int slot) {
+        return 2L * slot + 1;
     }
 
     private int slotOf(QueueEntryChunk chunk, int index) {

@@ -56,6 +56,8 @@ public final class QueueOverflowEvictor {
         WITHIN_LIMITS,
         /** Retried in the next duty cycle, which the awaited event triggers. */
         DEFERRED,
+        /** A move keeps the consumers from the messages. */
+        SPARED,
         /** There is nowhere to move the oldest message to. */
         STALLED
     }
@@ -156,7 +158,10 @@ public final class QueueOverflowEvictor {
         while (backlog.findOldest() && (backlog.isOverfull() || backlog.isOldestTooOld(nowMs))) {
             QueueEntryChunk chunk = owner.view().chunk();
             int index = owner.view().index();
-            if (left <= 0 || backlog.limits().isForOldest() && isForConsumers(backlog, chunk.position(index), nowMs)) {
+            if (backlog.limits().isForOldest() && deliveries.hold().sparesFromEviction(chunk, index)) {
+                return Result.SPARED;
+            } else if (left <= 0
+                    || backlog.limits().isForOldest() && isForConsumers(backlog, chunk.position(index), nowMs)) {
                 return Result.DEFERRED;
             } else if (backlog.limits().isForOldest() && isAwaitingRelease(backlog, nowMs)) {
                 return Result.DEFERRED;

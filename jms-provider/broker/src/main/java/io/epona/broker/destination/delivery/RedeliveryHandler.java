@@ -194,7 +194,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         if (isChanged) {
             chunk.setHistory(index, history);
         }
-        if (chunk.isExpired(index, nowMs)) {
+        if (chunk.isExpired(index, nowMs) && !expiry.hold().sparesFromExpiry(chunk, index)) {
             expiry.onEntry(chunk, index);
         } else if (isChanged || cause.count() != RedeliveryCause.Count.NO || delayMs > 0) {
             redeliver(chunk, index, delayMs);

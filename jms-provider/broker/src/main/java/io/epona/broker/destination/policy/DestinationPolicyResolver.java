@@ -255,11 +255,10 @@ public final class DestinationPolicyResolver {
         return settings.rules().stream().anyMatch(rule -> rule.limits().isAny()) || !overrides.isEmpty();
     }
 
-    /** Whether delivery is paused for a queue, or for a subscription's topic: by an administrator, or during a move. */
+    /** Whether an administrator has paused delivery for a queue, or for a subscription's topic. */
     public boolean isDeliveryPaused(QueueName queue) {
         return deliveryPausedCount > 0
-                        && properties(queue.destination(), queue.isTopic()).isPausedForReceivers()
-                || shards.holdsDelivery(queue);
+                        && properties(queue.destination(), queue.isTopic()).isPausedForReceivers();
     }
 
     public void set(String name, boolean isTopic, DestinationProperties properties) {

@@ -1,7 +1,6 @@
 package io.epona.broker.destination.policy;
 
 import io.epona.broker.effects.ShardMapSetDecoder;
-import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
@@ -13,7 +12,6 @@ import io.epona.broker.storage.handover.PendingShardTask;
 import io.epona.protocol.Durability;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
-import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.shard.SupervisedShard;
 import java.util.List;
 import java.util.function.Consumer;
@@ -165,15 +163,6 @@ public final class ShardMembership implements JournaledState {
     public ShardRule arriving() {
         ShardRule moving = map == null ? null : map.moving();
         return moving != null && moving.holdsDeliveryOn(shard) ? moving : null;
-    }
-
-    /** Whether a queue must deliver nothing: all its keys are arriving, or the shard was too old to tell them apart when that began. */
-    boolean holdsDelivery(QueueName queue) {
-        ShardRule rule = arriving();
-        return rule != null
-                && rule.concerns(queue.destination(), !queue.isTopic())
-                && (incoming.mapVersion() == 0
-                        || !ShardSets.contains(rule.initialShards(), shard) && !queue.isWildcard());
     }
 
     private void write(JournalEffectWriter effects) {

@@ -30,6 +30,7 @@ public final class QueueDispatchTurn {
     private boolean isRateLimited;
     private boolean isThrottled;
     private QueueEntryVisitor onExpired;
+    private QueueEntryFilter spared;
     private boolean isHidden;
     private boolean isUnfinished;
     private boolean isExhausted;
@@ -78,6 +79,11 @@ public final class QueueDispatchTurn {
     public void allow(long deliveries) {
         allowance = deliveries;
         isRateLimited = deliveries != Long.MAX_VALUE;
+    }
+
+    /** Exempts the messages that a filter accepts from expiry, in all further turns; null for none. */
+    public void spare(QueueEntryFilter filter) {
+        spared = filter;
     }
 
     boolean isRateLimited() {
@@ -145,7 +151,7 @@ public final class QueueDispatchTurn {
 
     /** Expires the message if its time has passed, and returns whether it did. */
     boolean dropIfExpired(QueueEntryChunk chunk, int index) {
-        if (!chunk.isExpired(index, nowMs)) {
+        if (!chunk.isExpired(index, nowMs) || spared != null && spared.matches(chunk, index)) {
             return false;
         }
         onExpired.onEntry(chunk, index);

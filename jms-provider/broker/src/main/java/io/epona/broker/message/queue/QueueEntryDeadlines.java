@@ -49,7 +49,7 @@ public final class QueueEntryDeadlines {
      * Processes a chunk from {@link DeadlineHeap#pollDue}: makes due messages ready, and schedules the chunk's next
      * deadline.
      *
-     * @param onExpired receives the expired messages, and must remove or delay them
+     * @param onExpired receives the expired messages, and must remove or delay them unless the chunk is postponed
      * @param onDeadLetter receives the messages that awaited dead-lettering, even if they have expired meanwhile
      * @param onRejected receives those of them that a consumer has rejected, instead
      */

@@ -132,6 +132,12 @@ public final class PrefetchedDeliveries {
                 && consumer.hasAnyInFlight(recalledTo + 1, Long.MAX_VALUE);
     }
 
+    /** Whether the application is known to have received all deliveries that are in flight. */
+    public boolean areAllReceived() {
+        return consumer.demand().hasDemand()
+                || unansweredCount == 0 && !consumer.hasAnyInFlight(recalledTo + 1, Long.MAX_VALUE);
+    }
+
     public boolean hasStale() {
         return hasAny() && consumer.hasAnyInFlight(recalledTo + 1, staleTo);
     }

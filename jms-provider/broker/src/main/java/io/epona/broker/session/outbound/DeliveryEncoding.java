@@ -15,6 +15,8 @@ public final class DeliveryEncoding {
     /** The indexes of those that have been delivered. The client has moved them out of its cache. */
     private BitSet used;
 
+    private boolean isCacheDisabled;
+
     public DeliveryEncoding(boolean acceptsBatches) {
         this.acceptsBatches = acceptsBatches;
     }
@@ -26,8 +28,14 @@ public final class DeliveryEncoding {
     /** Replaces the numbers of the messages that the client has cached, and takes ownership of the array. */
     public void setCached(long[] messageNumbers) {
         Arrays.sort(messageNumbers);
-        cachedNumbers = messageNumbers.length == 0 ? null : messageNumbers;
+        cachedNumbers = messageNumbers.length == 0 || isCacheDisabled ? null : messageNumbers;
         used = cachedNumbers == null ? null : new BitSet(messageNumbers.length);
+    }
+
+    /** Called when two deliveries of a message may differ, so that a cached copy cannot stand for another. */
+    public void disableCache() {
+        isCacheDisabled = true;
+        cachedNumbers = null;
     }
 
     /** Called for each delivery. Returns whether the client takes the message from its cache. */

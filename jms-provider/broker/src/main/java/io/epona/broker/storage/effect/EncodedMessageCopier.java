@@ -75,6 +75,13 @@ public final class EncodedMessageCopier {
         return finishUnexpired(REPLAYED, dueMs);
     }
 
+    /** Copies a message with another expiration. */
+    public StoredMessage withExpiration(StoredMessage source, long expirationMs) {
+        begin(source);
+        writer.expirationMs(expirationMs);
+        return finish();
+    }
+
     private void begin(StoredMessage source) {
         message.wrap(source.buffer(), source.offset(), source.length());
         writer.beginCopy(copy, message);

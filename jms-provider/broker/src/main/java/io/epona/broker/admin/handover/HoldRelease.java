@@ -1,0 +1,60 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.RemainingKeys;
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+
+/** Releases on a move's target what the sources' {@linkplain HoldSurvey surveys} no longer list. Event loop only. */
+public final class HoldRelease {
+    private final ShardMembership shards;
+    private final OpenWork work;
+    private final DeliveryScheduler deliveries;
+
+    /** The queues that existed when the last reports arrived. */
+    private final Set<MessageQueue> known = Collections.newSetFromMap(new WeakHashMap<>());
+
+    private long knownVersion;
+
+    public HoldRelease(ShardMembership shards, OpenWork work, DeliveryScheduler deliveries) {
+        this.shards = shards;
+        this.work = work;
+        this.deliveries = deliveries;
+    }
+
+    /** Applies a source's reports, unless they are for another map. */
+    void apply(BatchFragment reports) throws RequestRejectedException {
+        ShardRule rule = shards.arriving();
+        if (rule == null
+                || rule.phase() != MovePhase.ASSIGNED
+                || reports.mapVersion() != shards.map().version()
+                || !ShardSets.list(rule.sources()).contains(reports.source())) {
+            return;
+        }
+        Map<MessageQueue, Long> ids = new LinkedHashMap<>();
+        work.queuesOf(rule).forEach((queue, receivers) -> {
+            // The source may not have had a new subscription yet, which goes on to read history there.
+            if (!known.add(queue) || knownVersion != reports.mapVersion() || rule.isForQueues()) {
+                ids.put(queue, OpenWork.idOf(queue, receivers));
+            }
+        });
+        knownVersion = reports.mapVersion();
+        deliveries.hold().onReports(reports.source(), RemainingKeys.decode(reports.content()), ids);
+        ids.keySet().stream().filter(queue -> queue.consumerCount() > 0).forEach(deliveries::schedule);
+    }
+
+    /** Called when a batch was added to a queue. */
+    void onStored(MessageQueue queue) {
+        deliveries.hold().onStored(queue);
+    }
+}

@@ -1,0 +1,182 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MovingKeys;
+import io.epona.broker.destination.delivery.RemainingKeys;
+import io.epona.broker.destination.delivery.XaLockedMessages;
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
+import io.epona.broker.message.MessageGroupKey;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.message.queue.QueueIterator;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.session.ShardConnections.Receiver;
+import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardRule;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Works out on a move's source which keys the targets must still hold. A queue is held whole while the source
+ * has anything of it, but keeps a consumer waiting only until a deadline. The hold then backs off to the keys whose order depends on it.
+ * Event loop only.
+ */
+public final class HoldSurvey {
+    private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A message that is due later than this cannot become ready before the next survey. */
+    private static final long DUE_MARGIN_MS = 10_000;
+
+    private final ShardMembership shards;
+    private final OpenWork work;
+    private final DeliveryScheduler deliveries;
+    private final SubscriptionCatchUpCoordinator catchUp;
+    private final BrokerEventLoop loop;
+    private final QueueScanBudget budget = new QueueScanBudget();
+
+    /** When a survey has first seen each branch prepared. */
+    private final Map<XaBranch, Long> preparedNs = new WeakHashMap<>();
+
+    /** The rule at the last survey; null before the first. */
+    private ShardRule surveyed;
+
+    private long assignedNs;
+
+    public HoldSurvey(
+            ShardMembership shards,
+            OpenWork work,
+            DeliveryScheduler deliveries,
+            SubscriptionCatchUpCoordinator catchUp,
+            BrokerEventLoop loop) {
+        this.shards = shards;
+        this.work = work;
+        this.deliveries = deliveries;
+        this.catchUp = catchUp;
+        this.loop = loop;
+    }
+
+    /**
+     * Returns the encoded reports. Before the move is assigned there are none, and it recalls the prefetched messages instead.
+     *
+     * @param isSwept whether the handover has taken all moving messages of a queue
+     */
+    byte[] report(Predicate<MessageQueue> isSwept, int maxLength) {
+        ShardRule rule = shards.map().moving();
+        if (surveyed == null || surveyed.phase() != MovePhase.ASSIGNED || !surveyed.isSameMove(rule)) {
+            assignedNs = loop.nanoTime();
+        }
+        surveyed = rule;
+        Map<MessageQueue, List<Receiver>> queues = work.queuesOf(rule);
+        if (rule.phase() != MovePhase.ASSIGNED) {
+            queues.values().forEach(receivers -> receivers.forEach(this::recall));
+            return new byte[0];
+        }
+        Set<XaBranch> prepared = Set.copyOf(work.prepared());
+        preparedNs.keySet().retainAll(prepared);
+        prepared.forEach(branch -> preparedNs.putIfAbsent(branch, loop.nanoTime()));
+        Map<MessageQueue, Set<Long>> uncommitted = new HashMap<>();
+        for (OpenWork.Sends sends : work.sendsTo(rule)) {
+            uncommitted.computeIfAbsent(sends.queue(), queue -> new HashSet<>()).addAll(sends.keys());
+        }
+        List<MessageQueue> remaining = queues.keySet().stream()
+                .filter(queue -> queue.messageCount() > 0 && !isSwept.test(queue)
+                        || uncommitted.containsKey(queue)
+                        || catchUp.isReadingHistory(queue))
+                .sorted(Comparator.comparingLong(MessageQueue::messageCount))
+                .toList();
+        Map<Long, RemainingKeys> reports = new HashMap<>();
+        budget.refill(1);
+        for (MessageQueue queue : remaining) {
+            RemainingKeys report = reportOf(queue, queues.get(queue), uncommitted.getOrDefault(queue, Set.of()));
+            reports.merge(OpenWork.idOf(queue, queues.get(queue)), report, RemainingKeys::and);
+        }
+        return RemainingKeys.encode(reports, maxLength);
+    }
+
+    /** The backlog of a non-durable subscription is not handed over, so it might as well stay with its consumer. */
+    private void recall(Receiver receiver) {
+        QueueConsumer consumer = receiver.consumer();
+        if (consumer.queue().isDurable() || consumer.queue().hasCompetingConsumers()) {
+            deliveries.recallForMove(consumer, consumer.lastDeliveryId());
+        }
+    }
+
+    private RemainingKeys reportOf(MessageQueue queue, List<Receiver> receivers, Set<Long> uncommitted) {
+        List<QueueConsumer> open = receivers.stream()
+                .filter(receiver -> receiver.isOpen() && !receiver.consumer().isStandby())
+                .map(Receiver::consumer)
+                .toList();
+        open.forEach(consumer -> consumer.demand().ask());
+        boolean hasDemand = open.stream().anyMatch(consumer -> consumer.demand().hasDemand());
+        boolean isBusy =
+                !hasDemand && !open.isEmpty() && open.stream().allMatch(consumer -> consumer.inFlightCount() > 0);
+        boolean hasNoneReady = queue.messageCount() == queue.lockedCount() + queue.delayedCount();
+        Set<Long> keys = new HashSet<>(uncommitted);
+        boolean isNarrowed = loop.nanoTime() - assignedNs >= DEADLINE_NS
+                && (hasDemand || hasNoneReady && !isBusy)
+                && !catchUp.isReadingHistory(queue)
+                && !(queue.isExclusive() && queue.messageCount() > queue.delayedCount())
+                && addStoredKeys(queue, overtakable(queue, receivers), keys);
+        long lagMs = deliveries.hold().lagMs(queue);
+        return new RemainingKeys(isNarrowed ? keys : RemainingKeys.ALL, isBusy, lagMs);
+    }
+
+    /**
+     * The numbers of the messages in flight that later ones would overtake on a single broker too, unless they have a group: those that one
+     * of several consumers is working on, and those of a branch in doubt.
+     */
+    private Set<Long> overtakable(MessageQueue queue, List<Receiver> receivers) {
+        Set<Long> numbers = new HashSet<>();
+        QueueEntryVisitor collect = (chunk, index) -> numbers.add(chunk.number(index));
+        for (Receiver receiver : receivers) {
+            if (receivers.stream().noneMatch(other -> other.isOpen() && other.producerId() != receiver.producerId())) {
+                continue;
+            }
+            QueueConsumer consumer = receiver.consumer();
+            if (!receiver.isOpen() || !receiver.isRouting() || consumer.prefetched().areAllReceived()) {
+                consumer.forEachInFlight(collect);
+            } else {
+                recall(receiver);
+            }
+        }
+        preparedNs.forEach((branch, sinceNs) -> {
+            XaLockedMessages messages = branch.work().consumed().get(queue);
+            if (messages != null && loop.nanoTime() - sinceNs >= DEADLINE_NS) {
+                messages.forEach(collect);
+            }
+        });
+        return numbers;
+    }
+
+    /** Returns false if the queue is too long for that. */
+    private boolean addStoredKeys(MessageQueue queue, Set<Long> overtakable, Set<Long> keys) {
+        MovingKeys moving = new MovingKeys(surveyed, shards.shard(), deliveries.reader());
+        QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, MessageQueue.PRIORITIES - 1, 0);
+        while (iterator.next(budget)) {
+            QueueEntryChunk chunk = iterator.chunk();
+            int index = iterator.index();
+            boolean isDueLater = chunk.dueMs(index) > deliveries.nowMs() + DUE_MARGIN_MS;
+            boolean mayBeOvertaken = chunk.group(index) == MessageGroupKey.NONE
+                    ? isDueLater || overtakable.contains(chunk.number(index))
+                    : isDueLater && chunk.deliveryCount(index) == 0;
+            if (!mayBeOvertaken) {
+                budget.chargeMessage(chunk.length(index), 0);
+                keys.add(moving.keyOf(chunk, index));
+            }
+        }
+        keys.remove(MovingKeys.NO_KEY);
+        return iterator.isAtEnd();
+    }
+}

@@ -1,0 +1,130 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.admin.report.ShardBacklogReport;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.delivery.ArrivingKeyHold;
+import io.epona.broker.destination.delivery.MovingKeys;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.session.ShardConnections;
+import io.epona.broker.session.ShardConnections.Receiver;
+import io.epona.broker.transaction.SendKeyReader;
+import io.epona.broker.transaction.SendKeys;
+import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.broker.transaction.xa.XaBranchStore;
+import io.epona.protocol.GroupHash;
+import io.epona.protocol.report.ShardBacklogRow;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Finds the transactions and consumers that are at work on the destinations of a rule. Event loop only. */
+public final class OpenWork {
+    private final DestinationRegistry destinations;
+    private final ShardConnections connections;
+    private final XaBranchStore branches;
+    private final SendKeyReader keys;
+
+    /** The {@linkplain MovingKeys#keyOf keys} that a transaction will add to a queue if it commits. */
+    record Sends(String transaction, MessageQueue queue, Set<Long> keys) {}
+
+    public OpenWork(
+            DestinationRegistry destinations,
+            ShardConnections connections,
+            XaBranchStore branches,
+            SendKeyReader keys) {
+        this.destinations = destinations;
+        this.connections = connections;
+        this.branches = branches;
+        this.keys = keys;
+    }
+
+    /** All queues and subscriptions of a rule, with their consumers. */
+    Map<MessageQueue, List<Receiver>> queuesOf(ShardRule rule) {
+        Map<MessageQueue, List<Receiver>> queues = new LinkedHashMap<>();
+        destinations
+                .queuesAndSubscriptions()
+                .filter(queue -> ArrivingKeyHold.concerns(rule, queue))
+                .forEach(queue -> queues.put(queue, List.of()));
+        queues.putAll(connections.receivers(queues::containsKey));
+        return queues;
+    }
+
+    /** Identifies a queue on all shards. A subscription without a name is told from others by its subscriber's session. */
+    static long idOf(MessageQueue queue, List<Receiver> receivers) {
+        QueueName name = queue.fullName();
+        long id = GroupHash.of(String.join("\n", name.uri(), name.clientId(), name.subscription()));
+        for (Receiver receiver : receivers) {
+            if (receiver.isOpen() && name.isTopic() && name.subscription().isEmpty()) {
+                return id + MovingKeys.keyOfSender(receiver.producerId());
+            }
+        }
+        return id;
+    }
+
+    List<Sends> sendsTo(ShardRule rule) {
+        List<Sends> found = new ArrayList<>();
+        connections.forEachSending((session, connection) -> {
+            TransactionSendBuffer sends = session.transaction();
+            String transaction = connection + " afterMessage=" + sends.sendingAfter();
+            add(found, rule, transaction, keys.keysOf(sends, MovingKeys.keyOfSender(session.producerId())));
+        });
+        for (XaBranch branch : branches.all()) {
+            LongArrayList senders = new LongArrayList();
+            branch.producers().forEachLong(id -> senders.addLong(MovingKeys.keyOfSender(id)));
+            add(found, rule, "xid=" + branch.xid(), keys.keysOf(branch.work(), senders));
+        }
+        return found;
+    }
+
+    private void add(List<Sends> found, ShardRule rule, String transaction, SendKeys sent) {
+        sent.forEach(rule.isForQueues(), (name, sentKeys) -> {
+            if (rule.concerns(name, rule.isForQueues())) {
+                destinations
+                        .queuesOf(name, rule.isForQueues())
+                        .forEach(queue -> found.add(new Sends(transaction, queue, sentKeys)));
+            }
+        });
+    }
+
+    /** The XA branches that await their transaction manager's decision. */
+    List<XaBranch> prepared() {
+        return branches.all().stream().filter(XaBranch::isPrepared).toList();
+    }
+
+    /** The rows for {@link ShardBacklogRow#STALLS}. Each stays the same until its work has ended. */
+    List<ShardBacklogRow> stalls(ShardRule rule) {
+        List<ShardBacklogRow> rows = new ArrayList<>();
+        for (Sends sends : sendsTo(rule)) {
+            if (sends.queue().consumerCount() > 0) {
+                rows.add(new ShardBacklogRow(
+                        "transaction", sends.transaction() + " " + ShardBacklogReport.name(sends.queue())));
+            }
+        }
+        queuesOf(rule).forEach((queue, receivers) -> {
+            for (Receiver receiver : receivers) {
+                if (queue.hasCompetingConsumers() && keepsPrefetched(receiver)) {
+                    String message = " message=" + receiver.consumer().oldestMessageNumber();
+                    rows.add(new ShardBacklogRow(
+                            "consumer", ShardBacklogReport.name(queue) + " " + receiver.connection() + message));
+                }
+            }
+        });
+        return rows;
+    }
+
+    /** An older client returns no prefetched message, and would take a target's later ones before it. */
+    private static boolean keepsPrefetched(Receiver receiver) {
+        QueueConsumer consumer = receiver.consumer();
+        return receiver.isOpen()
+                && receiver.isRouting()
+                && !consumer.demand().isRecallable()
+                && consumer.inFlightCount() > 0;
+    }
+}
