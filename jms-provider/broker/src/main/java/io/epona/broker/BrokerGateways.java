@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Starts and stops the gateways of one broker, and is their host. Thread-safe. */
 final class BrokerGateways implements GatewayHost, AutoCloseable {
@@ -36,6 +38,10 @@ final class BrokerGateways implements GatewayHost, AutoCloseable {
         this.platform = platform;
         this.core = core;
         this.users = users;
+    }
+
+    static List<String> otherThan(Set<String> protocols) {
+        return Stream.of(AMQP, STOMP).filter(each -> !protocols.contains(each)).toList();
     }
 
     /** @throws BrokerStartException if the protocol's module is missing */

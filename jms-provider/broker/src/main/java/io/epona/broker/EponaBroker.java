@@ -228,6 +228,8 @@ public final class EponaBroker implements AutoCloseable {
         }
         core.setReloadErrors(() -> reloadErrors.errors(reloader == null ? "" : reloader.error()));
         supervisedShard = core.supervisedShard();
+        supervisedShard.setAbsentGateways(
+                BrokerGateways.otherThan(listeners.gateways().ports().keySet()));
         transport.start(core);
         core.startScrubber(config.storage().scrubRate());
         if (reloader != null) {

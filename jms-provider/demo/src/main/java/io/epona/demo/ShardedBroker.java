@@ -61,7 +61,12 @@ final class ShardedBroker implements KillableBroker {
     }
 
     private void join(int shard, Consumer<String> progress) throws IOException {
-        MoveOptions options = new MoveOptions(WAIT_LIMIT, false, progress);
+        MoveOptions options = new MoveOptions(WAIT_LIMIT, false, line -> {
+            // The first broker may serve before it is a shard, so the demo cannot follow this advice.
+            if (!line.contains("shardRequired")) {
+                progress.accept(line);
+            }
+        });
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             admin.shards().add(shards.get(shard).uri(), options);
             admin.shards()

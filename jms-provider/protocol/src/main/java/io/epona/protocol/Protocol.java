@@ -129,6 +129,9 @@ public final class Protocol {
     /** The first version whose clients tell all shards that one of them serves beyond the seal of its shutdown. */
     public static final int SEAL_TOKEN_VERSION = 28;
 
+    /** The first version that reports the obstacles of a planned move, and the consumers that cannot route. */
+    public static final int MOVE_CHECK_VERSION = 28;
+
     /** The most messages that {@code StartFetch} lists as cached. */
     public static final int MAX_CACHED_COUNT = 1024;
 

@@ -275,6 +275,15 @@ public final class ShardMapHandler {
         return map;
     }
 
+    /** Parses the map with which a move would start, and rejects it as {@link #set} would. It changes nothing. */
+    public ShardMap checkPlanned(String text) throws RequestRejectedException {
+        ShardMap map = parse(() -> ShardMap.parse(text));
+        if (shards.shard() == 0 && isFenced(map)) {
+            checkPartitionable(map);
+        }
+        return map;
+    }
+
     private static boolean isFenced(ShardMap map) {
         return map != null && map.moving() != null && map.moving().phase() == MovePhase.FENCED;
     }

@@ -19,6 +19,7 @@ import io.epona.broker.admin.handover.HandoverSource;
 import io.epona.broker.admin.handover.HandoverTarget;
 import io.epona.broker.admin.handover.HoldRelease;
 import io.epona.broker.admin.handover.HoldSurvey;
+import io.epona.broker.admin.handover.MoveCheckReport;
 import io.epona.broker.admin.handover.OpenWork;
 import io.epona.broker.admin.handover.ScheduleHandover;
 import io.epona.broker.admin.metrics.MetricsHistoryReport;
@@ -399,7 +400,9 @@ final class CoreComponents {
         reports.addBrokerReports(flow, leadership, siteReport);
         reports.addDestinationReports(scheduler);
         reports.addShardReports(shardMaps, shardConnections(), handoverProgress()::rows);
-        return reports.handler().with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics));
+        return reports.handler()
+                .with(ReportType.SHARD_MOVE_CHECK, new MoveCheckReport(destinations, shardMaps, deliveries))
+                .with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics));
     }
 
     private DestinationDeleter deleter() {

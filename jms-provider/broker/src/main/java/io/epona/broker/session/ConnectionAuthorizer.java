@@ -100,7 +100,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     }
 
     /** Returns the scope of the permission that consuming from a queue requires. */
-    static PermissionScope scopeOf(MessageQueue queue) {
+    public static PermissionScope scopeOf(MessageQueue queue) {
         String destination = queue.fullName().destination();
         return queue.fullName().isTopic() ? PermissionScope.topic(destination) : PermissionScope.queue(destination);
     }

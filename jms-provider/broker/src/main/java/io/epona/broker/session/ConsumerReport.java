@@ -7,6 +7,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.transaction.xa.XaBranchStore;
+import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ConsumerRow;
@@ -47,7 +48,12 @@ public final class ConsumerReport implements Report<ConsumerRow> {
 
     @Override
     public void fill(ReportPageBuilder<ConsumerRow> page, String about, long after) throws RequestRejectedException {
-        checkDestination(about);
+        boolean isForMove = about.equals(ConsumerRow.WITHOUT_ROUTING);
+        if (isForMove) {
+            page.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
+        } else {
+            checkDestination(about);
+        }
         long nowMs = branches.nowMs();
         int first = (int) (after >>> CONSUMER_BITS);
         long cursor = after;
@@ -60,7 +66,10 @@ public final class ConsumerReport implements Report<ConsumerRow> {
                     return;
                 }
                 cursor = (long) connection.number() << CONSUMER_BITS | Integer.toUnsignedLong(consumer.number());
-                if (matches(consumer, about, nowMs) && page.shows(ConnectionAuthorizer.scopeOf(consumer.queue()))) {
+                boolean isWanted = isForMove
+                        ? !connection.authorizer().shards().isRouting()
+                        : matches(consumer, about, nowMs) && page.shows(ConnectionAuthorizer.scopeOf(consumer.queue()));
+                if (isWanted) {
                     add(page, connection, consumer, nowMs);
                 }
             }

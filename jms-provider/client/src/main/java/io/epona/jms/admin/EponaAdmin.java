@@ -77,7 +77,7 @@ public final class EponaAdmin implements AutoCloseable {
 
     /** Gives access to the shards, to add and drain them and to move destinations between them. */
     public Shards shards() {
-        return new Shards(shards);
+        return new Shards(shards, false);
     }
 
     /**

@@ -2,6 +2,7 @@ package io.epona.jms.admin;
 
 import io.epona.jms.placement.ChangeOptions;
 import io.epona.jms.placement.DefinitionComparison;
+import io.epona.jms.placement.Findings;
 import io.epona.jms.placement.Placement;
 import io.epona.jms.placement.ShardChanges;
 import io.epona.jms.placement.ShardState;
@@ -29,6 +30,7 @@ import java.util.function.Consumer;
  */
 public final class Shards {
     private final ShardFanOut shards;
+    private final boolean allowsCutOff;
 
     /**
      * A definition on which the shards differ.
@@ -37,8 +39,25 @@ public final class Shards {
      */
     public record DefinitionDifference(String description, boolean missesMessages) {}
 
-    Shards(ShardFanOut shards) {
+    /**
+     * The findings of the checks with which a change begins, one line each.
+     *
+     * @param refusals the consumers because of which the change would be refused; see {@link Shards#allowingCutOff}
+     * @param warnings the problems despite which it would go on
+     */
+    public record CheckResult(List<String> refusals, List<String> warnings) {}
+
+    Shards(ShardFanOut shards, boolean allowsCutOff) {
         this.shards = shards;
+        this.allowsCutOff = allowsCutOff;
+    }
+
+    /**
+     * Returns a view whose {@link #add}, {@link #move} and {@link #drain} may leave connected consumers that cannot route without any shard
+     * that they can use. Otherwise such a change fails with code {@code EPONA-5003} before it starts, even if it is forced.
+     */
+    public Shards allowingCutOff() {
+        return new Shards(shards, true);
     }
 
     /** The URI of each shard, by number; empty for a broker without shards. Does not block. */
@@ -199,7 +218,28 @@ public final class Shards {
         changes(options).drain(shard);
     }
 
+    /** Runs the checks of {@link #add}, and changes nothing. It throws if the broker cannot be added at all. */
+    public CheckResult checkAdd(String address) throws JMSException {
+        return resultOf(changes(MoveOptions.DEFAULT).checkAdd(address));
+    }
+
+    /** Runs the checks of {@link #move}, and changes nothing. It throws if the move is not possible at all. */
+    public CheckResult checkMove(String destinations, Collection<Integer> targets, boolean isUnordered)
+            throws JMSException {
+        return resultOf(changes(MoveOptions.DEFAULT).checkMove(destinations, targets, isUnordered));
+    }
+
+    /** Runs the checks of {@link #drain}, and changes nothing. It throws if the drain is not possible at all. */
+    public CheckResult checkDrain(int shard) throws JMSException {
+        return resultOf(changes(MoveOptions.DEFAULT).checkDrain(shard));
+    }
+
+    private static CheckResult resultOf(Findings findings) {
+        return new CheckResult(findings.refusals(), findings.warnings());
+    }
+
     private ShardChanges changes(MoveOptions options) {
-        return new ShardChanges(shards, new ChangeOptions(options.timeout(), options.isForced(), options.progress()));
+        return new ShardChanges(
+                shards, new ChangeOptions(options.timeout(), options.isForced(), allowsCutOff, options.progress()));
     }
 }

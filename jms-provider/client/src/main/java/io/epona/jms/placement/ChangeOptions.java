@@ -8,11 +8,12 @@ import java.util.function.Consumer;
  *
  * @param timeout the limit of each wait; zero for none
  * @param isForced whether to wait neither for connections that have not reached all shards, nor for earlier messages
+ * @param allowsCutOff whether the change may leave connected consumers without a shard that they can use
  * @param progress receives a line for each step, and about every second during a wait
  */
-public record ChangeOptions(Duration timeout, boolean isForced, Consumer<String> progress) {
+public record ChangeOptions(Duration timeout, boolean isForced, boolean allowsCutOff, Consumer<String> progress) {
     /** Waits without a limit. */
     public static ChangeOptions reportingTo(Consumer<String> progress) {
-        return new ChangeOptions(Duration.ZERO, false, progress);
+        return new ChangeOptions(Duration.ZERO, false, false, progress);
     }
 }

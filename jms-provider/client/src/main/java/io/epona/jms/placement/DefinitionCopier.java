@@ -8,17 +8,20 @@ import io.epona.jms.request.SubscriptionRequests;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.shard.DefinitionKey;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 
 /** Gives shards the destinations, properties and durable subscriptions that other shards have and they lack. Blocks. */
 final class DefinitionCopier {
     private final BiPredicate<String, Boolean> isWanted;
-    private final Map<List<Object>, ListingRow> destinations = new LinkedHashMap<>();
+    private final Map<DefinitionKey, ListingRow> destinations = new LinkedHashMap<>();
     private final Map<DefinitionKey, ShardDefinitionRow> subscriptions = new LinkedHashMap<>();
 
     /** @param isWanted selects destinations by name, and by whether they are queues */
@@ -33,7 +36,7 @@ final class DefinitionCopier {
             source.list(DestinationRequests.list(DestinationKind.NONE, ""), row -> {
                 if (isWanted.test(row.name(), row.kind() == DestinationKind.QUEUE)) {
                     destinations.merge(
-                            List.of(row.kind(), row.name()),
+                            DefinitionKey.ofDestination(row.name(), row.kind() == DestinationKind.QUEUE),
                             row,
                             (known, other) -> known.properties().isEmpty() ? other : known);
                 }
@@ -65,27 +68,58 @@ final class DefinitionCopier {
         }
     }
 
-    /** Fails before it changes anything if a target has another definition of a subscription. */
-    void copyTo(List<AdminSession> targets) throws JMSException {
+    /** Fails if a target has another definition of a subscription. */
+    void check(List<AdminSession> targets) throws JMSException {
         for (AdminSession target : targets) {
             requireNoOtherDefinition(target);
         }
+    }
+
+    /** Runs the {@link #check} before it changes anything. */
+    void copyTo(List<AdminSession> targets) throws JMSException {
+        check(targets);
+        for (AdminSession target : targets) {
+            copy(target, new DefinitionCopier(List.of(target), isWanted), key -> false);
+        }
+    }
+
+    /**
+     * Like {@link #copyTo}, but does not undo a deletion that is passing through the shards. If the tombstone is that of an earlier
+     * definition, {@link MissingDefinitionCopier} makes the copy once the move needs it.
+     */
+    void copyUnlessDeleted(List<AdminSession> targets, ShardMap map) throws JMSException {
+        check(targets);
         for (AdminSession target : targets) {
             DefinitionCopier own = new DefinitionCopier(List.of(target), isWanted);
-            for (Map.Entry<List<Object>, ListingRow> each : destinations.entrySet()) {
-                ListingRow row = each.getValue();
-                ListingRow known = own.destinations.get(each.getKey());
-                if (!row.properties().isEmpty()
-                        && (known == null || known.properties().isEmpty())) {
-                    target.call(DestinationRequests.setProperties(row.kind(), row.name(), true, row.properties()));
-                } else if (known == null) {
-                    target.call(DestinationRequests.create(row.kind(), row.name()));
-                }
+            ShardDefinitions later = ShardDefinitions.read(target);
+            // A destination that was created again by use is only on its own shards, so the others need the copy.
+            copy(
+                    target,
+                    own,
+                    key -> later.hasDeleted(key)
+                            && (key.subject() == DefinitionKey.Subject.SUBSCRIPTION
+                                    || ShardSets.contains(map.shardsOf(key.name(), key.isQueue()), target.shard())));
+        }
+    }
+
+    private void copy(AdminSession target, DefinitionCopier own, Predicate<DefinitionKey> isSkipped)
+            throws JMSException {
+        for (Map.Entry<DefinitionKey, ListingRow> each : destinations.entrySet()) {
+            ListingRow row = each.getValue();
+            ListingRow known = own.destinations.get(each.getKey());
+            if (isSkipped.test(each.getKey())) {
+                continue;
             }
-            for (Map.Entry<DefinitionKey, ShardDefinitionRow> each : subscriptions.entrySet()) {
-                if (!own.subscriptions.containsKey(each.getKey())) {
-                    target.call(SubscriptionRequests.create(each.getValue()));
-                }
+            if (!row.properties().isEmpty()
+                    && (known == null || known.properties().isEmpty())) {
+                target.call(DestinationRequests.setProperties(row.kind(), row.name(), true, row.properties()));
+            } else if (known == null) {
+                target.call(DestinationRequests.create(row.kind(), row.name()));
+            }
+        }
+        for (ShardDefinitionRow row : subscriptions.values()) {
+            if (!own.subscriptions.containsKey(row.key()) && !isSkipped.test(row.key())) {
+                target.call(SubscriptionRequests.create(row));
             }
         }
     }

@@ -9,7 +9,6 @@ import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -117,7 +116,7 @@ final class DefinitionReconciler {
                 leave(key, "the other shards disagree");
                 return false;
             } else if (!own.has(key)) {
-                restored.call(DestinationRequests.create(kindOf(key), key.name()));
+                restored.call(DestinationRequests.create(key.kind(), key.name()));
             }
             return true;
         } else if (later.isEmpty() || later.contains(DefinitionChange.PROPERTIES_SET)) {
@@ -131,7 +130,7 @@ final class DefinitionReconciler {
 
     private void delete(DefinitionKey key, boolean isForced) throws JMSException {
         try {
-            long count = restored.call(DestinationRequests.delete(kindOf(key), key.name(), isForced))
+            long count = restored.call(DestinationRequests.delete(key.kind(), key.name(), isForced))
                     .count();
             report.accept("deleted " + key.describe() + " messages=" + count);
         } catch (JMSException e) {
@@ -159,7 +158,7 @@ final class DefinitionReconciler {
 
     private void set(DefinitionKey key, Map<String, String> changes) throws JMSException {
         if (!changes.isEmpty()) {
-            restored.call(DestinationRequests.setProperties(kindOf(key), key.name(), false, changes));
+            restored.call(DestinationRequests.setProperties(key.kind(), key.name(), false, changes));
         }
     }
 
@@ -176,9 +175,5 @@ final class DefinitionReconciler {
 
     private void leave(DefinitionKey key, String reason) {
         report.accept("left as it is, since " + reason + ": " + key.describe());
-    }
-
-    private static DestinationKind kindOf(DefinitionKey key) {
-        return key.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
     }
 }

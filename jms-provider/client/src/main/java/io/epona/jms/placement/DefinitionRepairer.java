@@ -14,7 +14,6 @@ import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -279,19 +278,15 @@ final class DefinitionRepairer {
     }
 
     private void deleteIfUnused(DefinitionKey key, int shard) throws JMSException {
-        shards.on(shard).call(DestinationRequests.delete(kindOf(key), key.name(), false));
+        shards.on(shard).call(DestinationRequests.delete(key.kind(), key.name(), false));
         LOG.info("finished an interrupted deletion: {} shard={}", key.describe(), shard);
     }
 
     private void restore(DefinitionKey key, Map<String, String> properties, int shard) throws JMSException {
         copies.merge(key, ShardSets.of(shard), (earlier, added) -> earlier | added);
         long sinceMs = definitions.get(shard).changedMs(key) + 1;
-        shards.on(shard).call(DestinationRequests.setProperties(kindOf(key), key.name(), true, properties, sinceMs));
+        shards.on(shard).call(DestinationRequests.setProperties(key.kind(), key.name(), true, properties, sinceMs));
         LOG.warn("copied a destination after an interrupted change: {} shard={}", key.describe(), shard);
-    }
-
-    private static DestinationKind kindOf(DefinitionKey key) {
-        return key.isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
     }
 
     /** A client sets properties in ascending order, so the lowest shard with a tombstone has every change that any has. */
@@ -319,14 +314,7 @@ final class DefinitionRepairer {
     }
 
     private void setProperties(DefinitionKey key, Map<String, String> wanted, int shard) throws JMSException {
-        ShardDefinitions target = definitions.get(shard);
-        Map<String, String> changes = new HashMap<>();
-        target.properties(key).keySet().forEach(property -> changes.put(property, null));
-        changes.putAll(wanted);
-        changes.entrySet().removeAll(target.properties(key).entrySet());
-        shards.on(shard)
-                .call(DestinationRequests.setProperties(
-                        kindOf(key), key.name(), true, changes, target.changedMs(key) + 1));
+        shards.on(shard).call(definitions.get(shard).replaceProperties(key, wanted));
         LOG.warn("finished an interrupted change of properties: {} shard={}", key.describe(), shard);
     }
 }

@@ -1,8 +1,6 @@
 package io.epona.jms.placement;
 
 import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.request.AdminSession;
-import io.epona.jms.request.BrokerRequests;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.EponaUri;
@@ -12,12 +10,10 @@ import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 
 /** Runs one command that changes a deployment's shards. The public class {@code Shards} has the contracts. For one thread; methods block. */
 public final class ShardChanges {
@@ -42,63 +38,16 @@ public final class ShardChanges {
 
     /** Adds a broker or cluster without messages, and returns its number as a shard. */
     public int add(String address) throws JMSException {
-        String canonical = canonical(address);
-        ShardState first = ShardState.read(shards.on(0));
-        ShardMap current = first.map() == null ? ShardMap.first(connection.newId(), connection.address()) : first.map();
-        int shard = current.addresses().entrySet().stream()
-                .filter(each -> connection.effectiveAddress(each.getValue()).equals(canonical))
-                .mapToInt(Map.Entry::getKey)
-                .findFirst()
-                .orElse(-1);
-        if (shard == 0) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.ILLEGAL_STATE, "this is the address of shard 0: address=" + canonical);
+        try (ShardAddition addition = new ShardAddition(shards, options, canonical(address))) {
+            return addition.run(editor);
         }
-        try (DirectLinks links = new DirectLinks(connection)) {
-            AdminSession joiner = links.at(canonical);
-            if (shard < 0) {
-                first.requireFit(current.addresses().get(0));
-                shard = join(current, first, joiner, canonical);
-            } else {
-                joiner.call(BrokerRequests.setShardMap(shard, current));
-            }
-        }
-        editor.resume();
-        return shard;
     }
 
-    private int join(ShardMap known, ShardState first, AdminSession joiner, String address)
-            throws JMSException {
-        ShardMapEditor.valid(() -> known.withShard(address));
-        ShardState.requireJoinable(joiner, address, shards.on(0));
-        checkSupervisors(known, joiner, address, options.progress());
-        if (first.map() == null) {
-            shards.on(0).call(BrokerRequests.setShardMap(0, known));
-            // One broker under two addresses would be shard 0 and lack shard 1 for good.
-            if (ShardState.read(joiner).map() != null) {
-                throw JmsExceptionFactory.of(
-                        ErrorCode.ILLEGAL_STATE, "this is another address of shard 0: address=" + address);
-            }
+    /** Runs only the checks of {@link #add}. */
+    public Findings checkAdd(String address) throws JMSException {
+        try (ShardAddition addition = new ShardAddition(shards, options, canonical(address))) {
+            return addition.check();
         }
-        ShardMap current = editor.resume();
-        new DefinitionCopier(shards.all(), (name, isQueue) -> true).copyTo(List.of(joiner));
-        ShardMap next = ShardMapEditor.valid(() -> current.withShard(address));
-        shards.on(0).call(BrokerRequests.setShardMap(0, next));
-        joiner.call(BrokerRequests.setShardMap(current.nextShard(), next));
-        return current.nextShard();
-    }
-
-    private void checkSupervisors(ShardMap map, AdminSession joiner, String address, Consumer<String> progress)
-            throws JMSException {
-        Map<String, AdminSession> members = new LinkedHashMap<>();
-        for (int shard : map.addresses().keySet()) {
-            // The caller's next step deals with a shard that is down.
-            if (shards.isReachable(shard)) {
-                members.put(map.addresses().get(shard), shards.on(shard));
-            }
-        }
-        ShardMapEditor waits = new ShardMapEditor(shards, ChangeOptions.reportingTo(progress));
-        new SupervisorCheck(waits, connection.newId(), progress).run(members, joiner, address);
     }
 
     /** Makes the new broker at the address of a shard that has lost its data that shard. */
@@ -136,14 +85,28 @@ public final class ShardChanges {
     /** Places destinations on one shard, or partitions them over several. */
     public void move(String destinations, Collection<Integer> targets, boolean isUnordered) throws JMSException {
         ShardMap map = tasks.prepareMove(destinations, targets);
+        ShardRule rule = ruleOf(map, destinations, targets, isUnordered);
+        new MoveCheck(shards, editor, map).ofMove(rule).under(options).enforce(options.progress());
+        editor.finishUncancelled(editor.startMove(map, rule));
+    }
+
+    /** Runs only the checks of {@link #move}. */
+    public Findings checkMove(String destinations, Collection<Integer> targets, boolean isUnordered)
+            throws JMSException {
+        ShardMap map = editor.current();
+        ShardRule rule = ruleOf(map, destinations, targets, isUnordered);
+        return new MoveCheck(shards, editor, map).ofMove(rule).under(options);
+    }
+
+    private static ShardRule ruleOf(ShardMap map, String destinations, Collection<Integer> targets, boolean isUnordered)
+            throws JMSException {
         if (targets.isEmpty() || !map.addresses().keySet().containsAll(targets)) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,
                     "no such shard: wanted=" + targets + " shards="
                             + map.addresses().keySet());
         }
-        ShardRule rule = ShardMapEditor.valid(() -> map.ruleOf(destinations));
-        editor.finishUncancelled(editor.startMove(map, rule.moveTo(ShardSets.of(targets), isUnordered)));
+        return ShardMapEditor.valid(() -> map.ruleOf(destinations)).moveTo(ShardSets.of(targets), isUnordered);
     }
 
     /** Cancels the move or drain in progress. The result has no destinations if it was a drain between two moves. */
@@ -163,7 +126,31 @@ public final class ShardChanges {
 
     /** Moves everything off a shard, and removes it. */
     public void drain(int shard) throws JMSException {
-        tasks.drain(shard);
+        requireRemovable(editor.current(), shard);
+        tasks.drain(shard, map -> {
+            checkDrain(map, shard).enforce(options.progress());
+            return map;
+        });
         options.progress().accept("shard " + shard + " is removed");
+    }
+
+    /** Runs only the checks of {@link #drain}. */
+    public Findings checkDrain(int shard) throws JMSException {
+        ShardMap map = editor.current();
+        requireRemovable(map, shard);
+        return checkDrain(map, shard);
+    }
+
+    private Findings checkDrain(ShardMap map, int shard) throws JMSException {
+        return new MoveCheck(shards, editor, map).ofDrain(shard).under(options);
+    }
+
+    private static void requireRemovable(ShardMap map, int shard) throws JMSException {
+        if (shard == 0 || !map.addresses().containsKey(shard)) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    (shard == 0 ? "shard 0 cannot be removed" : "no such shard") + ": shard=" + shard + " shards="
+                            + map.addresses().keySet());
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.epona.jms.placement;
 
+import io.epona.jms.link.AdminRequest;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.DestinationRequests;
 import io.epona.protocol.Protocol;
@@ -116,5 +117,14 @@ final class ShardDefinitions {
     boolean hasDeleted(DefinitionKey key) {
         DefinitionChange change = changeAfter(key, Long.MIN_VALUE);
         return !has(key) && change != null && change != DefinitionChange.PROPERTIES_SET;
+    }
+
+    /** The request that gives this shard's destination other properties, unless it has been changed since it was read. */
+    AdminRequest<Void> replaceProperties(DefinitionKey key, Map<String, String> wanted) {
+        Map<String, String> edits = new HashMap<>();
+        properties(key).keySet().forEach(property -> edits.put(property, null));
+        edits.putAll(wanted);
+        edits.entrySet().removeAll(properties(key).entrySet());
+        return DestinationRequests.setProperties(key.kind(), key.name(), true, edits, changedMs(key) + 1);
     }
 }

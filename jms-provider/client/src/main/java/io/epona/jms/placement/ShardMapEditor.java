@@ -246,7 +246,11 @@ final class ShardMapEditor {
                 // Their non-durable subscribers would miss what the targets accept.
                 await("connections have not reached all shards", this::behind);
             }
-            new DefinitionCopier(shards.all(), rule::concerns).copyTo(shards.all());
+            StaleDefinitions stale = new StaleDefinitions(shards, map, rule::concerns, options.progress());
+            stale.correct();
+            new DefinitionCopier(shards.all(), rule::concerns).copyUnlessDeleted(shards.all(), map);
+            // A deletion may have overtaken the copies.
+            stale.correct();
             SupervisorState supervisor = ShardState.read(shards.on(0)).supervisor();
             if (!supervisor.isConnected() && !supervisor.equals(SupervisorState.CONNECTING)) {
                 options.progress()
@@ -447,7 +451,8 @@ final class ShardMapEditor {
         return next;
     }
 
-    private List<String> behind() throws JMSException {
+    /** Describes the connections that have yet to apply the map. */
+    List<String> behind() throws JMSException {
         List<String> lines = new ArrayList<>();
         for (AdminSession shard : shards.all()) {
             ShardState state = ShardState.read(shard);

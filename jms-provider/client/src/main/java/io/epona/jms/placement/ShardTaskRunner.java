@@ -98,8 +98,7 @@ final class ShardTaskRunner {
         int shard = ((ShardTask.Drain) task).shard();
         for (ShardRule rule : map.rules()) {
             if (ShardSets.contains(rule.shards(), shard)) {
-                int others = rule.shards() & ~ShardSets.of(shard);
-                return editor.startMove(map, rule.moveTo(others == 0 ? ShardSets.of(0) : others, rule.isUnordered()));
+                return editor.startMove(map, rule.moveOff(shard));
             }
         }
         return editor.remove(map, shard);
@@ -146,23 +145,25 @@ final class ShardTaskRunner {
         return map;
     }
 
-    /** Finishes an earlier task first. */
-    void drain(int shard) throws JMSException {
+    /**
+     * Finishes an earlier task first.
+     *
+     * @param check runs before the drain is recorded, and returns the map that it was given
+     */
+    void drain(int shard, ShardMapEditor.Change check) throws JMSException {
         ShardTask drain = new ShardTask.Drain(shard);
         ShardMap map = editor.current();
-        if (shard == 0 || !map.addresses().containsKey(shard)) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.ILLEGAL_STATE,
-                    (shard == 0 ? "shard 0 cannot be removed" : "no such shard") + ": shard=" + shard + " shards="
-                            + map.addresses().keySet());
-        }
         map = drain.equals(editor.first().task())
                 ? editor.resume()
                 : finishEarlier("drain", map, unused -> editor.resume());
         while (map.addresses().containsKey(shard)
                 && !drain.equals(editor.first().task())) {
             map = finish(map, task -> !drain.equals(task));
-            ShardMap next = map.addresses().containsKey(shard) ? record(map, drain) : map;
+            ShardMap next = map;
+            if (map.addresses().containsKey(shard)) {
+                next = editor.attempt(map, check);
+                next = next.equals(map) ? record(map, drain) : next;
+            }
             map = next == null ? drainUnrecorded(map, drain, shard) : next;
         }
         if (map.addresses().containsKey(shard)

@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /** Checks that the supervisors of a new shard and of the existing ones can authenticate to each other's brokers. For one thread; methods block. */
 final class SupervisorCheck {
@@ -22,13 +21,13 @@ final class SupervisorCheck {
 
     private final ShardMapEditor waits;
     private final long id;
-    private final Consumer<String> warnings;
+    private final Findings findings;
 
     /** @param id random and positive */
-    SupervisorCheck(ShardMapEditor waits, long id, Consumer<String> warnings) {
+    SupervisorCheck(ShardMapEditor waits, long id, Findings findings) {
         this.waits = waits;
         this.id = id % ID_LIMIT;
-        this.warnings = warnings;
+        this.findings = findings;
     }
 
     /**
@@ -60,9 +59,9 @@ final class SupervisorCheck {
                         "a supervisor cannot log in, correct its shards.* settings: from=" + from + " to=" + to + " ("
                                 + result.cause() + ")");
             } else if (!result.isConnected()) {
-                warnings.accept(
-                        "warning: shard has no working supervisor, so commits may need a client to settle: address="
-                                + from + " state=" + result);
+                findings.warn(
+                        "shard has no working supervisor, so commits may need a client to settle",
+                        "address=" + from + " state=" + result);
                 return;
             }
         }

@@ -24,4 +24,7 @@ public record ConsumerRow(
         @Column("slow") boolean isSlow,
         String name,
         String protocol)
-        implements Row {}
+        implements Row {
+    /** Asks the report for the consumers whose clients cannot route between shards. */
+    public static final String WITHOUT_ROUTING = "routing=false";
+}

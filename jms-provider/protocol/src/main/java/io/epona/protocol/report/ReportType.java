@@ -33,6 +33,8 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
     public static final ReportType<ShardRow> SHARD = new ReportType<>("shard", ShardRow.class, Sharding.ONE_BROKER);
     public static final ReportType<ShardBacklogRow> SHARD_BACKLOG =
             new ReportType<>("shardBacklog", ShardBacklogRow.class, Sharding.ONE_BROKER);
+    public static final ReportType<ShardBacklogRow> SHARD_MOVE_CHECK =
+            new ReportType<>("shardMoveCheck", ShardBacklogRow.class, Sharding.ONE_BROKER);
     public static final ReportType<ShardDefinitionRow> SHARD_DEFINITIONS =
             new ReportType<>("shardDefinitions", ShardDefinitionRow.class, Sharding.ONE_BROKER);
     public static final ReportType<ConnectionRow> CONNECTIONS =
@@ -85,6 +87,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             PERMISSIONS,
             SHARD,
             SHARD_BACKLOG,
+            SHARD_MOVE_CHECK,
             SHARD_DEFINITIONS,
             CONNECTIONS,
             CONNECTION,

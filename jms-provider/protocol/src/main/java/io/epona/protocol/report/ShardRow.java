@@ -1,5 +1,6 @@
 package io.epona.protocol.report;
 
+import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
 
@@ -16,6 +17,8 @@ import io.epona.protocol.row.Row;
  * @param missing the sign that the broker should be a shard and is none; usually empty
  * @param supervisor the text of its {@link io.epona.protocol.shard.SupervisorState}, or of the result of a {@link #CHECK}
  * @param accessHashes the parts of {@code accessHash}, as {@code setting=hash} with commas between them
+ * @param isUnguarded whether {@code shardRequired} is off; false from an older broker
+ * @param absentGateways the protocols for which it has no port, with commas between them; empty from an older broker
  */
 public record ShardRow(
         int shard,
@@ -31,7 +34,9 @@ public record ShardRow(
         long accessHash,
         String missing,
         String supervisor,
-        String accessHashes)
+        String accessHashes,
+        @Column("unguarded") boolean isUnguarded,
+        String absentGateways)
         implements Row {
     /** With a number that identifies the request, a space and an address, asks that the supervisor log in there. */
     public static final String CHECK = "check=";

@@ -1,5 +1,7 @@
 package io.epona.protocol.shard;
 
+import io.epona.protocol.wire.DestinationKind;
+
 /**
  * Identifies a queue, topic or durable subscription on all shards.
  *
@@ -35,5 +37,10 @@ public record DefinitionKey(Subject subject, String clientId, String name) {
             case TOPIC -> "destination=topic://" + name;
             case SUBSCRIPTION -> "subscription=" + name + " clientId=" + clientId;
         };
+    }
+
+    /** The kind of a queue or topic, as requests name it. */
+    public DestinationKind kind() {
+        return isQueue() ? DestinationKind.QUEUE : DestinationKind.TOPIC;
     }
 }

@@ -282,6 +282,12 @@ public final class ShardRule {
                 new String(slots));
     }
 
+    /** Starts the move that gives a shard's slots to the rule's other shards, or to shard 0 if it has none. */
+    public ShardRule moveOff(int shard) {
+        int others = shards & ~ShardSets.of(shard);
+        return moveTo(others == 0 ? ShardSets.of(0) : others, isUnordered);
+    }
+
     /** Returns the rule in the next phase of its move. */
     public ShardRule advance() {
         return switch (phase) {

@@ -26,6 +26,7 @@ public final class SupervisedShard {
     private volatile boolean hasSite;
     private volatile long forcedMs;
     private volatile ShardPromotion promotion = ShardPromotion.NONE;
+    private volatile List<String> absentGateways = List.of();
 
     /**
      * A request that the supervisor log in at an address.
@@ -59,6 +60,16 @@ public final class SupervisedShard {
     /** Called by the broker. */
     public void setRestored(boolean isNowRestored) {
         isRestored = isNowRestored;
+    }
+
+    /** The gateway protocols for which the broker has no port. */
+    public List<String> absentGateways() {
+        return absentGateways;
+    }
+
+    /** Called by the broker before it serves. */
+    public void setAbsentGateways(List<String> protocols) {
+        absentGateways = List.copyOf(protocols);
     }
 
     /** Whether the broker has a second site, whose standbys need {@linkplain ShardCut cuts}. */

@@ -30,6 +30,9 @@ final class ShardsAddCommand implements Callable<Integer> {
     private ShardChangeOptions change;
 
     @Mixin
+    private ShardCheckOptions check;
+
+    @Mixin
     private AdminCommandOptions options;
 
     private record Result(int shard, String address) implements Row {}
@@ -38,7 +41,10 @@ final class ShardsAddCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, JMSException, IOException {
         MoveOptions waiting = change.moveOptions(options.err());
         try (EponaAdmin admin = options.connect()) {
-            int shard = admin.shards().add(address, waiting);
+            if (check.isDryRun()) {
+                return ShardCheckOptions.print(check.shards(admin).checkAdd(address), options);
+            }
+            int shard = check.shards(admin).add(address, waiting);
             options.print(new Result(shard, admin.shards().addresses().getOrDefault(shard, address)));
         }
         return CliExitCode.OK;

@@ -28,13 +28,19 @@ final class ShardsDrainCommand implements Callable<Integer> {
     private ShardChangeOptions change;
 
     @Mixin
+    private ShardCheckOptions check;
+
+    @Mixin
     private AdminCommandOptions options;
 
     @Override
     public Integer call() throws CommandFailedException, JMSException, IOException {
         MoveOptions waiting = change.moveOptions(options.err());
         try (EponaAdmin admin = options.connect()) {
-            admin.shards().drain(shard, waiting);
+            if (check.isDryRun()) {
+                return ShardCheckOptions.print(check.shards(admin).checkDrain(shard), options);
+            }
+            check.shards(admin).drain(shard, waiting);
         }
         options.print(Map.of("removed", shard));
         return CliExitCode.OK;

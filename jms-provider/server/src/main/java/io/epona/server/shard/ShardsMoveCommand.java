@@ -49,6 +49,9 @@ final class ShardsMoveCommand implements Callable<Integer> {
     private ShardChangeOptions change;
 
     @Mixin
+    private ShardCheckOptions check;
+
+    @Mixin
     private AdminCommandOptions options;
 
     private record Result(
@@ -65,7 +68,11 @@ final class ShardsMoveCommand implements Callable<Integer> {
             if (targets.equals(ALL)) {
                 shards.addAll(admin.shards().addresses().keySet());
             }
-            admin.shards().move(destinations, shards, isUnordered, waiting);
+            if (check.isDryRun()) {
+                return ShardCheckOptions.print(
+                        check.shards(admin).checkMove(destinations, shards, isUnordered), options);
+            }
+            check.shards(admin).move(destinations, shards, isUnordered, waiting);
         }
         options.print(new Result(destinations, List.copyOf(shards), isUnordered));
         return CliExitCode.OK;

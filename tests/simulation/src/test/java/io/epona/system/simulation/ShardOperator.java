@@ -131,6 +131,13 @@ final class ShardOperator {
         String queue = "queue://" + Source.JOBS.label();
         List<Integer> target = List.of(1 - workload.placement.shardOf(Source.JOBS));
         repeat("queue of gateway clients moved", shards -> {
+            Shards.CheckResult partition = shards.checkMove(queue, List.of(0, 1), false);
+            for (String refusal : partition.refusals()) {
+                workload.observer.count("partition of gateway clients refused", "");
+                if (!refusal.matches(".*destination=" + queue + " protocol=(amqp|stomp) .*")) {
+                    workload.observer.fail("a move is refused for a consumer that can follow: " + refusal, null);
+                }
+            }
             shards.move(queue, target, false, options());
             workload.placement.set(Target.JOBS, target);
             List<Map<String, Object>> rows = new ArrayList<>();

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +107,32 @@ class ShardCommandsTest {
                 out(0, "receive queue://orders --timeout 30000 --count " + GROUPS)
                         .size());
         assertEquals(List.of(0L), messagesByShard());
+    }
+
+    @Test
+    void shouldCheckFirstAndChangeNothingInADryRun() throws Exception {
+        shards.start(null);
+        shards.start(null);
+        String add = "shards add " + shards.uri(1);
+        try (JMSContext direct = new EponaConnectionFactory(shards.uri(0) + "?shardRouting=0").createContext()) {
+            direct.createConsumer(direct.createQueue("DLQ.orders"));
+            assertLine(out(1, add + " --dry-run"), "^refused: .*every shard.*DLQ");
+            assertLine(err(1, add + " --force"), "--allow-cut-off");
+            assertLine(out(0, add + " --dry-run --allow-cut-off"), "^warning: .*every shard.*DLQ");
+            assertLine(out(0, "shards status"), "has no shards");
+            assertLine(err(0, add + " --allow-cut-off"), "set shardRequired=true: address=" + shards.uri(1));
+        }
+        assertLine(err(0, "shards status"), "shard 1 would confirm sends.*shardRequired");
+        try (EponaAdmin admin = EponaAdmin.connect(shards.uri(0))) {
+            admin.setQueueProperties("single", true, Map.of("exclusive", "true"));
+        }
+        List<String> before = out(0, "shards status");
+
+        assertLine(err(1, "shards move queue://single --to all --dry-run"), "cannot have this property");
+        assertLine(err(1, "shards drain 0 --dry-run"), "cannot be removed");
+        assertLine(out(0, "shards move queue://orders --to all --dry-run"), "would start");
+        assertEquals(List.of("{\"refusals\":[],\"warnings\":[]}"), out(0, "shards drain 1 --dry-run --json"));
+        assertEquals(before, out(0, "shards status"));
     }
 
     @Test

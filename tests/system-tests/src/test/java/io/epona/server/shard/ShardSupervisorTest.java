@@ -248,6 +248,7 @@ class ShardSupervisorTest {
                     shard,
                     "shards.user",
                     "shards.passwordFile",
+                    "shardRequired=true",
                     "tls.clientCertificates=optional",
                     "tls.trust=" + shards.path("ca/authority.pem"),
                     "shards.tls.certificate=" + shards.path("certificate.pem"),

@@ -63,8 +63,8 @@ final class SupervisedShards implements AutoCloseable {
     }
 
     void startTwo() throws Exception {
-        start(0);
-        start(1);
+        start(0, "shardRequired=true");
+        start(1, "shardRequired=true");
         assertEquals(List.of(), run(0, "shards add " + address(1)).err());
         awaitConnected(0, 1);
     }

@@ -47,7 +47,8 @@ public final class HandoverSource {
     /** Each fits into one frame. */
     private static final int FRAGMENT_LENGTH = 192 * 1024;
 
-    private static final String NOT_ALLOWED = "user may not administer the destination";
+    static final String NOT_DURABLE = "subscription is not durable";
+    static final String NOT_ALLOWED = "user may not administer the destination";
 
     private final DestinationRegistry destinations;
     private final MessageNumberSequence numbers;
@@ -315,7 +316,7 @@ public final class HandoverSource {
 
     private String veto(ConnectionAuthorizer authorizer, MessageQueue queue, int target, BacklogSelection selection) {
         if (!queue.isDurable()) {
-            return "subscription is not durable";
+            return NOT_DURABLE;
         } else if (catchUp.isReadingHistory(queue)) {
             return "subscription is catching up or seeking";
         } else if (!queue.awaitedHolders().isEmpty()) {

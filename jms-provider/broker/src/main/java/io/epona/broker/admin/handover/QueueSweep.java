@@ -19,6 +19,9 @@ import java.util.function.ObjLongConsumer;
  * the target. So the messages of a key that are left always precede those that the target has.
  */
 final class QueueSweep {
+    static final String UNKNOWN_KEY = "a message has neither a group nor an id, and must be consumed";
+    static final String TOO_LONG = "a message is too long, and must be consumed";
+
     /** No message is added to a batch that has this many bytes. */
     private static final int BATCH_LENGTH = 512 * 1024;
 
@@ -102,7 +105,7 @@ final class QueueSweep {
             budget.chargeMessage(Math.min(chunk.length(index), BATCH_LENGTH), 0);
             int wanted = keys.targetOf(chunk, index);
             boolean isUnknown = wanted == MovingKeys.UNKNOWN;
-            String problem = isUnknown ? "a message has neither a group nor an id, and must be consumed" : veto;
+            String problem = isUnknown ? UNKNOWN_KEY : veto;
             if ((isUnknown || wanted == target) && !tryAdd(chunk, index, iterator.priority(), problem)) {
                 stoppedAt = chunk.number(index);
                 iterator.stepBack();
@@ -142,7 +145,7 @@ final class QueueSweep {
         }
         StoredMessage message = reader.intact(chunk, index);
         if (message == null || message.length() > BacklogBatch.MAX_INLINE_LENGTH) {
-            obstacle = message == null ? "a message is damaged" : "a message is too long, and must be consumed";
+            obstacle = message == null ? "a message is damaged" : TOO_LONG;
             return false;
         }
         boolean isAlone = message.externalBody() != null;

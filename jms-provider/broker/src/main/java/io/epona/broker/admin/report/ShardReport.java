@@ -75,7 +75,9 @@ public final class ShardReport implements Report<ShardRow> {
                 access.users().accessHash(),
                 shards.whyMissing(),
                 supervisor(page, about).toString(),
-                access.users().accessHashesBySetting()));
+                access.users().accessHashesBySetting(),
+                !shards.isRequired(),
+                String.join(",", shards.supervised().absentGateways())));
     }
 
     private ShardHealthRow health(ShardMembership shards) {

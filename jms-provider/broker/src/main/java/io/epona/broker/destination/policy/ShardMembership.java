@@ -50,6 +50,10 @@ public final class ShardMembership implements JournaledState {
         isRequired = isShardRequired;
     }
 
+    public boolean isRequired() {
+        return isRequired;
+    }
+
     /** Whether the broker must be a shard, and has not joined yet or has lost its data. */
     public boolean isMissing() {
         return isRequired && map == null;

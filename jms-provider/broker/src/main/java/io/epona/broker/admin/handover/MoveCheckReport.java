@@ -1,0 +1,118 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.admin.ShardMapHandler;
+import io.epona.broker.admin.report.ShardBacklogReport;
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MovingKeys;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueIterator;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.runtime.report.Report;
+import io.epona.broker.runtime.report.ReportAuthorizer;
+import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.session.ConnectionAuthorizer;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.report.ShardBacklogRow;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+
+/**
+ * Reports the queues whose messages this shard could not hand over in a planned move. The subject is the map with which that would start.
+ * A full scan would read each message twice, so it examines only about the first thousand of each queue. It changes nothing.
+ */
+public final class MoveCheckReport implements Report<ShardBacklogRow> {
+    /** The maximum destination numbers examined for one page. */
+    private static final int SCAN_LIMIT = 2_000;
+
+    private final DestinationRegistry destinations;
+    private final ShardMapHandler maps;
+    private final QueuedMessageReader reader;
+
+    public MoveCheckReport(DestinationRegistry destinations, ShardMapHandler maps, DeliveryScheduler deliveries) {
+        this.destinations = destinations;
+        this.maps = maps;
+        this.reader = deliveries.reader();
+    }
+
+    @Override
+    public void fill(ReportPageBuilder<ShardBacklogRow> page, String about, long after)
+            throws RequestRejectedException {
+        if (about.isEmpty()) {
+            return;
+        }
+        page.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
+        ShardRule rule = maps.checkPlanned(about).moving();
+        int shard = destinations.shards().shard();
+        if (rule == null || !ShardSets.contains(rule.sources(), shard)) {
+            return;
+        }
+        if (after == 0) {
+            destinations
+                    .queuesAndSubscriptions()
+                    .filter(queue -> !queue.isDurable() && hasBacklog(rule, queue))
+                    .takeWhile(queue -> !page.isFull())
+                    .forEach(queue -> add(page, queue, HandoverSource.NOT_DURABLE));
+        }
+        MovingKeys keys = new MovingKeys(rule, shard, reader);
+        QueueScanBudget budget = new QueueScanBudget();
+        budget.refill(1);
+        // The cursor is the next destination number.
+        long first = Math.max(1, after);
+        for (long number = first; number <= destinations.lastNumber(); number++) {
+            if (number - first == SCAN_LIMIT || page.isFull()) {
+                page.continueAfter(number);
+                return;
+            }
+            MessageQueue queue = destinations.queueByNumber((int) number);
+            if (queue != null && queue.isDurable() && hasBacklog(rule, queue)) {
+                add(page, queue, obstacle(page.authorizer(), queue, keys, budget));
+                if (budget.isSpent()) {
+                    // A queue that had only the rest of the budget gets a page of its own.
+                    page.continueAfter(number == first ? number + 1 : number);
+                    return;
+                }
+            }
+        }
+    }
+
+    private static boolean hasBacklog(ShardRule rule, MessageQueue queue) {
+        QueueName name = queue.fullName();
+        return queue.messageCount() > 0 && rule.concerns(name.destination(), !name.isTopic());
+    }
+
+    /** Returns null if it finds none. */
+    private String obstacle(ReportAuthorizer authorizer, MessageQueue queue, MovingKeys keys, QueueScanBudget budget) {
+        if (!authorizer.has(Permission.ADMINISTER, ConnectionAuthorizer.scopeOf(queue))) {
+            return HandoverSource.NOT_ALLOWED;
+        }
+        QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, MessageQueue.PRIORITIES - 1, 0);
+        while (iterator.next(budget)) {
+            int length = iterator.chunk().length(iterator.index());
+            int target = keys.targetOf(iterator.chunk(), iterator.index());
+            budget.chargeMessage(length, 0);
+            if (target == MovingKeys.UNKNOWN) {
+                return QueueSweep.UNKNOWN_KEY;
+            } else if (target != MovingKeys.STAYS && length > BacklogBatch.MAX_INLINE_LENGTH) {
+                // The length of an entry includes an external body, which can move.
+                StoredMessage message = reader.intact(iterator.chunk(), iterator.index());
+                if (message != null && message.length() > BacklogBatch.MAX_INLINE_LENGTH) {
+                    return QueueSweep.TOO_LONG;
+                }
+            }
+        }
+        return null;
+    }
+
+    /** @param reason null for no row */
+    private static void add(ReportPageBuilder<ShardBacklogRow> page, MessageQueue queue, String reason) {
+        if (reason != null) {
+            page.add(new ShardBacklogRow("backlog", ShardBacklogReport.describe(queue) + " reason=\"" + reason + '"'));
+        }
+    }
+}

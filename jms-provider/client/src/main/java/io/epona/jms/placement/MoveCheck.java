@@ -1,0 +1,107 @@
+package io.epona.jms.placement;
+
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.ShardFanOut;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import jakarta.jms.JMSException;
+import java.util.List;
+
+/**
+ * Checks a move, or all moves of a drain, and changes nothing. It throws the error with which a move would be rejected. For one change;
+ * methods block.
+ */
+final class MoveCheck {
+    private static final String CANNOT_MOVE = "messages cannot move, and the move waits until they are consumed";
+
+    private final ShardFanOut shards;
+    private final List<AdminSession> all;
+    private final ShardMapEditor editor;
+    private final Findings findings = new Findings();
+    private final ShardMap before;
+    private ShardMap after;
+    private int sources;
+    private int targets;
+
+    /** @param map that of shard 0; its move is assumed to end first */
+    MoveCheck(ShardFanOut shards, ShardMapEditor editor, ShardMap map) throws JMSException {
+        this.all = shards.all();
+        this.shards = shards;
+        this.editor = editor;
+        this.before = ended(map);
+        this.after = before;
+        if (map.moving() != null) {
+            findings.warn(
+                    "an earlier move must end first",
+                    "destinations=" + map.moving().destinations());
+        }
+    }
+
+    private static ShardMap ended(ShardMap map) {
+        return map.moving() == null ? map : ended(map.with(map.moving().advance()));
+    }
+
+    Findings ofMove(ShardRule rule) throws JMSException {
+        plan(rule);
+        return finish();
+    }
+
+    Findings ofDrain(int shard) throws JMSException {
+        for (ShardRule rule : before.rules()) {
+            if (ShardSets.contains(rule.shards(), shard)) {
+                plan(rule.moveOff(shard));
+            }
+        }
+        after = after.withoutShard(shard);
+        sources |= ShardSets.of(shard);
+        targets |= after.shardsWithSlots();
+        for (String line : ShardState.backlog(shards.on(shard), "")) {
+            if (line.startsWith("temporary")) {
+                findings.warn("temporary destinations cannot move, and the drain waits until they are deleted", line);
+            }
+        }
+        return finish();
+    }
+
+    private void plan(ShardRule rule) throws JMSException {
+        ShardMap fenced = ShardMapEditor.valid(() -> after.with(rule));
+        after = ended(fenced);
+        if (rule.phase() == MovePhase.NONE) {
+            return;
+        }
+        sources |= rule.sources();
+        targets |= rule.targets();
+        editor.checkSchedules(rule, rule.shards() & ~rule.finalShards());
+        for (AdminSession shard : all) {
+            String which = "shard=" + shard.shard();
+            if (shard.session().protocolVersion() >= Protocol.MOVE_CHECK_VERSION) {
+                shard.rows(ReportType.SHARD_MOVE_CHECK, fenced.toString())
+                        .forEach(row -> findings.warn(CANNOT_MOVE, which + " " + row.subject()));
+            } else if (ShardSets.contains(rule.sources() | rule.targets(), shard.shard())
+                    && !ShardHandover.isSupportedBy(shard)) {
+                findings.warn(CANNOT_MOVE, which + " reason=\"broker is too old for a handover\"");
+            } else if (ShardSets.contains(rule.shards() | ShardSets.of(0), shard.shard())) {
+                findings.warn("shard is too old for some of the checks", which);
+            }
+        }
+        new DefinitionCopier(all, rule::concerns).check(all);
+    }
+
+    private Findings finish() throws JMSException {
+        StorageCheck storage = new StorageCheck(before, after, findings);
+        for (int shard : ShardSets.list(sources | targets)) {
+            storage.read(shards.on(shard));
+        }
+        for (int shard : ShardSets.list(targets)) {
+            storage.checkRoom(shards.on(shard));
+        }
+        for (int shard : ShardSets.list(sources)) {
+            new ConsumerCheck(shards, after, findings).checkMoved(shards.on(shard));
+        }
+        return findings;
+    }
+}
