@@ -130,6 +130,7 @@
             <validValue name="ALL">2</validValue>
             <validValue name="SCHEDULES">3</validValue>
             <validValue name="DUPLICATE_IDS">4</validValue>
+            <validValue name="OTHER_QUEUE" sinceVersion="28">5</validValue>
             <validValue name="REMAINING_KEYS" sinceVersion="28">6</validValue>
         </enum>
         <enum name="BatchOutcome" encodingType="uint8">
@@ -766,6 +767,8 @@
         <field name="priority" id="3" type="uint8" />
         <field name="lastMessage" id="4" type="int64" />
         <field name="afterMessage" id="5" type="int64" />
+        <!-- Selects the messages that belong on this shard of the target; 255 moves all within the receiving shard -->
+        <field name="targetShard" id="9" type="uint8" sinceVersion="28" />
         <data name="queue" id="6" type="shortText" />
         <data name="selector" id="7" type="shortText" />
         <data name="target" id="8" type="shortText" />
@@ -1022,6 +1025,15 @@
         <data name="globalId" id="5" type="shortText" />
         <data name="qualifier" id="6" type="shortText" />
     </sbe:message>
+    <!-- From one shard to another, through a client that routes: a user has created a partitioned destination or, if the kind is NONE,
+         has sent to such destinations. -->
+    <sbe:message name="ShareUse" id="287" sinceVersion="28">
+        <field name="to" id="1" type="uint8" />
+        <field name="kind" id="2" type="DestinationKind" />
+        <field name="sentBytes" id="3" type="int64" />
+        <data name="name" id="4" type="shortText" />
+        <data name="creator" id="5" type="shortText" />
+    </sbe:message>
     <!-- Begins or ends the reconciliation of a shard that was restored alone. -->
     <sbe:message name="ReconcileShard" id="225" sinceVersion="24">
         <field name="request" id="1" type="uint32" />
@@ -1100,6 +1112,8 @@
         <data name="clientId" id="6" type="shortText" />
         <data name="subscription" id="7" type="shortText" />
         <data name="duplicateIds" id="8" type="data" />
+        <!-- The ids that the source's open transactions send with keys that move to the target -->
+        <data name="undecidedIds" id="9" type="data" sinceVersion="28" />
     </sbe:message>
 
     <!-- The message: encoded once by the producing client, stored and delivered as these bytes -->

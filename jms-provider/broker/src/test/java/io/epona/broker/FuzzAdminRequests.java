@@ -138,6 +138,7 @@ final class FuzzAdminRequests {
         return new MoveMessagesEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .request(values.number(9))
+                .targetShard(MoveMessagesEncoder.targetShardNullValue())
                 .maxMessages((int) values.number(50))
                 .priority((short) values.near(9))
                 .lastMessage(values.oneIn(2) ? 0 : values.near(lastMessage))

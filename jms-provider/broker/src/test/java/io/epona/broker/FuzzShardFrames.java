@@ -13,6 +13,7 @@ import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.CreateSubscriptionEncoder;
 import io.epona.protocol.wire.CutStep;
 import io.epona.protocol.wire.CutTokenEncoder;
+import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.PutBacklogEncoder;
@@ -24,6 +25,7 @@ import io.epona.protocol.wire.SetShardTaskEncoder;
 import io.epona.protocol.wire.ShardMapAppliedEncoder;
 import io.epona.protocol.wire.ShardMapChangedEncoder;
 import io.epona.protocol.wire.ShardsPromotedEncoder;
+import io.epona.protocol.wire.ShareUseEncoder;
 import io.epona.protocol.wire.TakeBacklogEncoder;
 import io.epona.protocol.wire.TakeCutEncoder;
 import java.util.List;
@@ -77,6 +79,15 @@ final class FuzzShardFrames {
                         .encodedLength();
             case 9, 10 -> takeBacklog();
             case 11, 12 -> putBacklog();
+            case 18 ->
+                new ShareUseEncoder()
+                        .wrapAndApplyHeader(buffer, 0, header)
+                        .to(shard())
+                        .kind(DestinationKind.values()[values.random().nextInt(DestinationKind.values().length)])
+                        .sentBytes(values.random().nextLong())
+                        .name(values.name("topic.", 3))
+                        .creator(values.oneIn(2) ? "" : values.name("user", 2))
+                        .encodedLength();
             case 19 ->
                 new CutTokenEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)

@@ -132,6 +132,9 @@ public final class Protocol {
     /** The first version that reports the obstacles of a planned move, and the consumers that cannot route. */
     public static final int MOVE_CHECK_VERSION = 28;
 
+    /** The first version in which message moves, duplicate ids, permissions and quotas span the shards of a destination. */
+    public static final int ACROSS_SHARDS_VERSION = 28;
+
     /** The most messages that {@code StartFetch} lists as cached. */
     public static final int MAX_CACHED_COUNT = 1024;
 

@@ -29,6 +29,7 @@ import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
 import io.epona.broker.storage.handover.OutgoingHandover;
+import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import io.epona.broker.storage.reserve.ReservePause;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -39,6 +40,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 
 /**
  * Purges, moves or reschedules the messages of a queue or durable subscription. Event loop only.
@@ -71,6 +74,7 @@ public final class BulkMessageOperations {
     private final SentMessageRouter router;
     private final MessageHistoryMetadata history;
     private final OutgoingHandover handover;
+    private final CrossShardMover mover;
     private final DeliveryScheduler deliveries;
     private final ProducerThrottle throttle;
     private final BrokerEventLoop loop;
@@ -98,6 +102,7 @@ public final class BulkMessageOperations {
             MessageHistoryMetadata history,
             DeliveryScheduler deliveries,
             ProducerThrottle throttle,
+            CrossShardMover.BatchSource batches,
             BrokerEventLoop loop) {
         this.destinations = destinations;
         this.effects = effects;
@@ -105,6 +110,7 @@ public final class BulkMessageOperations {
         this.router = router;
         this.history = history;
         this.handover = destinations.shards().outgoing();
+        this.mover = new CrossShardMover(destinations.shards(), effects.versions(), batches);
         this.deliveries = deliveries;
         this.throttle = throttle;
         this.loop = loop;
@@ -124,7 +130,10 @@ public final class BulkMessageOperations {
     void sweep(AdminRequest request, MessageQueue queue, BulkRequest bulkRequest) throws RequestRejectedException {
         MessageSelector selector = request.get(() -> SelectorTextParser.parse(bulkRequest.selector()));
         if (bulkRequest.target() != null
-                && DestinationAdminHandler.requireQueue(destinations, bulkRequest.target()) == queue) {
+                && (mover.isLeaving(bulkRequest)
+                                ? destinations.findQueue(bulkRequest.target())
+                                : DestinationAdminHandler.requireQueue(destinations, bulkRequest.target()))
+                        == queue) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "source and target are the same queue: queue=" + queue.name());
         }
@@ -132,32 +141,25 @@ public final class BulkMessageOperations {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending requests: limit=" + PENDING_LIMIT);
         }
-        long last = bulkRequest.cursor().lastMessage() == 0
-                ? numbers.last()
-                : bulkRequest.cursor().lastMessage();
-        QueueIterator iterator = new QueueIterator(
-                queue,
-                last,
-                bulkRequest.cursor().priority(),
-                bulkRequest.cursor().afterMessage());
+        BulkRequest bounded = bulkRequest.cursor().lastMessage() == 0 ? bulkRequest.upTo(numbers.last()) : bulkRequest;
         request.whenDurable(() -> {
             handover.pause(queue.number());
-            enqueue(queue, bulkRequest.isForced(), () -> {
+            enqueue(queue, bulkRequest.isForced(), () -> awaitedBatch(request, bounded, queue), () -> {
                 handover.resume(queue.number());
                 if (request.isAwaited()) {
-                    step(request, bulkRequest, queue, iterator, selector, last);
+                    step(request, bounded, queue, selector);
                 }
             });
         });
     }
 
     /** After a restart, a client that has not resumed yet may hold a message, and moving it would duplicate it. */
-    private void enqueue(MessageQueue queue, boolean isForced, Runnable work) {
-        if (!isForced && (!queue.awaitedHolders().isEmpty() || awaitsBatch(queue)) && !queue.isDiscarded()) {
+    private void enqueue(MessageQueue queue, boolean isForced, LongSupplier batch, Runnable work) {
+        if (!isForced && (!queue.awaitedHolders().isEmpty() || awaits(batch.getAsLong())) && !queue.isDiscarded()) {
             waitingCount++;
             loop.schedule(HOLDER_CHECK_MS, () -> {
                 waitingCount--;
-                enqueue(queue, false, work);
+                enqueue(queue, false, batch, work);
             });
         } else {
             pending.add(work);
@@ -165,8 +167,17 @@ public final class BulkMessageOperations {
         }
     }
 
-    private boolean awaitsBatch(MessageQueue queue) {
-        long batch = handover.batchOf(queue.number());
+    /** Returns 0 for none. A shard has one batch at a time, so a move to another shard waits for any, unless its client carries that. */
+    private long awaitedBatch(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue) {
+        if (!mover.isLeaving(bulkRequest)) {
+            return handover.batchOf(queue.number());
+        }
+        return handover.open() == null || CrossShardMover.mayCarry(request.authorizer())
+                ? 0
+                : handover.open().number();
+    }
+
+    private boolean awaits(long batch) {
         if (batch != 0 && batch != awaitedBatch) {
             awaitedBatch = batch;
             awaitedSinceNs = loop.nanoTime();
@@ -189,37 +200,71 @@ public final class BulkMessageOperations {
         schedule();
     }
 
-    private void step(
-            AdminRequest request,
-            BulkRequest bulkRequest,
-            MessageQueue queue,
-            QueueIterator iterator,
-            MessageSelector selector,
-            long last) {
+    private void step(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector) {
         try {
             requireStillThere(queue);
-            int limit = Math.min(MAX_MESSAGES, bulkRequest.limit());
-            request.check(
-                    () -> find(iterator, selector, limit, bulkRequest.target() != null, bulkRequest.isOfDelayed()));
-            if (bulkRequest.isOfDelayed()) {
-                changeDelayed(queue, bulkRequest.dueMs());
-            } else if (bulkRequest.target() == null) {
-                remove(queue);
-            } else {
-                move(queue, bulkRequest.target());
+            BulkResult result = mover.isLeaving(bulkRequest)
+                    ? moveToOtherShard(request, bulkRequest, queue, selector)
+                    : apply(request, bulkRequest, queue, selector);
+            if (result.count() > 0) {
+                audit(request.authorizer(), queue.fullName(), bulkRequest, result.count());
             }
-            if (!bulkRequest.isOfDelayed() || bulkRequest.dueMs() < 0) {
-                deliveries.statistics().onTaken(queue, foundChunks.size());
-            }
+            request.respondWhenDurable(result);
         } catch (RequestRejectedException e) {
             request.reject(e);
-            return;
         }
-        if (!foundChunks.isEmpty()) {
-            audit(request.authorizer(), queue.fullName(), bulkRequest, foundChunks.size());
+    }
+
+    private BulkResult apply(
+            AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector)
+            throws RequestRejectedException {
+        BulkResult result = request.get(() -> find(request, bulkRequest, queue, selector, MAX_MESSAGES));
+        if (bulkRequest.isOfDelayed()) {
+            changeDelayed(queue, bulkRequest.dueMs());
+        } else if (bulkRequest.target() == null) {
+            remove(queue);
+        } else {
+            move(queue, bulkRequest.target());
         }
-        BulkCursor cursor = new BulkCursor(last, Math.max(0, iterator.priority()), iterator.number());
-        request.respondWhenDurable(new BulkResult(foundChunks.size(), skippedCount, cursor, iterator.isAtEnd()));
+        if (!bulkRequest.isOfDelayed() || bulkRequest.dueMs() < 0) {
+            deliveries.statistics().onTaken(queue, foundChunks.size());
+        }
+        return result;
+    }
+
+    private BulkResult moveToOtherShard(
+            AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector)
+            throws RequestRejectedException {
+        BulkResult known = mover.resultOf(queue, bulkRequest, request.authorizer());
+        if (known != null) {
+            return known;
+        }
+        BulkResult result = request.get(() -> {
+            BulkResult all = find(request, bulkRequest, queue, selector, MAX_MESSAGES);
+            int count = countForOneBatch();
+            return count == all.count() ? all : find(request, bulkRequest, queue, selector, count);
+        });
+        List<TakenMessage> messages = new ArrayList<>();
+        for (int i = 0; i < foundChunks.size(); i++) {
+            QueueEntryChunk chunk = foundChunks.get(i);
+            messages.add(new TakenMessage(chunk.number(foundIndexes.getInt(i)), chunk.dueMs(foundIndexes.getInt(i))));
+        }
+        return messages.isEmpty() ? result : mover.begin(queue, bulkRequest, request.authorizer(), messages, result);
+    }
+
+    /** A handover's batch has messages of one priority, or a single one with an external body. */
+    private int countForOneBatch() {
+        int priority = 0;
+        for (int i = 0; i < foundChunks.size(); i++) {
+            StoredMessage message = deliveries.reader().intact(foundChunks.get(i), foundIndexes.getInt(i));
+            if (message == null
+                    || message.externalBody() != null
+                    || i > 0 && message.decode().priority() != priority) {
+                return Math.max(1, i);
+            }
+            priority = message.decode().priority();
+        }
+        return foundChunks.size();
     }
 
     private static void audit(ConnectionAuthorizer authorizer, QueueName source, BulkRequest bulkRequest, long count) {
@@ -249,8 +294,13 @@ public final class BulkMessageOperations {
     }
 
     /** Collects the messages first, because the queue must not change during iteration. */
-    private void find(
-            QueueIterator iterator, MessageSelector selector, int limit, boolean isMove, boolean isOfDelayed) {
+    private BulkResult find(
+            AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector, int maxCount) {
+        BulkCursor start = bulkRequest.cursor();
+        QueueIterator iterator = new QueueIterator(queue, start.lastMessage(), start.priority(), start.afterMessage());
+        LongPredicate groups = mover.groupsOf(bulkRequest, request.authorizer());
+        int limit = Math.min(maxCount, bulkRequest.limit());
+        boolean isMove = bulkRequest.target() != null;
         foundChunks.clear();
         foundIndexes.clear();
         skippedCount = 0;
@@ -260,20 +310,24 @@ public final class BulkMessageOperations {
         while (foundChunks.size() < limit && bytes < MAX_MOVED_BYTES && iterator.next(budget)) {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
-            if (filter != null) {
+            if (!groups.test(chunk.group(index))) {
+                continue;
+            } else if (filter != null) {
                 if (!filter.mayMatch(chunk, index, budget)) {
                     continue;
                 }
                 budget.chargeMessage(chunk.length(index), filter.cost());
             }
             if (matches(chunk, index, filter)
-                    && (!isOfDelayed || chunk.dueMs(index) != 0)
+                    && (!bulkRequest.isOfDelayed() || chunk.dueMs(index) != 0)
                     && (!isMove || deliveries.reader().intact(chunk, index) != null)) {
                 foundChunks.add(chunk);
                 foundIndexes.addInt(index);
                 bytes += isMove ? chunk.length(index) : 0;
             }
         }
+        BulkCursor end = new BulkCursor(start.lastMessage(), Math.max(0, iterator.priority()), iterator.number());
+        return new BulkResult(foundChunks.size(), skippedCount, end, iterator.isAtEnd());
     }
 
     private boolean matches(QueueEntryChunk chunk, int index, QueueEntryFilter filter) {

@@ -1,26 +1,39 @@
 package io.epona.broker.admin;
 
+import io.epona.protocol.wire.MoveMessagesDecoder;
+
 /**
  * A request to purge, move or reschedule one batch of messages.
  *
  * @param target the queue to move to; null if the messages are not moved
+ * @param targetShard selects the messages that belong on this shard of the target, or is {@link #SAME_SHARD}
  * @param isForced whether to proceed before the consumers from before a restart have resumed
  * @param dueMs the new delivery time of delayed messages; 0 for now, negative to remove them
  */
-public record BulkRequest(int limit, BulkCursor cursor, String selector, String target, boolean isForced, long dueMs) {
+public record BulkRequest(
+        int limit, BulkCursor cursor, String selector, String target, int targetShard, boolean isForced, long dueMs) {
+    /** All messages stay on this shard. The frame of an older client has this value too. */
+    static final int SAME_SHARD = MoveMessagesDecoder.targetShardNullValue();
+
     /** Marks a request that is not about delayed messages. */
     private static final long NO_TIME = Long.MAX_VALUE;
 
     public static BulkRequest purge(int limit, BulkCursor cursor, String selector, boolean isForced) {
-        return new BulkRequest(limit, cursor, selector, null, isForced, NO_TIME);
+        return new BulkRequest(limit, cursor, selector, null, SAME_SHARD, isForced, NO_TIME);
     }
 
-    public static BulkRequest move(int limit, BulkCursor cursor, String selector, String target) {
-        return new BulkRequest(limit, cursor, selector, target, false, NO_TIME);
+    public static BulkRequest move(int limit, BulkCursor cursor, String selector, String target, int targetShard) {
+        return new BulkRequest(limit, cursor, selector, target, targetShard, false, NO_TIME);
     }
 
     public static BulkRequest reschedule(int limit, BulkCursor cursor, String selector, long dueMs) {
-        return new BulkRequest(limit, cursor, selector, null, false, Math.min(NO_TIME - 1, dueMs));
+        return new BulkRequest(limit, cursor, selector, null, SAME_SHARD, false, Math.min(NO_TIME - 1, dueMs));
+    }
+
+    /** The same request with the end of its range fixed. */
+    BulkRequest upTo(long lastMessage) {
+        BulkCursor fixed = new BulkCursor(lastMessage, cursor.priority(), cursor.afterMessage());
+        return new BulkRequest(limit, fixed, selector, target, targetShard, isForced, dueMs);
     }
 
     boolean isOfDelayed() {

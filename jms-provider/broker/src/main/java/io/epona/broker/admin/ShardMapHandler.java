@@ -1,5 +1,6 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.destination.DestinationCreators;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
@@ -8,6 +9,7 @@ import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueGapFiller;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.ShardAccess;
 import io.epona.broker.session.ShardConnections;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.archive.HistoryGaps;
@@ -26,6 +28,7 @@ import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.shard.ShardTask;
 import java.util.Objects;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
@@ -134,6 +137,9 @@ public final class ShardMapHandler {
         });
         changedMs = clock.time();
         request.authorizer().audit("changed shard map", "shard", shard, "version", map.version());
+        if (map.moving() != null && map.moving().phase() == MovePhase.CLOSED) {
+            shareCreators(request.authorizer().shards(), map.moving());
+        }
         request.whenDurable(() -> {
             shards.task().onDurable(task);
             shards.onDurable(map);
@@ -171,6 +177,24 @@ public final class ShardMapHandler {
             adopt(request, shard, map, null);
         }
         request.doneWhenDurable();
+    }
+
+    /** A destination that becomes partitioned counts against its creator's quota on all its shards, which know the rule by now. */
+    private void shareCreators(ShardAccess mover, ShardRule rule) {
+        if (!rule.isPartitioned() || !ShardSets.contains(rule.sources(), shards.shard())) {
+            return;
+        }
+        ObjIntConsumer<String> share = (name, number) -> {
+            String creator = destinations.creators().of(number);
+            if (!creator.equals(DestinationCreators.NONE) && rule.concerns(name, rule.isForQueues())) {
+                mover.shareCreation(name, rule.isForQueues(), creator);
+            }
+        };
+        if (rule.isForQueues()) {
+            destinations.queues().forEach(queue -> share.accept(queue.name(), queue.number()));
+        } else {
+            destinations.topics().forEach(topic -> share.accept(topic.name(), topic.number()));
+        }
     }
 
     /** For how long the map of the current move has not changed, at most since the broker started; 0 without a move. */

@@ -10,6 +10,7 @@ import io.epona.broker.admin.IdleDestinationSweeper;
 import io.epona.broker.admin.ReplayRequestHandler;
 import io.epona.broker.admin.ScheduleRequestHandler;
 import io.epona.broker.admin.ShardMapHandler;
+import io.epona.broker.admin.SharedUseHandler;
 import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
@@ -97,6 +98,7 @@ import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.transaction.SendKeyReader;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.transaction.UndecidedIds;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
 import io.epona.broker.transaction.xa.BackupFence;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
@@ -179,7 +181,7 @@ final class CoreComponents {
         DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters =
                 new DeadLetterMover(journal, effects, destinations, router, removal, throttle, statistics, reader);
-        ArrivingKeyHold hold = new ArrivingKeyHold(state.shards(), reader, clock);
+        ArrivingKeyHold hold = new ArrivingKeyHold(policies, reader, clock);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects, hold);
         RedeliveryHandler redelivery =
                 new RedeliveryHandler(deadLetters, policies, expiry, removal, effects, clock, loop);
@@ -363,7 +365,7 @@ final class CoreComponents {
         boolean isDurable = settings.isDurable();
         DestinationDeleter deleter = deleter();
         BulkMessageOperations bulkOperations = new BulkMessageOperations(
-                destinations, effects, numbers, router, state.history(), deliveries, flow.throttle(), loop);
+                destinations, effects, numbers, router, state.history(), deliveries, flow.throttle(), handover, loop);
         ShardMapHandler shardMaps = new ShardMapHandler(
                 destinations, effects, numbers, state.history(), shardConnections(), isDurable, clock);
         return new AdminRequestDecoder(
@@ -391,6 +393,7 @@ final class CoreComponents {
                 new BrokerControlHandler(access, connections, leadership, loop),
                 backups(),
                 shardMaps,
+                new SharedUseHandler(destinations, access),
                 new HandoverRequestDecoder(handover, handoverTarget()));
     }
 
@@ -432,15 +435,16 @@ final class CoreComponents {
                 deliveries,
                 catchUp,
                 scheduleHandover(),
+                openWork()::undecidedIds,
                 new DeliveryRecall(connections, deliveries, frames, loop),
-                new HoldSurvey(state.shards(), openWork(), deliveries, catchUp, loop),
+                new HoldSurvey(destinations.policies(), openWork(), deliveries, catchUp, loop),
                 loop,
                 settings.wholeFrameLimit());
     }
 
     private OpenWork openWork() {
         SendKeyReader keys = new SendKeyReader(destinations, router.parser());
-        return new OpenWork(destinations, shardConnections(), state.branches(), keys);
+        return new OpenWork(destinations, shardConnections(), state.branches(), keys, undecidedIds());
     }
 
     private HandoverProgress handoverProgress() {
@@ -499,7 +503,11 @@ final class CoreComponents {
 
     private CrossShardKeyHolds keyHolds() {
         SendKeyReader reader = new SendKeyReader(destinations, router.parser());
-        return new CrossShardKeyHolds(state.branches().all(), state.shards(), reader, numbers);
+        return new CrossShardKeyHolds(state.branches().all(), state.shards(), reader, undecidedIds(), numbers);
+    }
+
+    private UndecidedIds undecidedIds() {
+        return new UndecidedIds(destinations, router, deliveries.reader());
     }
 
     private LargeTransactionCommitter largeCommitter(QueuedMessageReader reader) {

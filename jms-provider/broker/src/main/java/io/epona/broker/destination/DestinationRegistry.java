@@ -122,6 +122,9 @@ public final class DestinationRegistry {
     /** Changes the shard map, which may end a hold on delivery. */
     public void setShardMap(int shard, ShardMap map) {
         shards().set(shard, map, effects);
+        if (shards().arriving() == null) {
+            duplicateIds.clearUndecided(effects);
+        }
         queuesAndSubscriptions().filter(queue -> queue.consumerCount() > 0).forEach(onWork);
     }
 
@@ -222,6 +225,12 @@ public final class DestinationRegistry {
         if (origin(number) != DestinationOrigin.DECLARED && origin(number) != origin) {
             define(number, origin);
         }
+    }
+
+    /** Makes a queue or topic count against another user's quota. */
+    public void changeCreator(int number, String creator) {
+        creators().set(number, creator);
+        define(number, origin(number));
     }
 
     public void restoreOrigin(int number, DestinationOrigin origin) {

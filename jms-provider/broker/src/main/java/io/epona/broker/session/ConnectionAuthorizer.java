@@ -313,6 +313,9 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         quotas.check(Quota.DESTINATIONS, 1, isResumed);
         checkRoomFor(ObjectSizeEstimates.ofDestination(name));
         audit("created", "destination", isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name));
+        if (access.users().hasRights() || quotas.isCounted()) {
+            shards.shareCreation(name, isQueue, creator());
+        }
     }
 
     public boolean mayCreate(PermissionScope destination) {

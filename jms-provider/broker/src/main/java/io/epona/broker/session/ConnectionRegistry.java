@@ -28,8 +28,8 @@ import io.epona.protocol.shard.SupervisedShard;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -67,7 +67,7 @@ public final class ConnectionRegistry implements JournaledState {
     private final NavigableMap<Integer, BrokerConnection> byNumber = new TreeMap<>();
     private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new HashMap<>();
     /** Those of the shards' supervisors, which count neither against the limit nor as applications in a move. */
-    private final Set<BrokerConnection> supervisors = new HashSet<>();
+    private final Set<BrokerConnection> supervisors = new LinkedHashSet<>();
 
     private int lastNumber;
     private int gatewayCount;
@@ -222,20 +222,18 @@ public final class ConnectionRegistry implements JournaledState {
     private BrokerConnection newConnection(
             User user, ClientQuotas quotas, ConnectionId id, String clientId, String gatewayProtocol) {
         CurrentConnectionSocket socket = new CurrentConnectionSocket(gatewayProtocol);
+        ShardAccess shards = new ShardAccess(
+                destinations.policies(),
+                use -> socket.write(clientSocket -> frames.shareUse(clientSocket, use)),
+                use -> List.copyOf(supervisors)
+                        .forEach(each -> each.authorizer().shards().relay(use)));
         return new BrokerConnection(
                 ++lastNumber,
                 clock.time(),
                 new SendingConnectionIdentity(id, clientId),
                 socket,
                 new ConnectionAuthorizer(
-                        access,
-                        heap,
-                        effects.reserve(),
-                        new ShardAccess(destinations.policies()),
-                        destinations.addresses(),
-                        user,
-                        quotas,
-                        socket),
+                        access, heap, effects.reserve(), shards, destinations.addresses(), user, quotas, socket),
                 new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, marks, effects, destinations, loop),
                 totals,
                 sessionFactory,

@@ -143,7 +143,7 @@ final class SendAdmission {
     /** A transaction waits for held keys at its commit. An unconfirmed send does not: it would be lost if its session closed meanwhile. */
     private DestinationSendGate keyGate(SendBatch batch, SentMessage message, List<SendDestination> targets) {
         return batch.mode() == SendMode.CONFIRMED
-                ? holds.gateFor(targets, message.group(), confirmer.producerId(), batch.arrival())
+                ? holds.gateFor(targets, message, confirmer.producerId(), batch.arrival())
                 : null;
     }
 
@@ -165,7 +165,7 @@ final class SendAdmission {
             requireAdministrator(message);
         }
         if (shardRule != null) {
-            authorizer.shards().checkSend(message, shardRule, confirmer.producerId());
+            authorizer.shards().checkSend(message, shardRule, confirmer.producerId(), router.duplicates());
         }
     }
 
@@ -182,7 +182,7 @@ final class SendAdmission {
     private void checkDuplicateId(SendMode mode, SendDestination target, SentMessage message)
             throws RequestRejectedException {
         if (mode != SendMode.UNCONFIRMED && countIds(target, message) > 0) {
-            router.duplicates().admit(target, message);
+            router.duplicates().admit(target, message, authorizer.shards().isCurrentRouter());
         }
     }
 

@@ -217,6 +217,7 @@ public final class SendPipeline {
         } else {
             appendUnconfirmed(run, batch);
         }
+        authorizer.shards().shareSends(run.destination(), run.length(), authorizer.quotas());
         batch.remove(run.count());
         return null;
     }

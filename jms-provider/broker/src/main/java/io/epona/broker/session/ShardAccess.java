@@ -1,6 +1,8 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.delivery.DuplicateFilter;
 import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
@@ -8,14 +10,19 @@ import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.security.quota.ClientQuotas;
+import io.epona.broker.security.quota.SharedSendRate;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.shard.DefinitionKey;
+import io.epona.protocol.shard.DuplicateIdSlot;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.shard.SharedUse;
+import java.util.function.Consumer;
 
 /**
  * Restricts one connection to the destinations and slots of this shard. A client that routes may consume anything, and
@@ -32,17 +39,28 @@ public final class ShardAccess {
 
     private final ShardMembership shards;
     private final DestinationPolicyResolver policies;
+    private final Consumer<SharedUse> toClient;
+    private final Consumer<SharedUse> toSupervisors;
     private boolean isRouting;
+    private boolean isCurrentRouter;
     private boolean isReconciler;
     private long appliedVersion;
 
-    ShardAccess(DestinationPolicyResolver policies) {
+    ShardAccess(DestinationPolicyResolver policies, Consumer<SharedUse> toClient, Consumer<SharedUse> toSupervisors) {
+        this.toClient = toClient;
+        this.toSupervisors = toSupervisors;
         this.shards = policies.shards();
         this.policies = policies;
     }
 
-    public void setRouting(boolean routes) {
+    public void setRouting(boolean routes, int protocolVersion) {
         isRouting = routes;
+        isCurrentRouter = routes && protocolVersion >= Protocol.ACROSS_SHARDS_VERSION;
+    }
+
+    /** Whether the client routes, and has at least {@link Protocol#ACROSS_SHARDS_VERSION}. */
+    boolean isCurrentRouter() {
+        return isCurrentRouter;
     }
 
     public boolean isRouting() {
@@ -148,8 +166,9 @@ public final class ShardAccess {
     }
 
     /** Rejects a message, from the session with this producer id, that its {@linkplain #ruleFor rule} puts on another shard. */
-    void checkSend(SentMessage message, ShardRule rule, long producerId) throws RequestRejectedException {
-        if (!accepts(rule, message.group(), producerId)) {
+    void checkSend(SentMessage message, ShardRule rule, long producerId, DuplicateFilter duplicates)
+            throws RequestRejectedException {
+        if (!accepts(rule, message, producerId, duplicates)) {
             String name = message.destinationName();
             throw isRouting
                     ? new RequestRejectedException(
@@ -160,11 +179,14 @@ public final class ShardAccess {
         }
     }
 
-    private boolean accepts(ShardRule rule, long group, long producerId) {
+    private boolean accepts(ShardRule rule, SentMessage message, long producerId, DuplicateFilter duplicates) {
+        long group = message.group();
         if (!isRouting || Integer.bitCount(rule.shards()) == 1) {
             return rule.acceptingShards() == ShardSets.of(shards.shard());
         } else if (group != MessageGroupKey.NONE) {
             return rule.owner(ShardRule.slotOfGroup(group)) == shards.shard();
+        } else if (isCurrentRouter && duplicates.takesIdSlot(message)) {
+            return rule.owner(DuplicateIdSlot.SLOT) == shards.shard();
         }
         return rule.isUnordered()
                 ? rule.hasSlotsOn(shards.shard())
@@ -240,11 +262,47 @@ public final class ShardAccess {
                 ErrorCode.NOT_SUPPORTED, problem + shards.map().describe(owners) + " destination=" + name);
     }
 
-    /** Whether another shard decides if the destination exists. A consumer that routes attaches to all, and so needs it here too. */
+    /**
+     * Whether another shard decides if the destination exists. A consumer that routes attaches to all, and so needs it here too. Any shard
+     * may have created a dead-letter queue, or the partitioned target of a route, without the home.
+     */
     boolean isHomeElsewhere(String name, boolean isQueue) {
-        return isRouting
-                && shards.map() != null
-                && !TemporaryDestinations.isTemporary(name)
-                && shards.map().ruleFor(name, isQueue).home() != shards.shard();
+        if (!isRouting || shards.map() == null || TemporaryDestinations.isTemporary(name)) {
+            return false;
+        }
+        ShardRule rule = shards.map().ruleFor(name, isQueue);
+        return rule.home() != shards.shard()
+                || isQueue && !shards.map().rules().isEmpty() && policies.isForDeadLetters(name)
+                || rule.isPartitioned() && policies.routes().isTarget(name, isQueue);
+    }
+
+    /**
+     * Tells the other shards of a destination that it exists, and who has created it. Their next sender would otherwise need the permission
+     * and the quota to create it again. The supervisors relay that too, since the client may be old, or end while a shard is down.
+     */
+    public void shareCreation(String name, boolean isQueue, String creator) {
+        int owners = shards.map() == null ? 0 : shards.map().shardsOf(name, isQueue);
+        for (int other : ShardSets.list(owners & ~ShardSets.of(shards.shard()))) {
+            SharedUse use = SharedUse.ofCreation(other, name, isQueue, creator);
+            relay(use);
+            toSupervisors.accept(use);
+        }
+    }
+
+    /** Counts accepted sends against their user's rate on the other shards of their destination too. */
+    void shareSends(SendDestination destination, int length, ClientQuotas quotas) {
+        SharedSendRate rate = shards.map() == null ? null : quotas.sharedSendRate();
+        if (rate != null) {
+            ShardRule rule = shards.map().ruleFor(destination.nameText(), destination.isQueue());
+            int others = rule.isPartitioned() ? rule.finalShards() & ~ShardSets.of(shards.shard()) : 0;
+            rate.onSent(length, others, isCurrentRouter ? toClient : null);
+        }
+    }
+
+    /** Sends a message to another shard through this client, if that can relay it. */
+    void relay(SharedUse use) {
+        if (isCurrentRouter) {
+            toClient.accept(use);
+        }
     }
 }

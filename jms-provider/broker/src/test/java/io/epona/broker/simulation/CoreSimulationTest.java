@@ -87,6 +87,7 @@ class CoreSimulationTest {
             "CutToken",
             "ShardsPromoted",
             "ResolveBranch",
+            "ShareUse",
             "TakeBacklog",
             "BacklogTaken",
             "PutBacklog",

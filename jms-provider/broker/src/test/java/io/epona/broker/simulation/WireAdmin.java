@@ -167,6 +167,7 @@ final class WireAdmin implements AdminDriver {
                 (request, cursor) -> new MoveMessagesEncoder()
                         .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                         .request(request)
+                        .targetShard(MoveMessagesEncoder.targetShardNullValue())
                         .maxMessages(cursor.limit())
                         .priority(cursor.priority())
                         .lastMessage(cursor.lastMessage())

@@ -3,6 +3,7 @@ package io.epona.jms.admin;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
+import io.epona.jms.link.ShardRouting;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.BulkRequest;
 import io.epona.jms.request.ShardFanOut;
@@ -23,25 +24,29 @@ final class BulkOperations {
         this.fanOut = fanOut;
     }
 
-    /** Rejects a bulk operation on these shards, or prepares it. */
-    interface BulkCheck {
-        void run(List<AdminSession> shards) throws JMSException;
+    /** Divides a bulk operation into requests, which each shard runs in turn. */
+    interface Plan {
+        /** Rejects a pass over these shards, or prepares it. */
+        List<BulkRequest> prepare(List<AdminSession> shards) throws JMSException;
+
+        /** Called after a step that has handled no message, and is not the last. */
+        default void onUnfinished(AdminSession shard) throws JMSException {}
     }
 
     /** Runs a bulk operation on one shard after the other, within one limit. A message that it has handled must no longer match. */
     MessagesHandled run(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
-        return run(request, shards -> {}, limit, progress);
+        return run(request.routing(), shards -> List.of(request), limit, progress);
     }
 
-    /** The same, with a check before each {@linkplain #pass pass}. */
-    MessagesHandled run(BulkRequest request, BulkCheck check, long limit, LongConsumer progress) throws JMSException {
+    /** The same, with a plan for each {@linkplain #pass pass}. */
+    MessagesHandled run(ShardRouting routing, Plan plan, long limit, LongConsumer progress) throws JMSException {
         ShardMap map = fanOut.map();
-        MessagesHandled first = pass(request, check, limit, progress);
+        MessagesHandled first = pass(routing, plan, limit, progress);
         if (!hasChangedSince(map) || first.count() == limit) {
             return first;
         }
         long left = limit == Long.MAX_VALUE ? limit : limit - first.count();
-        MessagesHandled rest = run(request, check, left, done -> progress.accept(first.count() + done));
+        MessagesHandled rest = run(routing, plan, left, done -> progress.accept(first.count() + done));
         return new MessagesHandled(first.count() + rest.count(), rest.leftInFlight());
     }
 
@@ -49,7 +54,7 @@ final class BulkOperations {
     MessagesHandled runInPlace(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
         while (true) {
             ShardMap map = fanOut.map();
-            MessagesHandled handled = pass(request, shards -> {}, limit, progress);
+            MessagesHandled handled = pass(request.routing(), shards -> List.of(request), limit, progress);
             if (!hasChangedSince(map) || handled.count() == limit) {
                 return handled;
             }
@@ -64,31 +69,33 @@ final class BulkOperations {
      * The sources of a handover come first, so that no message can pass from a shard that is still to come to one that is done. If a move
      * begins meanwhile, that order may be wrong, and the shards need another pass.
      */
-    private MessagesHandled pass(BulkRequest request, BulkCheck check, long limit, LongConsumer progress)
+    private MessagesHandled pass(ShardRouting routing, Plan plan, long limit, LongConsumer progress)
             throws JMSException {
         ShardMap map = fanOut.map();
-        List<AdminSession> shards = fanOut.select(request.routing()).stream()
+        List<AdminSession> shards = fanOut.select(routing).stream()
                 .sorted(Comparator.comparingInt(shard -> map == null ? 0 : map.handoverRank(shard.shard())))
                 .toList();
-        check.run(shards);
+        List<BulkRequest> requests = plan.prepare(shards);
         long[] count = {0};
-        List<MessagesHandled> results = ShardFanOut.wherePresent(shards, request.routing(), shard -> {
-            long before = count[0];
-            if (before > 0 && before == limit) {
-                return new MessagesHandled(0, 0);
+        List<Long> leftInFlight = ShardFanOut.wherePresent(shards, routing, shard -> {
+            long skipped = 0;
+            for (BulkRequest request : requests) {
+                long before = count[0];
+                if (before > 0 && before == limit) {
+                    break;
+                }
+                long left = limit == Long.MAX_VALUE ? limit : limit - before;
+                MessagesHandled handled = inSteps(shard, request, plan, left, done -> progress.accept(before + done));
+                count[0] += handled.count();
+                skipped += handled.leftInFlight();
             }
-            long left = limit == Long.MAX_VALUE ? limit : limit - before;
-            MessagesHandled handled = inSteps(shard, request, left, done -> progress.accept(before + done));
-            count[0] += handled.count();
-            return handled;
+            return skipped;
         });
-        return new MessagesHandled(
-                count[0],
-                results.stream().mapToLong(MessagesHandled::leftInFlight).sum());
+        return new MessagesHandled(count[0], leftInFlight.stream().reduce(0L, Long::sum));
     }
 
-    private static MessagesHandled inSteps(AdminSession shard, BulkRequest request, long limit, LongConsumer progress)
-            throws JMSException {
+    private static MessagesHandled inSteps(
+            AdminSession shard, BulkRequest request, Plan plan, long limit, LongConsumer progress) throws JMSException {
         if (limit < 1) {
             throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "limit must be at least 1: limit=" + limit);
         }
@@ -103,6 +110,9 @@ final class BulkOperations {
             cursor = result.cursor();
             isComplete = result.isComplete();
             progress.accept(count);
+            if (!isComplete && result.count() == 0) {
+                plan.onUnfinished(shard);
+            }
         }
         return new MessagesHandled(count, leftInFlight);
     }

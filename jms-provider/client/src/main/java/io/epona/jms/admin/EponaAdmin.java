@@ -6,9 +6,9 @@ import io.epona.jms.link.AdminRequestSender;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
 import io.epona.jms.link.Credentials;
 import io.epona.jms.link.MinVersion;
+import io.epona.jms.link.ShardRouting;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.BrokerRequests;
-import io.epona.jms.request.BulkRequest;
 import io.epona.jms.request.DestinationRequests;
 import io.epona.jms.request.ScheduleRequests;
 import io.epona.jms.request.ShardFanOut;
@@ -17,9 +17,7 @@ import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ConsumerRow;
-import io.epona.protocol.report.DestinationRow;
 import io.epona.protocol.report.ReportType;
-import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.DestinationKind;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -379,40 +377,8 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public MessagesHandled move(String queue, String target, String selector, long limit, LongConsumer progress)
             throws JMSException {
-        BulkRequest request = MessageRequests.move(queue, target, selector);
-        return bulk.run(request, all -> checkMove(all, queue, target, selector), limit, progress);
-    }
-
-    /** Messages stay on their shard, so the target must belong on each one that has any that match. */
-    private void checkMove(List<AdminSession> all, String queue, String target, String selector) throws JMSException {
-        if (all.size() <= 1) {
-            return;
-        }
-        List<DestinationRow> targets = new ArrayList<>();
-        listings.forEach(ReportType.DESTINATIONS, "queue://" + target, targets::add);
-        boolean isEverywhere = targets.stream().anyMatch(DestinationRow::isDeadLetterQueue);
-        for (AdminSession shard : all) {
-            List<AdminRequestSender.ListingRow> rows = new ArrayList<>();
-            shard.list(DestinationRequests.list(DestinationKind.QUEUE, queue), rows::add);
-            if (rows.stream()
-                    .noneMatch(row -> row.name().equals(queue) && row.counts().messages() > 0)) {
-                continue;
-            } else if (!isEverywhere && !ShardSets.contains(shards.shardsOf(target, true), shard.shard())) {
-                // A dead-letter queue may serve queues on several shards, whose letters are returned by selector.
-                if (!selector.isEmpty()
-                        && shard.session()
-                                        .browsing()
-                                        .next(shard.session().browsing().snapshot(queue, selector))
-                                == null) {
-                    continue;
-                }
-                throw JmsExceptionFactory.of(
-                        ErrorCode.NOT_SUPPORTED,
-                        "messages cannot move to another shard, receive and send them instead: queue=" + queue
-                                + " shard=" + shard.shard() + " target=" + target);
-            }
-            shard.call(DestinationRequests.create(DestinationKind.QUEUE, target));
-        }
+        MessageMovePlan plan = new MessageMovePlan(shards, listings, queue, target, selector);
+        return bulk.run(ShardRouting.WHERE_PRESENT, plan, limit, progress);
     }
 
     /**

@@ -44,7 +44,13 @@ final class MessageRequests {
                         .encodedLength());
     }
 
+    /** Moves messages within each shard. */
     static BulkRequest move(String queue, String target, String selector) {
+        return move(queue, target, selector, MoveMessagesEncoder.targetShardNullValue());
+    }
+
+    /** Moves the messages that belong on one shard of the target. An older broker would ignore the shard. */
+    static BulkRequest move(String queue, String target, String selector, int targetShard) {
         return (cursor, count) -> new AdminRequest<>(
                 MinVersion.ANY,
                 ShardRouting.WHERE_PRESENT,
@@ -58,6 +64,7 @@ final class MessageRequests {
                         .priority((short) cursor.priority())
                         .lastMessage(cursor.lastMessage())
                         .afterMessage(cursor.afterMessage())
+                        .targetShard((short) targetShard)
                         .queue(queue)
                         .selector(selector)
                         .target(target)

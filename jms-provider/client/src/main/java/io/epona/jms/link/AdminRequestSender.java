@@ -178,6 +178,15 @@ public final class AdminRequestSender {
      * @return the decoded response; null if it has no data
      */
     public <R> R call(AdminRequest<R> request) throws JMSException {
+        return call(request, false);
+    }
+
+    /** Like {@link #call(AdminRequest)}, but returns null if this is a shard that is unreachable or silent, or if it rejects the request. */
+    public <R> R tryCall(AdminRequest<R> request) throws JMSException {
+        return call(request, true);
+    }
+
+    private <R> R call(AdminRequest<R> request, boolean isOptional) throws JMSException {
         request.minVersion().require(transport.protocolVersion());
         int length = measure(request);
         AdminRequest.Encoding encoding = request.encoding();
@@ -186,9 +195,13 @@ public final class AdminRequestSender {
                 (buffer, offset, header) -> Protocol.HEADER_LENGTH + encoding.encode(number, buffer, offset, header));
         lock.lock();
         try {
-            RequestsAwaitingResponse.Request sent = requests.call(frame, request.description());
+            RequestsAwaitingResponse.Request sent = isOptional
+                    ? requests.callIfReachable(frame, request.description())
+                    : requests.call(frame, request.description());
             Object response = responses.remove(sent.number());
-            sent.throwIfRejected();
+            if (!isOptional) {
+                sent.throwIfRejected();
+            }
             return request.response().cast(response);
         } finally {
             lock.unlock();

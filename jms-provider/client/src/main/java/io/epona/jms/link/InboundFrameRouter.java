@@ -17,6 +17,7 @@ import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.CutProgress;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.SharedUse;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
 import io.epona.protocol.wire.BacklogPutDecoder;
 import io.epona.protocol.wire.BacklogTakenDecoder;
@@ -48,6 +49,7 @@ import io.epona.protocol.wire.SendRateLimitDecoder;
 import io.epona.protocol.wire.SendRejectedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.ShardMapChangedDecoder;
+import io.epona.protocol.wire.ShareUseDecoder;
 import java.util.HashSet;
 import java.util.Set;
 import org.agrona.DirectBuffer;
@@ -182,6 +184,8 @@ final class InboundFrameRouter {
             onAdminResponse(frame.request(), BacklogReceipt.decode(frame));
         } else if (header.templateId() == RequestIsolationDecoder.TEMPLATE_ID) {
             onIsolation(new RequestIsolationDecoder().wrapAndApplyHeader(buffer, offset, header));
+        } else if (header.templateId() == ShareUseDecoder.TEMPLATE_ID) {
+            shards.onSharedUse(SharedUse.decode(new ShareUseDecoder().wrapAndApplyHeader(buffer, offset, header)));
         } else if (header.templateId() == ResolveBranchDecoder.TEMPLATE_ID) {
             shards.onResolution(
                     BranchResolution.decode(new ResolveBranchDecoder().wrapAndApplyHeader(buffer, offset, header)));

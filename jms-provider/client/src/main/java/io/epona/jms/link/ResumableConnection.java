@@ -15,6 +15,7 @@ import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
@@ -22,6 +23,7 @@ import io.epona.protocol.loop.FailureScope;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.SharedUse;
 import jakarta.jms.JMSException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -270,6 +272,13 @@ public final class ResumableConnection implements XaSessionTransport {
     /** Passes on a message from another shard. Does nothing while disconnected. */
     public void relay(BranchResolution resolution) {
         writer.write(new OutgoingFrame(BranchResolution.MAX_LENGTH, resolution::encode));
+    }
+
+    /** The same for a shared use, unless the shard is too old for that. */
+    public void relay(SharedUse use) {
+        if (protocolVersion() >= Protocol.ACROSS_SHARDS_VERSION) {
+            writer.write(new OutgoingFrame(use.maxLength(), use::encode));
+        }
     }
 
     /** The last forced promotion of the broker's site; 0 if there was none. The handshake must be complete. */

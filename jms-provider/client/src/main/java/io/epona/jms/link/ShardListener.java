@@ -4,6 +4,7 @@ import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardPromotion;
+import io.epona.protocol.shard.SharedUse;
 
 /** The owner of a connection that is one of the links to a deployment's shards. Event loop, unless a method says otherwise. */
 public interface ShardListener {
@@ -23,6 +24,8 @@ public interface ShardListener {
     default void onMap(int shard, ShardMap map) {}
 
     default void onResolution(BranchResolution resolution) {}
+
+    default void onSharedUse(SharedUse use) {}
 
     /** The link is established with all sessions open, or an attempt has failed. */
     default void onAttemptEnded(boolean isConnected) {}

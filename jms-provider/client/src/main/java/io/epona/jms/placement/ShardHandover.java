@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * Carries stored messages, schedules and duplicate ids from one shard to others. It only passes on a source's fragments and the targets' receipts, and the shards journal
  * all progress. So it may stop at any point, and any number of clients may run it at once. For one thread; methods block.
  */
-final class ShardHandover {
+public final class ShardHandover {
     /** How long a step goes on starting new batches. */
     private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -138,6 +138,31 @@ final class ShardHandover {
         return lines;
     }
 
+    /**
+     * Tells the targets of an assigned move the outcomes of the transactions that were open on its sources, since repeats of their duplicate
+     * ids wait there. An older source copies its ids only once in this phase, which must be after the last of those transactions.
+     */
+    void updateDuplicateIds(ShardMap map) throws JMSException {
+        int ready = 0;
+        for (int target : ShardSets.list(map.moving().targets())) {
+            if (knowsUndecidedIds(target)) {
+                String problem = whyNotReady(shards.on(target));
+                ready |= problem.isEmpty() || takesLateIds(shards.on(target), problem) ? ShardSets.of(target) : 0;
+            }
+        }
+        BacklogSelection ids = new BacklogSelection(HandoverScope.DUPLICATE_IDS, ready, map.version(), 0);
+        for (int source : ShardSets.list(ready == 0 ? 0 : map.moving().sources())) {
+            if (knowsUndecidedIds(source)) {
+                carry(map, shards.on(source), ids);
+            }
+        }
+    }
+
+    private boolean knowsUndecidedIds(int shard) throws JMSException {
+        return shards.isReachable(shard)
+                && shards.on(shard).session().protocolVersion() >= Protocol.ACROSS_SHARDS_VERSION;
+    }
+
     /** A target may be full of messages that it holds until the move ends, so it puts the ids of late commits into its disk's reserve. */
     private static boolean takesLateIds(AdminSession target, String problem) throws JMSException {
         return problem.equals(BacklogReceipt.DISK_FULL)
@@ -204,6 +229,17 @@ final class ShardHandover {
             }
         }
         return List.of();
+    }
+
+    /**
+     * Carries a shard's open batch, if it has one, until the shard has settled it.
+     *
+     * @return why this client cannot do that; otherwise empty
+     */
+    public static String carryOpenBatch(ShardFanOut shards, AdminSession source) throws JMSException {
+        return new ShardHandover(shards, source.session().lock()::nowNs, line -> {})
+                .carry(shards.map(), source, BacklogSelection.OPEN_BATCH)
+                .blocker();
     }
 
     /** Leaves no batch open that it could finish. */

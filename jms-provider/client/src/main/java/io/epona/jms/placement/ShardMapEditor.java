@@ -367,6 +367,7 @@ final class ShardMapEditor {
                 return lines;
             } else if (map.moving().phase() == MovePhase.ASSIGNED) {
                 holds.survey(map);
+                handover.updateDuplicateIds(map);
             } else if (lock.nowNs() - startNs >= CLOSED_NS && !lines.get(0).startsWith(ShardHandover.IN_PROGRESS)) {
                 backOff(map, what + ": " + String.join("; ", lines));
             }

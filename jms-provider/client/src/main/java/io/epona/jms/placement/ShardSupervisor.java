@@ -198,6 +198,9 @@ public final class ShardSupervisor implements AutoCloseable {
     private void converge() throws JMSException {
         if (local.isRestored()) {
             new ShardReconciler(shards.connection(), false, line -> LOG.info("{}", line)).run();
+        } else if (local.hasMovedMessages() && unreachable(shards).isEmpty()) {
+            // The command that moves them may have died, or its user may not carry them.
+            ShardHandover.carryOpenBatch(shards, shards.on(local.shard()));
         }
     }
 

@@ -183,6 +183,17 @@ public final class RequestsAwaitingResponse {
         return request;
     }
 
+    /** Like {@link #call}, but gives the request up if this is a shard that is unreachable or silent. It is then not complete. */
+    public Request callIfReachable(IntFunction<OutgoingFrame> frame, String what) throws JMSException {
+        Request request = beginAwaited(frame);
+        try {
+            link.await(request::isComplete, link.requestWait(LinkCall.SHARD_EXCHANGE, what));
+            return request;
+        } finally {
+            open.remove(request.number);
+        }
+    }
+
     /** Blocks until the request has succeeded or was rejected. */
     public void await(Request request, String what) throws JMSException {
         link.await(request::isComplete, link.responseWait(what));

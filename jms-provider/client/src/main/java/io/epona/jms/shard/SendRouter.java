@@ -1,10 +1,13 @@
 package io.epona.jms.shard;
 
+import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.link.ClientSession;
+import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.SessionLink;
 import io.epona.protocol.GroupHash;
+import io.epona.protocol.shard.DuplicateIdSlot;
 import io.epona.protocol.shard.ShardRule;
 import jakarta.jms.JMSException;
 
@@ -14,6 +17,7 @@ final class SendRouter {
     private static final int RUN_LENGTH = 64;
 
     private final SessionShards shards;
+    private final DuplicateIdKeys idKeys;
     private final int timeoutMs;
     private final int producerSlot;
     /** The slot of unordered messages, and how many more get it. */
@@ -21,7 +25,8 @@ final class SendRouter {
 
     private int remainingCount = RUN_LENGTH;
 
-    SendRouter(SessionShards shards, int timeoutMs) {
+    SendRouter(SessionShards shards, DuplicateIdKeys idKeys, int timeoutMs) {
+        this.idKeys = idKeys;
         this.shards = shards;
         this.timeoutMs = timeoutMs;
         this.producerSlot = ShardRule.slotOfProducer(shards.first().producerId());
@@ -33,31 +38,50 @@ final class SendRouter {
      *
      * @param group the message's {@code JMSXGroupID}; null for none
      */
-    ClientSession route(EponaDestination destination, String group) throws JMSException {
+    ClientSession route(EponaDestination destination, String group, EncodedMessageSlice message) throws JMSException {
         if (shards.map() == null) {
             return shards.first();
         }
-        int shard = shardOf(destination, group);
+        boolean hasId = (group == null || group.isEmpty()) && takesIdSlot(destination, message);
+        int shard = shardOf(destination, group, hasId);
         if (shard == ShardRule.FENCED) {
             shards.link()
                     .await(
-                            () -> shardOf(destination, group) != ShardRule.FENCED,
+                            () -> shardOf(destination, group, hasId) != ShardRule.FENCED,
                             SessionLink.Wait.ofSend(
                                     LinkCall.LOCAL_WAIT,
                                     timeoutMs,
                                     () -> "key is moving to another shard, see epona shards status: destination="
                                             + destination.name()));
-            return route(destination, group);
+            return route(destination, group, message);
         }
         return shards.on(shard);
     }
 
-    private int shardOf(EponaDestination destination, String group) {
+    private boolean takesIdSlot(EponaDestination destination, EncodedMessageSlice message) throws JMSException {
+        ShardRule rule = shards.map().ruleFor(destination.name(), destination.isQueue());
+        if (!rule.hasPartitions()) {
+            return false;
+        }
+        // A field would keep the last message, which may be large, from being collected.
+        DuplicateIdSlot idSlot = new DuplicateIdSlot();
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(message.array());
+        if (!idSlot.mayApplyTo(buffer, message.offset(), message.length())) {
+            return false;
+        }
+        String key = idKeys.of(destination, shards, rule.owner(producerSlot));
+        return idSlot.appliesTo(buffer, message.offset(), message.length(), key);
+    }
+
+    private int shardOf(EponaDestination destination, String group, boolean hasId) {
         ShardRule rule = shards.map().ruleFor(destination.name(), destination.isQueue());
         if (Integer.bitCount(rule.shards()) == 1) {
             return rule.home();
         } else if (group != null && !group.isEmpty()) {
             return rule.route(ShardRule.slotOfGroup(GroupHash.of(group)));
+        } else if (hasId) {
+            return rule.route(DuplicateIdSlot.SLOT);
         }
         return rule.route(rule.isUnordered() ? unorderedSlot(rule) : producerSlot);
     }

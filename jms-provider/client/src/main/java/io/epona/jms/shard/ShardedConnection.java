@@ -16,6 +16,7 @@ import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardPromotion;
+import io.epona.protocol.shard.SharedUse;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,10 +36,13 @@ import java.util.stream.Stream;
  * Any thread; blocking methods are marked.
  */
 public final class ShardedConnection {
+    private static final int MAX_UNSHARED = 10_000;
+
     private final BrokerUriAndCredentials target;
     private final SharedClientResources resources;
     private final Consumer<JMSException> onFailure;
     private final Link entry;
+    private final DuplicateIdKeys idKeys = new DuplicateIdKeys();
     private final ResourceManagerIds.Member member = this::endpoint;
     private final Set<ShardedSession> sessions = Collections.synchronizedSet(new LinkedHashSet<>());
     /** Replaced on the event loop, under the monitor. */
@@ -63,6 +67,9 @@ public final class ShardedConnection {
         private String address;
 
         private boolean isOverdue;
+
+        /** The destinations that other shards have created while this one was unreachable. */
+        private final Set<SharedUse> unshared = new LinkedHashSet<>();
         /** A map that waits for this link's own announcements, see {@link #followAddresses}; usually null. */
         private ShardMap deferred;
         /** Of the last map that this shard has announced; 0 for none. */
@@ -115,7 +122,22 @@ public final class ShardedConnection {
         }
 
         @Override
+        public void onSharedUse(SharedUse use) {
+            for (Link link : links) {
+                if (link.shard == use.to() && link.connection.isResumed()) {
+                    link.connection.relay(use);
+                } else if (link.shard == use.to() && use.isCreation() && link.unshared.size() < MAX_UNSHARED) {
+                    link.unshared.add(use);
+                }
+            }
+        }
+
+        @Override
         public void onAttemptEnded(boolean isConnected) {
+            if (isConnected) {
+                unshared.forEach(use -> connection.relay(use));
+                unshared.clear();
+            }
             isOverdue &= !isConnected;
             if (!isConnected && deferred != null) {
                 // The link is in the middle of a state change, and must not be failed from here.
@@ -376,8 +398,8 @@ public final class ShardedConnection {
 
     /** Blocks like {@link ShardedSession#awaitOpen}. The handshake must be complete. */
     public ShardedSession openSession(boolean isTransacted) throws JMSException {
-        ShardedSession session =
-                new ShardedSession(topology.links().get(0), isTransacted, target.uri(), resources, sessions::remove);
+        ShardedSession session = new ShardedSession(
+                topology.links().get(0), isTransacted, target.uri(), resources, idKeys, sessions::remove);
         sessions.add(session);
         try {
             session.apply(() -> topology);

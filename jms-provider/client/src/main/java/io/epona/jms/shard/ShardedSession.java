@@ -43,10 +43,11 @@ public final class ShardedSession {
             boolean isTransacted,
             EponaUri uri,
             SharedClientResources resources,
+            DuplicateIdKeys idKeys,
             Consumer<ShardedSession> onClosed) {
         this.shards = new SessionShards(firstLink, isTransacted);
         this.lock = shards.lock();
-        this.router = new SendRouter(shards, uri.option(UriOption.SEND_TIMEOUT_MS));
+        this.router = new SendRouter(shards, idKeys, uri.option(UriOption.SEND_TIMEOUT_MS));
         this.consumers = new ShardedConsumers(shards);
         this.transactions =
                 new CommitCoordinator(shards, resources.platform(), uri.option(UriOption.EARLY_SHARD_COMMITS) == 1);
@@ -149,7 +150,7 @@ public final class ShardedSession {
         assert lock.isHeld();
         transactions.beforeSend();
         while (true) {
-            ClientSession session = router.route(destination, group);
+            ClientSession session = router.route(destination, group, message);
             session.link().setNeeded();
             ShardMap routedBy = shards.map();
             if (!session.sender().isWithinLimit(message)) {

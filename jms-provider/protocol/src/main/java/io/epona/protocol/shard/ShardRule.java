@@ -201,6 +201,11 @@ public final class ShardRule {
         return Integer.bitCount(finalShards) > 1;
     }
 
+    /** Whether the slots are on several shards before or after the move. Otherwise all keys are on the same shard. */
+    public boolean hasPartitions() {
+        return isPartitioned() || Integer.bitCount(initialShards) > 1;
+    }
+
     /** The shard that decides whether a destination exists. */
     public int home() {
         return ShardSets.lowest(finalShards);

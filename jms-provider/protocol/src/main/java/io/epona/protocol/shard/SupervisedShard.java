@@ -23,6 +23,7 @@ public final class SupervisedShard {
     private volatile Runnable listener = () -> {};
     private volatile boolean isRestored;
     private volatile boolean isStopped;
+    private volatile boolean hasMovedMessages;
     private volatile boolean hasSite;
     private volatile long forcedMs;
     private volatile ShardPromotion promotion = ShardPromotion.NONE;
@@ -70,6 +71,21 @@ public final class SupervisedShard {
     /** Called by the broker before it serves. */
     public void setAbsentGateways(List<String> protocols) {
         absentGateways = List.copyOf(protocols);
+    }
+
+    /** Whether the broker has locked a batch of messages for a queue on another shard, which must be carried there. */
+    public boolean hasMovedMessages() {
+        return hasMovedMessages;
+    }
+
+    /** Called by the broker. */
+    public void setHasMovedMessages(boolean hasBatch) {
+        hasMovedMessages = hasBatch;
+    }
+
+    /** Makes the supervisor take its next step at once. */
+    public void wake() {
+        listener.run();
     }
 
     /** Whether the broker has a second site, whose standbys need {@linkplain ShardCut cuts}. */

@@ -35,6 +35,9 @@ final class HandoversAfterMark {
     private final Set<Long> removedBatches = new HashSet<>();
     private boolean hasSchedules;
 
+    /** Whether the last batch is for another queue. It then counts as a removal and a send, like a move within one shard. */
+    private boolean isForOtherQueue;
+
     record BatchId(int source, long mapVersion, long number) {}
 
     /** @param numbers those of its messages, in the batch's order */
@@ -64,9 +67,10 @@ final class HandoversAfterMark {
     }
 
     private void add(OutgoingHandover.Batch batch, boolean isOpenAtMark) {
+        isForOtherQueue = batch == null ? isForOtherQueue : batch.scope() == HandoverScope.OTHER_QUEUE;
         if (batch != null && batch.scope() == HandoverScope.SCHEDULES) {
             hasSchedules = true;
-        } else if (batch != null && !takenByNumber.containsKey(batch.number())) {
+        } else if (batch != null && !isForOtherQueue && !takenByNumber.containsKey(batch.number())) {
             long[] numbers = batch.messages().stream()
                     .mapToLong(OutgoingHandover.TakenMessage::number)
                     .toArray();
@@ -84,7 +88,7 @@ final class HandoversAfterMark {
 
     /** Called when the messages of the last batch are removed, because the target has confirmed it. */
     void onRemoved() {
-        if (!takenInOrder.isEmpty()) {
+        if (!takenInOrder.isEmpty() && !isForOtherQueue) {
             removedBatches.add(takenInOrder.get(takenInOrder.size() - 1).number());
         }
     }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
@@ -27,6 +28,7 @@ final class ParkedWork {
     private static final String QUEUE = "parked";
     static final String DESTINATION = "queue://" + QUEUE;
 
+    private static final String ASIDE = "aside";
     private static final int GROUPS = 4;
     private static final long CENTURY_MS = TimeUnit.DAYS.toMillis(36_500);
     private static final long MINUTE_MS = 60_000;
@@ -58,8 +60,9 @@ final class ParkedWork {
         }
     }
 
+    /** Empty for none. */
     private static String groupOf(int index) {
-        return "g" + index % GROUPS;
+        return index % GROUPS == 0 ? "" : "g" + index % GROUPS;
     }
 
     private void send(Connection connection, long delayMs) throws JMSException {
@@ -68,7 +71,9 @@ final class ParkedWork {
         producer.setDeliveryDelay(delayMs);
         for (int i = 0; i < count; i++) {
             Message message = session.createTextMessage(Integer.toString(i));
-            message.setStringProperty("JMSXGroupID", groupOf(i));
+            if (!groupOf(i).isEmpty()) {
+                message.setStringProperty("JMSXGroupID", groupOf(i));
+            }
             message.setStringProperty(DuplicateDetection.DEFAULT.idKey(), "id" + i);
             producer.send(message);
         }
@@ -92,6 +97,10 @@ final class ParkedWork {
         }
         EponaAdmin admin = admin();
         admin.deleteSchedule(QUEUE);
+        // The other queue is on shard 0, wherever the moves have left this one.
+        admin.createQueue(ASIDE);
+        admin.move(QUEUE, ASIDE, "", EponaAdmin.NO_LIMIT, done -> {});
+        admin.move(ASIDE, QUEUE, "", EponaAdmin.NO_LIMIT, done -> {});
         assertEquals(count, admin.queue(QUEUE).delayed(), "delayed messages");
         admin.delayed(QUEUE).reschedule("", Instant.EPOCH, EponaAdmin.NO_LIMIT, done -> {});
         admin.close();
@@ -105,7 +114,8 @@ final class ParkedWork {
             if (next.propertyExists("JMS_Epona_DueTime")) {
                 dueTimesMs.add(next.getLongProperty("JMS_Epona_DueTime"));
             } else {
-                received.computeIfAbsent(next.getStringProperty("JMSXGroupID"), group -> new ArrayList<>())
+                String key = Objects.toString(next.getStringProperty("JMSXGroupID"), "");
+                received.computeIfAbsent(key, group -> new ArrayList<>())
                         .add(next.getBody(String.class));
             }
         }

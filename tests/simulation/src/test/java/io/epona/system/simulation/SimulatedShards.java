@@ -93,8 +93,20 @@ final class SimulatedShards implements AutoCloseable {
 
     /** Returns a started connection. Call it in a script. */
     XAConnection connect() throws JMSException {
-        XAConnection connection = scenario.accounts()
-                .xaFactory(scenario.uri(0, ""), Login.APPLICATION)
+        return connect(scenario.accounts(), Login.APPLICATION);
+    }
+
+    /** Returns an administrator who has logged in, once the brokers have users. Call it in a script. */
+    EponaAdmin adminAs(Login login) throws JMSException {
+        return SimulatedAdmins.connect(scenario.uri(0, ""), Accounts.LOGINS.credentials(login), machine.newPlatform());
+    }
+
+    long nowNs() {
+        return scheduler.nowNs();
+    }
+
+    XAConnection connect(Accounts accounts, Login login) throws JMSException {
+        XAConnection connection = accounts.xaFactory(scenario.uri(0, ""), login)
                 .with(machine.runtime())
                 .createXAConnection();
         connection.start();

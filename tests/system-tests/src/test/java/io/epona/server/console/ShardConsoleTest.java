@@ -119,10 +119,7 @@ class ShardConsoleTest {
         }
         await(() -> shards.run(0, "messages browse queue://dead --json").out().size() == queues.size(), "dead letters");
 
-        assertTrue(shards.run(1, "messages move queue://dead queue://first")
-                .err()
-                .toString()
-                .contains("cannot move to another shard"));
+        shards.run(0, "shards move queue://first --to 1");
         assertEquals(
                 queues.size(),
                 ask(shards.http(0), "POST", "/api/messages/return?queue=dead").get("returned"));

@@ -29,9 +29,15 @@ import java.util.UUID;
  * @param entries of one priority, oldest first. A message with an external body is the only one
  * @param schedule null for none
  * @param duplicateIds oldest first
+ * @param undecidedIds the duplicate ids of the source's open transactions
  */
 record BacklogBatch(
-        HandoverScope scope, QueueName queue, List<Entry> entries, Schedule schedule, List<UUID> duplicateIds) {
+        HandoverScope scope,
+        QueueName queue,
+        List<Entry> entries,
+        Schedule schedule,
+        List<UUID> duplicateIds,
+        List<UUID> undecidedIds) {
     static final int MAX_MESSAGES = 1_000;
 
     /** A longer message, unless its body is external, can only be from an old journal. It stays where it is. */
@@ -51,7 +57,7 @@ record BacklogBatch(
             String name, String cron, String zone, Map<String, String> properties, String body, long lastDueMs) {}
 
     static BacklogBatch ofMessages(HandoverScope scope, QueueName queue, List<Entry> entries) {
-        return new BacklogBatch(scope, queue, entries, null, List.of());
+        return new BacklogBatch(scope, queue, entries, null, List.of(), List.of());
     }
 
     /** Whether the target appends the messages, instead of putting them before its own. */
@@ -81,15 +87,22 @@ record BacklogBatch(
                     .putMessage(message.buffer(), message.offset(), message.length());
         }
         encodeSchedule(batch.schedulesCount(schedule == null ? 0 : 1));
-        ByteBuffer ids = ByteBuffer.allocate(ID_LENGTH * duplicateIds.size());
-        duplicateIds.forEach(id -> ids.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()));
+        byte[] ids = encode(duplicateIds);
+        byte[] undecided = encode(undecidedIds);
         batch.destination(queue.destination())
                 .clientId(queue.clientId())
                 .subscription(queue.subscription())
-                .putDuplicateIds(ids.array(), 0, ids.capacity());
+                .putDuplicateIds(ids, 0, ids.length)
+                .putUndecidedIds(undecided, 0, undecided.length);
         byte[] bytes = new byte[Protocol.HEADER_LENGTH + batch.encodedLength()];
         buffer.getBytes(0, bytes);
         return bytes;
+    }
+
+    private static byte[] encode(List<UUID> ids) {
+        ByteBuffer bytes = ByteBuffer.allocate(ID_LENGTH * ids.size());
+        ids.forEach(id -> bytes.putLong(id.getMostSignificantBits()).putLong(id.getLeastSignificantBits()));
+        return bytes.array();
     }
 
     private void encodeSchedule(BacklogBatchEncoder.SchedulesEncoder group) {
@@ -150,12 +163,19 @@ record BacklogBatch(
                     lastDueMs);
         }
         QueueName queue = new QueueName(batch.destination(), isTopic, batch.clientId(), batch.subscription());
+        List<UUID> ids = readIds(batch, batch.duplicateIdsLength());
+        // An older source sends no such field.
+        int length = batch.undecidedIdsLength();
+        return new BacklogBatch(scope, queue, entries, schedule, ids, length == 0 ? List.of() : readIds(batch, length));
+    }
+
+    private static List<UUID> readIds(BacklogBatchDecoder batch, int length) {
         List<UUID> ids = new ArrayList<>();
-        ByteBuffer bytes = ByteBuffer.wrap(readData(batch, batch.duplicateIdsLength()));
+        ByteBuffer bytes = ByteBuffer.wrap(readData(batch, length));
         while (bytes.remaining() >= ID_LENGTH) {
             ids.add(new UUID(bytes.getLong(), bytes.getLong()));
         }
-        return new BacklogBatch(scope, queue, entries, schedule, ids);
+        return ids;
     }
 
     /** Reads the next field, whose length is checked before anything is allocated. */
@@ -181,7 +201,8 @@ record BacklogBatch(
                 return false;
             }
         }
-        return entries.size() <= (scope == HandoverScope.MOVING_KEYS || isDraining() ? MAX_MESSAGES : 0);
+        boolean hasMessages = scope == HandoverScope.MOVING_KEYS || scope == HandoverScope.OTHER_QUEUE || isDraining();
+        return entries.size() <= (hasMessages ? MAX_MESSAGES : 0);
     }
 
     private boolean isValidHead(StoredMessage message, EncodedMessage encoded) {

@@ -55,8 +55,7 @@ final class BacklogSearch {
         this.selection = selection;
         ShardMap map = destinations.shards().map();
         ShardRule rule = selection.scope() == HandoverScope.ALL ? null : map.moving();
-        MovingKeys keys =
-                rule == null ? null : new MovingKeys(rule, destinations.shards().shard(), reader);
+        MovingKeys keys = rule == null ? null : new MovingKeys(rule, destinations.policies(), reader);
         List<MessageQueue> queues = destinations
                 .queuesAndSubscriptions()
                 .filter(queue -> queue.messageCount() > 0)

@@ -1,11 +1,14 @@
 package io.epona.broker.admin.handover;
 
+import io.epona.broker.admin.CrossShardMover;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.DeliveryHistory;
@@ -20,6 +23,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
@@ -30,6 +34,7 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -57,6 +62,7 @@ public final class BatchStore {
     private final HeapBudget heap;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final MessageGroupReader groups = new MessageGroupReader();
+    private final EncodedMessageCopier copier = new EncodedMessageCopier();
 
     public BatchStore(
             DestinationRegistry destinations,
@@ -206,6 +212,36 @@ public final class BatchStore {
         long number = first;
         for (BacklogBatch.Entry entry : batch.entries()) {
             queue.recovery().restoreHistory(number++, batch.priority(), entry.history());
+        }
+    }
+
+    /** Like {@link #admit}, for messages that an administrator moves here from another queue. */
+    MessageQueue admitMoved(BacklogBatch batch) throws RequestRejectedException {
+        String name = batch.queue().destination();
+        require(!batch.entries().isEmpty(), "source has no readable message left in the batch");
+        for (BacklogBatch.Entry entry : batch.entries()) {
+            long group = groups.groupOf(entry.message().decode());
+            require(CrossShardMover.shardFor(shards, name, group) == shards.shard(), BacklogSelection.MAP_CHANGED);
+        }
+        MessageQueue queue = batch.queue().isTopic() ? null : destinations.findQueue(name);
+        require(queue != null, BacklogReceipt.NO_SUCH_QUEUE);
+        return queue;
+    }
+
+    /** Like {@link #store}, but publishes the messages as a move between two queues of one broker does. */
+    void publishMoved(BatchFragment fragment, BacklogBatch batch, MessageQueue queue) throws RequestRejectedException {
+        int count = batch.entries().size();
+        heap.charge(HeapBudget.Use.STORAGE, (long) ObjectSizeEstimates.ENTRY * count);
+        SendDestination destination = destinations.target(queue.name(), true, DestinationAuthorizer.BROKER);
+        long first = numbers.last() + 1;
+        try (RecordGroup group = effects.openGroup()) {
+            for (BacklogBatch.Entry entry : batch.entries()) {
+                router.publish(destination, copier.toQueue(entry.message(), queue.name(), entry.dueMs()), null);
+            }
+            incoming.decide(fragment, true, 0, effects);
+            // Until the outcome is durable, a crash would bring the batch again, with its non-persistent messages.
+            router.appender().withholdUnjournaled(first, List.of(destination));
+            group.end();
         }
     }
 

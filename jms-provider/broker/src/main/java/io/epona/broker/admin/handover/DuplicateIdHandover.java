@@ -11,6 +11,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.handover.OutgoingHandover.Batch;
 import io.epona.broker.storage.producer.DuplicateIdStore;
+import io.epona.broker.transaction.UndecidedIds;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BatchFragment;
@@ -21,17 +22,20 @@ import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.HandoverScope;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Both sides of copying duplicate windows. An id does not tell its key, so every target gets a source's whole window: while the move is
- * closed, and again once it is assigned, for the ids of transactions that have committed late.
+ * closed, and again once it is assigned, for the ids of transactions that have committed late. Each copy also has the
+ * {@link UndecidedIds} of the transactions that are still open, and another follows whenever those change.
  */
 final class DuplicateIdHandover {
     /** They fill half of the longest batch. */
@@ -44,6 +48,10 @@ final class DuplicateIdHandover {
     private final JournalEffectWriter effects;
     private final DestinationRegistry destinations;
     private final DuplicateIdStore ids;
+    private final Supplier<List<UndecidedIds.Id>> openTransactions;
+
+    /** The undecided ids when they were last listed. They only become fewer, since the source rejects the moving keys. */
+    private Map<Copy, Set<UUID>> undecided = Map.of();
     /** The copies that no target has stored yet. */
     private final Set<Copy> pending = new LinkedHashSet<>();
     /** The last refusal of each pending copy. */
@@ -54,7 +62,11 @@ final class DuplicateIdHandover {
     /** @param destination the number of a queue or topic */
     record Copy(int destination, int target) {}
 
-    DuplicateIdHandover(DestinationRegistry destinations, JournalEffectWriter effects) {
+    DuplicateIdHandover(
+            DestinationRegistry destinations,
+            JournalEffectWriter effects,
+            Supplier<List<UndecidedIds.Id>> openTransactions) {
+        this.openTransactions = openTransactions;
         this.shards = destinations.shards();
         this.effects = effects;
         this.destinations = destinations;
@@ -75,16 +87,14 @@ final class DuplicateIdHandover {
      * @param vetoes says why a destination's ids may not be taken now; null if they may
      */
     Step next(int targets, Function<QueueName, String> vetoes, long nowNs) {
-        listCopies();
+        listCopies(targets);
         String blocker = "";
         String omitted = "";
         for (Iterator<Copy> each = pending.iterator(); each.hasNext(); ) {
             Copy copy = each.next();
             QueueName name = nameOf(copy.destination());
             Refusal refusal = refusals.get(copy);
-            if (name == null
-                    || ids.idCount(copy.destination()) == 0
-                    || !detectionOf(name).isOn()) {
+            if (name == null || !detectionOf(name).isOn()) {
                 each.remove();
             } else if (!ShardSets.contains(targets, copy.target())) {
                 omitted = omitted.isEmpty()
@@ -119,8 +129,8 @@ final class DuplicateIdHandover {
         }
     }
 
-    /** Each phase of a move needs all copies. */
-    private void listCopies() {
+    /** Each phase of a move needs all copies. Changes of the undecided ids follow once no other copy can be made. */
+    private void listCopies(int targets) {
         ShardMap map = shards.map();
         if (mapVersion != map.version()) {
             mapVersion = map.version();
@@ -133,7 +143,48 @@ final class DuplicateIdHandover {
                     .sorted()
                     .forEach(number -> ShardSets.list(map.moving().targets())
                             .forEach(target -> pending.add(new Copy(number, target))));
+            listUndecided();
+            pending.addAll(undecided.keySet());
+        } else if (!undecided.isEmpty() 
+                && pending.stream()
+                        .allMatch(copy -> refusals.containsKey(copy) || !ShardSets.contains(targets, copy.target()))) {
+            listUndecided();
         }
+    }
+
+    /** Makes the copies pending whose undecided ids have changed. */
+    private void listUndecided() {
+        ShardRule rule = shards.map().moving();
+        Map<Copy, Set<UUID>> before = undecided;
+        undecided = findUndecided();
+        before.forEach((copy, known) -> {
+            QueueName name = nameOf(copy.destination());
+            // They may be those of an earlier move.
+            boolean isOfThisMove =
+                    name != null && isConcerned(rule, name) && ShardSets.contains(rule.targets(), copy.target());
+            if (isOfThisMove && !known.equals(undecided.get(copy))) {
+                pending.add(copy);
+            }
+        });
+    }
+
+    private Map<Copy, Set<UUID>> findUndecided() {
+        ShardRule rule = shards.map().moving();
+        Map<Copy, Set<UUID>> found = new LinkedHashMap<>();
+        for (UndecidedIds.Id id : rule == null ? List.<UndecidedIds.Id>of() : openTransactions.get()) {
+            int target = rule.targetOf(id.slot());
+            if (ShardSets.contains(rule.targets(), target)) {
+                found.computeIfAbsent(new Copy(id.destination(), target), copy -> new LinkedHashSet<>())
+                        .add(id.hash());
+            }
+        }
+        return found;
+    }
+
+    /** A batch that was open at a restart is read before anything is listed. */
+    private List<UUID> undecidedOf(Copy copy) {
+        Set<UUID> all = (mapVersion == 0 ? findUndecided() : undecided).getOrDefault(copy, Set.of());
+        return all.stream().skip(Math.max(0, all.size() - UndecidedIds.MAX_IDS)).toList();
     }
 
     private static boolean isConcerned(ShardRule rule, QueueName name) {
@@ -151,21 +202,22 @@ final class DuplicateIdHandover {
     }
 
     /** Returns null if the destination has been deleted. */
-    LockedBatch lock(int destination) {
-        QueueName name = nameOf(destination);
-        return name == null ? null : new Window(destination, name, ids);
+    LockedBatch lock(Copy copy) {
+        QueueName name = nameOf(copy.destination());
+        return name == null ? null : new Window(copy, name, this);
     }
 
-    private record Window(int destination, QueueName queue, DuplicateIdStore ids) implements LockedBatch {
+    private record Window(Copy copy, QueueName queue, DuplicateIdHandover source) implements LockedBatch {
         @Override
         public boolean isGone() {
-            return ids.idCount(destination) == 0;
+            return source.nameOf(copy.destination()) == null;
         }
 
         @Override
         public BacklogBatch read() {
+            List<UUID> latest = source.ids.latest(copy.destination(), MAX_IDS);
             return new BacklogBatch(
-                    HandoverScope.DUPLICATE_IDS, queue, List.of(), null, ids.latest(destination, MAX_IDS));
+                    HandoverScope.DUPLICATE_IDS, queue, List.of(), null, latest, source.undecidedOf(copy));
         }
 
         @Override
@@ -194,15 +246,22 @@ final class DuplicateIdHandover {
                 Math.max(0, detection.window() - ids.idCount(destination)),
                 Integer.bitCount(rule.sources()),
                 ShardSets.contains(rule.initialShards(), shards.shard()));
-        List<UUID> added = rule.phase() == MovePhase.CLOSED
+        List<UUID> shared = rule.phase() == MovePhase.CLOSED
                 ? share.ofFirstCopy(batch.duplicateIds())
                 : share.ofSecondCopy(batch.duplicateIds(), id -> ids.contains(destination, id));
-        if (!effects.reserve().hasRoomForDuplicateIds(RECORDED_ID_LENGTH * added.size())) {
+        // A repeat may be waiting for one of the ids that have been committed, whatever the source's share is.
+        Set<UUID> added = new LinkedHashSet<>(shared);
+        batch.duplicateIds().stream()
+                .filter(id -> ids.isUndecided(destination, id))
+                .forEach(added::add);
+        int count = added.size() + batch.undecidedIds().size();
+        if (!effects.reserve().hasRoomForDuplicateIds(RECORDED_ID_LENGTH * count)) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, HandoverTarget.DISK_FULL);
         }
         try (RecordGroup group = effects.openGroup()) {
             added.forEach(id -> ids.add(destination, id, detection.window(), effects));
             ids.record(destination, effects);
+            ids.setUndecided(destination, fragment.source(), batch.undecidedIds(), effects);
             shards.incoming().decide(fragment, true, 0, effects);
             group.end();
         }

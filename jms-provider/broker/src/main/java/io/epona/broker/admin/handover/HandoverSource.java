@@ -1,6 +1,7 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.admin.AdminRequest;
+import io.epona.broker.admin.CrossShardMover;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
@@ -20,6 +21,7 @@ import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.handover.OutgoingHandover.Batch;
 import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.transaction.UndecidedIds;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Durability;
@@ -36,14 +38,16 @@ import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * Gives messages, schedules and duplicate ids away. It has at most one open batch, which stays locked, also through a restart, until a client brings the
  * target's decision. Every client is offered that batch, so it does not matter how many there are, or when one stops.
  */
-public final class HandoverSource {
+public final class HandoverSource implements CrossShardMover.BatchSource {
     /** Each fits into one frame. */
     private static final int FRAGMENT_LENGTH = 192 * 1024;
 
@@ -74,9 +78,15 @@ public final class HandoverSource {
     /** The version of the map for which the last search has ended. */
     private long sweptVersion;
 
+    /** Null unless this process has opened the batch for another queue. */
+    private OtherQueue otherQueue;
+
+    private record OtherQueue(QueueName name, Consumer<String> onSettled) {}
+
     /**
      * Locks the messages of a recovered batch.
      *
+     * @param undecidedIds lists those of all open transactions
      * @param frameLimit the longest frame that a broker takes unfragmented
      */
     public HandoverSource(
@@ -87,6 +97,7 @@ public final class HandoverSource {
             DeliveryScheduler deliveries,
             SubscriptionCatchUpCoordinator catchUp,
             ScheduleHandover schedules,
+            Supplier<List<UndecidedIds.Id>> undecidedIds,
             DeliveryRecall recall,
             HoldSurvey survey,
             BrokerEventLoop loop,
@@ -101,7 +112,7 @@ public final class HandoverSource {
         this.schedules = schedules;
         this.recall = recall;
         this.survey = survey;
-        this.duplicateIds = new DuplicateIdHandover(destinations, effects);
+        this.duplicateIds = new DuplicateIdHandover(destinations, effects, undecidedIds);
         this.loop = loop;
         this.fragmentLength = Math.min(FRAGMENT_LENGTH, frameLimit / 2);
         locked =
@@ -109,10 +120,11 @@ public final class HandoverSource {
     }
 
     private LockedBatch lock(Batch batch) {
+        shards.supervised().setHasMovedMessages(batch.scope() == HandoverScope.OTHER_QUEUE);
         if (batch.scope() == HandoverScope.SCHEDULES) {
             return schedules.lock(batch.messages().get(0).number());
         } else if (batch.scope() == HandoverScope.DUPLICATE_IDS) {
-            return duplicateIds.lock(batch.destination());
+            return duplicateIds.lock(new DuplicateIdHandover.Copy(batch.destination(), batch.target()));
         }
         MessageQueue queue = destinations.queueByNumber(batch.destination());
         return queue == null ? null : new LockedMessages(batch, queue, deliveries, effects);
@@ -156,9 +168,23 @@ public final class HandoverSource {
             return blocked("batch destination=" + locked.queue().uri(), NOT_ALLOWED);
         }
         Batch batch = shards.outgoing().open();
-        reader = reader == null ? new BatchReader(batch, locked.read(), bodies) : reader;
+        reader = reader == null ? new BatchReader(batch, contentOf(batch), bodies) : reader;
         return BacklogOffer.of(reader.read(
                 shards.shard(), receipt.batch() == batch.number() ? receipt.received() : 0, fragmentLength));
+    }
+
+    /**
+     * The name of another queue is not journaled, so such a batch is empty after a restart. The target then repeats its decision if it has
+     * made one, and otherwise refuses the batch.
+     */
+    private BacklogBatch contentOf(Batch batch) {
+        if (batch.scope() != HandoverScope.OTHER_QUEUE) {
+            return locked.read();
+        }
+        return otherQueue == null
+                ? BacklogBatch.ofMessages(batch.scope(), locked.queue(), List.of())
+                : BacklogBatch.ofMessages(
+                        batch.scope(), otherQueue.name(), locked.read().entries());
     }
 
     private static BacklogOffer blocked(String subject, String reason) {
@@ -192,6 +218,8 @@ public final class HandoverSource {
         }
         locked = null;
         reader = null;
+        otherQueue = null;
+        shards.supervised().setHasMovedMessages(false);
     }
 
     /** @param refusal null if the batch is stored */
@@ -200,6 +228,8 @@ public final class HandoverSource {
             scheduleRefusal = refusal;
         } else if (batch.scope() == HandoverScope.DUPLICATE_IDS) {
             duplicateIds.onSettled(batch, refusal);
+        } else if (otherQueue != null) {
+            otherQueue.onSettled().accept(refusal == null ? null : refusal.reason());
         } else if (search != null) {
             search.onSettled(refusal);
         }
@@ -228,6 +258,16 @@ public final class HandoverSource {
                 new Batch(numbers.take(), selection.mapVersion(), destination, target, selection.scope(), messages);
         effects.require(Durability.FSYNC).run(() -> shards.outgoing().set(batch, effects));
         locked = lock(batch);
+    }
+
+    @Override
+    public void openForOtherQueue(
+            MessageQueue queue, List<TakenMessage> messages, String target, int shard, Consumer<String> onSettled) {
+        assert shards.outgoing().open() == null : "a batch is open";
+        otherQueue = new OtherQueue(QueueName.ofQueue(target), onSettled);
+        BacklogSelection selection = new BacklogSelection(
+                HandoverScope.OTHER_QUEUE, ShardSets.of(shard), shards.map().version(), 0);
+        open(selection, queue.number(), shard, messages);
     }
 
     private BacklogOffer openMessages(AdminRequest request, BacklogSelection selection)
@@ -296,6 +336,7 @@ public final class HandoverSource {
                     case ALL -> !ShardSets.contains(map.shardsWithSlots(), shards.shard());
                     case SCHEDULES -> phase == MovePhase.NONE || phase == MovePhase.ASSIGNED;
                     case DUPLICATE_IDS, REMAINING_KEYS -> isLosingSlots && phase != MovePhase.FENCED;
+                    case OTHER_QUEUE -> false;
                     default -> isLosingSlots && phase == MovePhase.ASSIGNED;
                 };
         if (!isSource) {

@@ -21,6 +21,7 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -58,7 +59,7 @@ public final class HandoverTarget {
         this.store = store;
         this.release = release;
         this.schedules = schedules;
-        this.duplicateIds = new DuplicateIdHandover(destinations, effects);
+        this.duplicateIds = new DuplicateIdHandover(destinations, effects, List::of);
     }
 
     /**
@@ -155,6 +156,11 @@ public final class HandoverTarget {
             schedules.store(fragment, batch);
         } else if (batch.scope() == HandoverScope.DUPLICATE_IDS) {
             duplicateIds.store(fragment, batch);
+        } else if (batch.scope() == HandoverScope.OTHER_QUEUE) {
+            MessageQueue queue = store.admitMoved(batch);
+            if (assembler.isComplete()) {
+                store.publishMoved(fragment, assembler.finish(), queue);
+            }
         } else {
             MessageQueue queue = store.admit(authorizer, batch, fragment.mapVersion());
             if (assembler.isComplete()) {

@@ -4,6 +4,7 @@ import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.destination.delivery.RemainingKeys;
 import io.epona.broker.destination.delivery.XaLockedMessages;
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.MessageGroupKey;
@@ -40,6 +41,7 @@ public final class HoldSurvey {
     private static final long DUE_MARGIN_MS = 10_000;
 
     private final ShardMembership shards;
+    private final DestinationPolicyResolver policies;
     private final OpenWork work;
     private final DeliveryScheduler deliveries;
     private final SubscriptionCatchUpCoordinator catchUp;
@@ -55,12 +57,13 @@ public final class HoldSurvey {
     private long assignedNs;
 
     public HoldSurvey(
-            ShardMembership shards,
+            DestinationPolicyResolver policies,
             OpenWork work,
             DeliveryScheduler deliveries,
             SubscriptionCatchUpCoordinator catchUp,
             BrokerEventLoop loop) {
-        this.shards = shards;
+        this.policies = policies;
+        this.shards = policies.shards();
         this.work = work;
         this.deliveries = deliveries;
         this.catchUp = catchUp;
@@ -162,7 +165,7 @@ public final class HoldSurvey {
 
     /** Returns false if the queue is too long for that. */
     private boolean addStoredKeys(MessageQueue queue, Set<Long> overtakable, Set<Long> keys) {
-        MovingKeys moving = new MovingKeys(surveyed, shards.shard(), deliveries.reader());
+        MovingKeys moving = new MovingKeys(surveyed, policies, deliveries.reader());
         QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, MessageQueue.PRIORITIES - 1, 0);
         while (iterator.next(budget)) {
             QueueEntryChunk chunk = iterator.chunk();

@@ -59,7 +59,7 @@ public final class MoveCheckReport implements Report<ShardBacklogRow> {
                     .takeWhile(queue -> !page.isFull())
                     .forEach(queue -> add(page, queue, HandoverSource.NOT_DURABLE));
         }
-        MovingKeys keys = new MovingKeys(rule, shard, reader);
+        MovingKeys keys = new MovingKeys(rule, destinations.policies(), reader);
         QueueScanBudget budget = new QueueScanBudget();
         budget.refill(1);
         // The cursor is the next destination number.

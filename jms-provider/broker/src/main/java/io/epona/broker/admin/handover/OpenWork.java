@@ -12,6 +12,7 @@ import io.epona.broker.session.ShardConnections.Receiver;
 import io.epona.broker.transaction.SendKeyReader;
 import io.epona.broker.transaction.SendKeys;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.transaction.UndecidedIds;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.protocol.GroupHash;
@@ -30,6 +31,7 @@ public final class OpenWork {
     private final ShardConnections connections;
     private final XaBranchStore branches;
     private final SendKeyReader keys;
+    private final UndecidedIds ids;
 
     /** The {@linkplain MovingKeys#keyOf keys} that a transaction will add to a queue if it commits. */
     record Sends(String transaction, MessageQueue queue, Set<Long> keys) {}
@@ -38,11 +40,13 @@ public final class OpenWork {
             DestinationRegistry destinations,
             ShardConnections connections,
             XaBranchStore branches,
-            SendKeyReader keys) {
+            SendKeyReader keys,
+            UndecidedIds ids) {
         this.destinations = destinations;
         this.connections = connections;
         this.branches = branches;
         this.keys = keys;
+        this.ids = ids;
     }
 
     /** All queues and subscriptions of a rule, with their consumers. */
@@ -86,11 +90,19 @@ public final class OpenWork {
     private void add(List<Sends> found, ShardRule rule, String transaction, SendKeys sent) {
         sent.forEach(rule.isForQueues(), (name, sentKeys) -> {
             if (rule.concerns(name, rule.isForQueues())) {
+                Set<Long> all = MovingKeys.withIdKey(rule, sentKeys);
                 destinations
                         .queuesOf(name, rule.isForQueues())
-                        .forEach(queue -> found.add(new Sends(transaction, queue, sentKeys)));
+                        .forEach(queue -> found.add(new Sends(transaction, queue, all)));
             }
         });
+    }
+
+    /** The duplicate ids that all open transactions send to the destinations of the moving rule. */
+    public List<UndecidedIds.Id> undecidedIds() {
+        List<TransactionSendBuffer> local = new ArrayList<>();
+        connections.forEachSending((session, connection) -> local.add(session.transaction()));
+        return ids.sentBy(local.stream(), branches.all().stream().map(XaBranch::work));
     }
 
     /** The XA branches that await their transaction manager's decision. */

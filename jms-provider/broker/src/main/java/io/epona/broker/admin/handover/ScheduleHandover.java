@@ -94,7 +94,7 @@ public final class ScheduleHandover {
                     schedule.properties(),
                     schedule.body(),
                     scheduler.lastDueMs(schedule));
-            return new BacklogBatch(HandoverScope.SCHEDULES, queue(), List.of(), copy, List.of());
+            return new BacklogBatch(HandoverScope.SCHEDULES, queue(), List.of(), copy, List.of(), List.of());
         }
 
         @Override

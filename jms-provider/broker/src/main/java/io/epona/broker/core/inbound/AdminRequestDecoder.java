@@ -11,6 +11,7 @@ import io.epona.broker.admin.ReplayRequestHandler;
 import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
 import io.epona.broker.admin.ScheduleRequestHandler;
 import io.epona.broker.admin.ShardMapHandler;
+import io.epona.broker.admin.SharedUseHandler;
 import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
@@ -23,6 +24,7 @@ import io.epona.broker.session.ResponseSender;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.backup.BackupRange;
+import io.epona.protocol.shard.SharedUse;
 import io.epona.protocol.wire.BackupCompletedDecoder;
 import io.epona.protocol.wire.BeginBackupDecoder;
 import io.epona.protocol.wire.ChangeMembersDecoder;
@@ -56,6 +58,7 @@ import io.epona.protocol.wire.SeekSubscriptionDecoder;
 import io.epona.protocol.wire.SetPropertiesDecoder;
 import io.epona.protocol.wire.SetShardMapDecoder;
 import io.epona.protocol.wire.SetShardTaskDecoder;
+import io.epona.protocol.wire.ShareUseDecoder;
 import io.epona.protocol.wire.StepDownDecoder;
 import io.epona.protocol.wire.TakeBacklogDecoder;
 import io.epona.protocol.wire.TakeCutDecoder;
@@ -82,6 +85,7 @@ public final class AdminRequestDecoder {
     private final BrokerControlHandler control;
     private final BackupRequestHandler backups;
     private final ShardMapHandler shardMaps;
+    private final SharedUseHandler sharedUses;
     private final HandoverRequestDecoder handover;
 
     public AdminRequestDecoder(
@@ -96,6 +100,7 @@ public final class AdminRequestDecoder {
             BrokerControlHandler control,
             BackupRequestHandler backups,
             ShardMapHandler shardMaps,
+            SharedUseHandler sharedUses,
             HandoverRequestDecoder handover) {
         this.responses = responses;
         this.destinations = destinations;
@@ -108,6 +113,7 @@ public final class AdminRequestDecoder {
         this.control = control;
         this.backups = backups;
         this.shardMaps = shardMaps;
+        this.sharedUses = sharedUses;
         this.handover = handover;
     }
 
@@ -179,6 +185,10 @@ public final class AdminRequestDecoder {
                 PutBacklogDecoder frame = new PutBacklogDecoder().wrapAndApplyHeader(buffer, offset, header);
                 run(connection, frame.request(), request -> handover.put(request, frame));
             }
+            case ShareUseDecoder.TEMPLATE_ID ->
+                sharedUses.apply(
+                        connection.authorizer(),
+                        SharedUse.decode(new ShareUseDecoder().wrapAndApplyHeader(buffer, offset, header)));
             case CutTokenDecoder.TEMPLATE_ID ->
                 backups.cuts()
                         .onToken(new CutTokenDecoder()
@@ -271,7 +281,8 @@ public final class AdminRequestDecoder {
     private void decode(BrokerConnection connection, MoveMessagesDecoder frame) {
         BulkCursor cursor = new BulkCursor(frame.lastMessage(), frame.priority(), frame.afterMessage());
         String queue = frame.queue();
-        BulkRequest move = BulkRequest.move(frame.maxMessages(), cursor, frame.selector(), frame.target());
+        BulkRequest move =
+                BulkRequest.move(frame.maxMessages(), cursor, frame.selector(), frame.target(), frame.targetShard());
         run(connection, frame.request(), request -> bulkOperations.sweep(request, queue, move));
     }
 

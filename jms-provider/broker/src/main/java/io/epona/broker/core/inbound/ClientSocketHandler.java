@@ -293,7 +293,7 @@ public final class ClientSocketHandler {
             acceptor.connections()
                     .promotions()
                     .onHello(hello.id(), version, hello.isResuming(), routing != null && routing.mapId() != 0);
-            connection.authorizer().shards().setRouting(routing != null);
+            connection.authorizer().shards().setRouting(routing != null, version);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
             lastSentNs = loop.nanoTime();
             scheduleHeartbeat();

@@ -1,5 +1,6 @@
 package io.epona.broker.destination.delivery;
 
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -25,6 +26,7 @@ import org.agrona.concurrent.EpochClock;
  */
 public final class ArrivingKeyHold {
     private final ShardMembership shards;
+    private final DestinationPolicyResolver policies;
     private final QueuedMessageReader reader;
     private final EpochClock clock;
     private final QueueEntryFilter spared = this::sparesFromExpiry;
@@ -47,7 +49,7 @@ public final class ArrivingKeyHold {
 
         Move(ShardRule rule) {
             this.rule = rule;
-            this.keys = new MovingKeys(rule, shards.shard(), reader);
+            this.keys = new MovingKeys(rule, policies, reader);
         }
 
         /** Null if the move does not concern the queue. */
@@ -72,8 +74,9 @@ public final class ArrivingKeyHold {
         }
     }
 
-    public ArrivingKeyHold(ShardMembership shards, QueuedMessageReader reader, EpochClock clock) {
-        this.shards = shards;
+    public ArrivingKeyHold(DestinationPolicyResolver policies, QueuedMessageReader reader, EpochClock clock) {
+        this.policies = policies;
+        this.shards = policies.shards();
         this.reader = reader;
         this.clock = clock;
     }

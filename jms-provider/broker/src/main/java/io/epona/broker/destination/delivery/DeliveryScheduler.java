@@ -105,7 +105,7 @@ public final class DeliveryScheduler {
         this.origins = origins;
         this.turn = new QueueDispatchTurn(message, origins::originOf);
         this.hold = expiry.hold();
-        this.leaving = new LeavingKeyHold(policies.shards(), message, loop, this::schedule);
+        this.leaving = new LeavingKeyHold(policies, message, loop, this::schedule);
         this.rates = new DeliveryRateLimiter(policies, loop, this::schedule);
         this.recalls = new RecallSweeper(loop, clock, policies);
         this.stages = new MessageStageLatencies(journal);

@@ -13,6 +13,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.ImportedMessageFlag;
+import io.epona.protocol.shard.DuplicateIdSlot;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -23,6 +24,8 @@ import java.util.UUID;
 public final class DuplicateFilter {
     private final DuplicateIdStore store;
     private final ShardMembership shards;
+    private final DestinationRegistry destinations;
+    private final DuplicateIdSlot idSlot = new DuplicateIdSlot();
     private final JournalEffectWriter effects;
     private final DroppedRepeat repeat;
     private final SentMessage.Parser parser;
@@ -43,6 +46,7 @@ public final class DuplicateFilter {
             RouteResolver routes,
             SentMessage.Parser parser) {
         this.parser = parser;
+        this.destinations = destinations;
         this.repeat = new DroppedRepeat(routes);
         this.store = destinations.duplicateIds();
         this.shards = destinations.shards();
@@ -82,20 +86,46 @@ public final class DuplicateFilter {
         return source == null ? id : source + '\n' + id;
     }
 
-    /** Rejects a message with an id if a duplicate of it might not be recognized. */
-    public void admit(SendDestination destination, SentMessage message) throws RequestRejectedException {
+    /** Whether a well-formed message takes the {@link DuplicateIdSlot}. Its destination need not exist. */
+    public boolean takesIdSlot(SentMessage message) {
+        if (message.group() != MessageGroupKey.NONE || message.propertiesLength() == 0) {
+            return false;
+        }
+        SendDestination known = message.findDestination(destinations.sendDestinations());
+        DuplicateDetection detection = known != null
+                ? known.duplicateDetection()
+                : destinations.policies().duplicateDetection(message.destinationName(), !message.isForQueue());
+        StoredMessage stored = message.stored();
+        return detection.isOn()
+                && idSlot.appliesTo(stored.buffer(), stored.offset(), stored.length(), detection.idKey());
+    }
+
+    /**
+     * Rejects a message with an id if a duplicate of it might not be recognized.
+     *
+     * @param knowsIdSlot whether its sender routes by the {@link DuplicateIdSlot}
+     */
+    public void admit(SendDestination destination, SentMessage message, boolean knowsIdSlot)
+            throws RequestRejectedException {
         requireSupport();
         if (shards.map() != null
                 && !isImported(message.stored())
                 && shards.map()
                         .ruleFor(destination.nameText(), destination.isQueue())
                         .isPartitioned()
-                && message.group() == MessageGroupKey.NONE) {
+                && message.group() == MessageGroupKey.NONE
+                && !(knowsIdSlot && takesIdSlot(message))) {
             throw new RequestRejectedException(
                     ErrorCode.NOT_SUPPORTED,
                     "message with a duplicate id needs a JMSXGroupID on a partitioned destination, so that a duplicate"
                             + " reaches the same shard: " + destination.describe());
         }
+    }
+
+    /** The hash of the id by which a message may be dropped; null if it has none. */
+    public UUID checkedId(SendDestination destination, SentMessage message) {
+        String id = message.duplicateId(destination, this);
+        return id == null || isImported(message.stored()) ? null : hash(id);
     }
 
     /** Rejects a request that needs duplicate detection while the journal cannot record ids. */

@@ -1,5 +1,6 @@
 package io.epona.broker.destination.delivery;
 
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryFilter;
@@ -18,17 +19,19 @@ final class LeavingKeyHold {
     private static final long HOLD_MS = 3_000;
 
     private final ShardMembership shards;
+    private final DestinationPolicyResolver policies;
     private final QueuedMessageReader reader;
     private final BrokerEventLoop loop;
     private final Consumer<MessageQueue> onReleased;
     private final Map<MessageQueue, QueueEntryFilter> filters = new IdentityHashMap<>();
 
     LeavingKeyHold(
-            ShardMembership shards,
+            DestinationPolicyResolver policies,
             QueuedMessageReader reader,
             BrokerEventLoop loop,
             Consumer<MessageQueue> onReleased) {
-        this.shards = shards;
+        this.policies = policies;
+        this.shards = policies.shards();
         this.reader = reader;
         this.loop = loop;
         this.onReleased = onReleased;
@@ -40,7 +43,7 @@ final class LeavingKeyHold {
         if (rule == null || !ArrivingKeyHold.concerns(rule, queue)) {
             return;
         }
-        MovingKeys keys = new MovingKeys(rule, shards.shard(), reader);
+        MovingKeys keys = new MovingKeys(rule, policies, reader);
         QueueEntryFilter filter = (chunk, index) -> keys.targetOf(chunk, index) < 0;
         filters.put(queue, filter);
         loop.schedule(HOLD_MS, () -> {

@@ -1,21 +1,27 @@
 package io.epona.broker.destination.delivery;
 
+import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.shard.DuplicateIdSlot;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
  * Tells which messages of a queue that a moving rule concerns have keys that change shards. A message does not record its slot. That
- * follows from its group, or else from its id, which starts with the producer id of its session. Event loop only.
+ * follows from its group, from a duplicate id, or else from its message id, which starts with the producer id of its session.
+ * Event loop only.
  */
 public final class MovingKeys {
     /** The result of {@link #targetOf} for a message that stays. */
@@ -46,13 +52,16 @@ public final class MovingKeys {
 
     private final ShardRule rule;
     private final int shard;
+    private final DestinationPolicyResolver policies;
+    private final DuplicateIdSlot idSlot = new DuplicateIdSlot();
     private final QueuedMessageReader reader;
     /** The targets of this shard's slots if it gives up all of them; otherwise empty. */
     private final List<Integer> heirs;
 
-    public MovingKeys(ShardRule rule, int shard, QueuedMessageReader reader) {
+    public MovingKeys(ShardRule rule, DestinationPolicyResolver policies, QueuedMessageReader reader) {
         this.rule = rule;
-        this.shard = shard;
+        this.policies = policies;
+        this.shard = policies.shards().shard();
         this.reader = reader;
         this.heirs = IntStream.range(0, ShardSets.contains(rule.finalShards(), shard) ? 0 : ShardRule.SLOTS)
                 .filter(slot -> rule.sourceOf(slot) == shard)
@@ -102,6 +111,15 @@ public final class MovingKeys {
         return keyOfSlot(ShardRule.slotOfProducer(producerId));
     }
 
+    /** Adds the key of duplicate ids to those of a transaction, if any of its messages has no group and so may have that key. */
+    public static Set<Long> withIdKey(ShardRule rule, Set<Long> keys) {
+        Set<Long> all = new HashSet<>(keys);
+        if (rule.hasPartitions() && keys.stream().anyMatch(key -> key % 2 != 0)) {
+            all.add(keyOfSlot(DuplicateIdSlot.SLOT));
+        }
+        return all;
+    }
+
     /** The keys of groups are even. */
     private static long keyOfSlot(int slot) {
         return 2L * slot + 1;
@@ -110,9 +128,10 @@ public final class MovingKeys {
     private int slotOf(QueueEntryChunk chunk, int index) {
         long group = chunk.group(index);
         boolean isWildcard = MessageQueue.of(chunk).fullName().isWildcard();
+        StoredMessage stored = null;
         EncodedMessage message = null;
         if (isWildcard || group == MessageGroupKey.NONE && !rule.isUnordered()) {
-            StoredMessage stored = reader.intact(chunk, index);
+            stored = reader.intact(chunk, index);
             if (stored == null) {
                 return UNKNOWN;
             }
@@ -123,7 +142,16 @@ public final class MovingKeys {
         } else if (group != MessageGroupKey.NONE) {
             return ShardRule.slotOfGroup(group);
         }
-        return rule.isUnordered() ? UNORDERED : slotOfSender(message);
+        int slot = rule.isUnordered() ? UNORDERED : slotOfSender(message);
+        boolean isOfSession = slot != UNORDERED && slot != FOREIGN;
+        return isOfSession && rule.hasPartitions() && takesIdSlot(stored, message) ? DuplicateIdSlot.SLOT : slot;
+    }
+
+    private boolean takesIdSlot(StoredMessage stored, EncodedMessage message) {
+        DuplicateDetection detection =
+                policies.duplicateDetection(message.text(MessagePart.DESTINATION), !rule.isForQueues());
+        return detection.isOn()
+                && idSlot.appliesTo(stored.buffer(), stored.offset(), stored.length(), detection.idKey());
     }
 
     private static int slotOfSender(EncodedMessage message) {

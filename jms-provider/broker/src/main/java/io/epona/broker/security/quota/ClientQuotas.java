@@ -106,4 +106,15 @@ public final class ClientQuotas {
     SendRateLimiter sendRate() {
         return isExempt || account.sendRate().rate() == 0 ? null : account.sendRate();
     }
+
+    /** Null if the client's rate is not limited at present. */
+    public SharedSendRate sharedSendRate() {
+        return sendRate() == null ? null : account.sharedSendRate();
+    }
+
+    /** Whether the client may add this shard's part of a destination that another has admitted. It is believed as far as one that resumes. */
+    public boolean hasRoomForPart() {
+        return !isLimited(Quota.DESTINATIONS)
+                || account.used(Quota.DESTINATIONS) < account.resumeLimit(Quota.DESTINATIONS);
+    }
 }

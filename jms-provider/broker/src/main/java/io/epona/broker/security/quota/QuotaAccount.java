@@ -13,6 +13,7 @@ final class QuotaAccount {
     private final String name;
     private final Map<String, Integer> createdCounts;
     private final SendRateLimiter sendRate;
+    private final SharedSendRate sharedSendRate;
     private final BooleanSupplier isStarting;
 
     /** The user's open connections, consumers and temporary destinations, counted by quota. These counts are not journaled. */
@@ -37,6 +38,7 @@ final class QuotaAccount {
         this.name = name;
         this.createdCounts = createdCounts;
         this.sendRate = sendRate;
+        this.sharedSendRate = new SharedSendRate(sendRate);
     }
 
     long number() {
@@ -71,6 +73,10 @@ final class QuotaAccount {
 
     SendRateLimiter sendRate() {
         return sendRate;
+    }
+
+    SharedSendRate sharedSendRate() {
+        return sharedSendRate;
     }
 
     long used(Quota quota) {

@@ -12,6 +12,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardPromotion;
+import io.epona.protocol.shard.SharedUse;
 import io.epona.protocol.text.Utf8;
 import io.epona.protocol.wire.AcknowledgeConfirmedEncoder;
 import io.epona.protocol.wire.AuthenticatedEncoder;
@@ -141,6 +142,11 @@ public final class BrokerFrameEncoder {
     public void resolveBranch(ClientSocket socket, BranchResolution resolution) {
         MutableDirectBuffer buffer = socket.begin(BranchResolution.MAX_LENGTH);
         socket.end(resolution.encode(buffer, socket.offset(), header));
+    }
+
+    public void shareUse(ClientSocket socket, SharedUse use) {
+        MutableDirectBuffer buffer = socket.begin(use.maxLength());
+        socket.end(use.encode(buffer, socket.offset(), header));
     }
 
     /** Sends the SCRAM challenge. */

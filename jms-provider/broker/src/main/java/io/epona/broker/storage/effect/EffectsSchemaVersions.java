@@ -60,6 +60,9 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version with the property for sticky message groups. */
     public static final int STICKY_GROUPS = 22;
 
+    /** The first version in which a handover's batch may be for another queue. */
+    public static final int CROSS_SHARD_MOVES = 22;
+
     /** The first version with the seal of a shard's shutdown, and the limit of what a primary has shipped. */
     public static final int SITE_LOG_ENDS = 22;
 

@@ -50,7 +50,7 @@ public final class OutgoingHandover implements JournaledState {
 
     /** The number of the open batch if it has messages of this queue; otherwise 0. */
     public long batchOf(int queue) {
-        boolean hasMessages = open.scope() == HandoverScope.MOVING_KEYS || open.scope() == HandoverScope.ALL;
+        boolean hasMessages = open.scope() != HandoverScope.SCHEDULES && open.scope() != HandoverScope.DUPLICATE_IDS;
         return hasMessages && open.destination() == queue ? open.number() : 0;
     }
 

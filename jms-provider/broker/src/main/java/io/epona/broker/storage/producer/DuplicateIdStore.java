@@ -6,7 +6,9 @@ import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.shard.ShardMap;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.IntHashSet;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -19,6 +21,9 @@ import java.util.function.Consumer;
  * <p>All windows together hold a limited number of ids. Beyond it, the longest windows are cut to a common length, so a
  * destination never loses an id to one that holds more. Cuts are journaled, so that recovery and followers arrive at the
  * same windows. With a lower limit than the journal's writer had, they cut further by themselves.
+ *
+ * <p>A move's target also keeps the <em>undecided</em> ids of each source, which that shard's open transactions have sent. They are windows
+ * too, with negative numbers, so they are journaled and limited in the same way.
  */
 public final class DuplicateIdStore implements JournaledState {
     private static final AsyncLogger LOGGER = AsyncLogger.of(DuplicateIdStore.class);
@@ -37,6 +42,9 @@ public final class DuplicateIdStore implements JournaledState {
     private static final int MIN_REPLAY_EXCESS = 1_024;
 
     private final Int2ObjectHashMap<DuplicateWindow> windows = new Int2ObjectHashMap<>();
+    /** The numbers of the windows of undecided ids, most of which are empty. */
+    private final IntHashSet undecided = new IntHashSet();
+
     private long limit = Integer.MAX_VALUE;
     /** The ids in all windows. */
     private long idCount;
@@ -50,6 +58,9 @@ public final class DuplicateIdStore implements JournaledState {
     }
 
     private DuplicateWindow window(int destination) {
+        if (destination < 0) {
+            undecided.add(destination);
+        }
         return windows.computeIfAbsent(destination, number -> new DuplicateWindow(destination));
     }
 
@@ -130,6 +141,15 @@ public final class DuplicateIdStore implements JournaledState {
 
     /** Drops the window of a deleted destination. */
     public void forget(int destination) {
+        drop(destination);
+        for (int source = 0; source < ShardMap.MAX_SHARDS; source++) {
+            if (undecided.remove(undecidedWindow(destination, source))) {
+                drop(undecidedWindow(destination, source));
+            }
+        }
+    }
+
+    private void drop(int destination) {
         DuplicateWindow window = windows.remove(destination);
         if (window != null) {
             idCount -= window.size();
@@ -146,6 +166,44 @@ public final class DuplicateIdStore implements JournaledState {
     /** Whether a destination remembers an id. */
     public boolean contains(int destination, UUID id) {
         return windows.containsKey(destination) && windows.get(destination).contains(id);
+    }
+
+    private static int undecidedWindow(int destination, int source) {
+        return Integer.MIN_VALUE | destination * ShardMap.MAX_SHARDS + source;
+    }
+
+    /** Replaces a source's undecided ids, within the caller's record group. */
+    public void setUndecided(int destination, int source, List<UUID> ids, JournalEffectWriter effects) {
+        int number = undecidedWindow(destination, source);
+        resize(number, 0, effects);
+        if (!ids.isEmpty()) {
+            ids.forEach(id -> add(number, id, ids.size(), effects));
+            record(number, effects);
+        }
+    }
+
+    /** Forgets the undecided ids of all sources. */
+    public void clearUndecided(JournalEffectWriter effects) {
+        undecided.forEachInt(number -> resize(number, 0, effects));
+    }
+
+    public boolean hasUndecided() {
+        for (IntHashSet.IntIterator each = undecided.iterator(); each.hasNext(); ) {
+            if (idCount(each.nextValue()) > 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether it depends on the outcome of a source's transaction if a message with this id is a duplicate. */
+    public boolean isUndecided(int destination, UUID id) {
+        for (int source = 0; source < ShardMap.MAX_SHARDS; source++) {
+            if (contains(undecidedWindow(destination, source), id)) {
+                return !contains(destination, id);
+            }
+        }
+        return false;
     }
 
     /** Up to so many of a destination's latest ids, oldest first. */

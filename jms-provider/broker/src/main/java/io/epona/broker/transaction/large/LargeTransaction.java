@@ -50,7 +50,7 @@ public final class LargeTransaction {
     }
 
     /** Whether the commit must read a part's messages for their duplicate ids. Nothing is known of a recovered part. */
-    boolean mayHaveDuplicateIds(DestinationSends sends, DuplicateDetection detection) {
+    public boolean mayHaveDuplicateIds(DestinationSends sends, DuplicateDetection detection) {
         return detection.isOn()
                 && (isCheckedForDuplicates
                         || sends.sendDestination() == null

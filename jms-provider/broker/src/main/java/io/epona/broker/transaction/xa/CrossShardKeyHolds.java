@@ -3,10 +3,12 @@ package io.epona.broker.transaction.xa;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.transaction.SendKeyReader;
 import io.epona.broker.transaction.SendKeys;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.transaction.UndecidedIds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -25,10 +27,13 @@ import java.util.function.BooleanSupplier;
  * prepared, so it waits for no destination: only for its coordinator, which is a lower shard, and for earlier branches here.
  * After a disconnect, a resent prepare or a restart, it may hold while another shard still waits for a full destination, whose
  * consumer may need the key. A timeout ends such a cycle.
+ *
+ * <p>The same requests also wait for {@link UndecidedIds}.
  */
 public final class CrossShardKeyHolds {
     private final ShardMembership membership;
     private final SendKeyReader reader;
+    private final UndecidedIds ids;
     private final MessageNumberSequence numbers;
     /** In the order of their prepares. */
     private final List<Hold> holds = new ArrayList<>();
@@ -70,9 +75,11 @@ public final class CrossShardKeyHolds {
             Collection<XaBranch> recovered,
             ShardMembership membership,
             SendKeyReader reader,
+            UndecidedIds ids,
             MessageNumberSequence numbers) {
         this.membership = membership;
         this.reader = reader;
+        this.ids = ids;
         this.numbers = numbers;
         recovered.stream()
                 .filter(this::mayHold)
@@ -126,21 +133,24 @@ public final class CrossShardKeyHolds {
      *
      * @param targets the destinations that store it
      */
-    public DestinationSendGate gateFor(List<SendDestination> targets, long group, long producerId, long arrival) {
+    public DestinationSendGate gateFor(
+            List<SendDestination> targets, SentMessage message, long producerId, long arrival) {
         for (int i = 0; i < holds.size(); i++) {
             Hold hold = holds.get(i);
             for (int j = 0; j < targets.size() && hold.precedes(arrival); j++) {
-                if (hold.keys().contains(targets.get(j), group, producerId)) {
+                if (hold.keys().contains(targets.get(j), message.group(), producerId)) {
                     return hold.gate;
                 }
             }
         }
-        return null;
+        return ids.gateFor(targets, message);
     }
 
     /** The gate that the commit of a local transaction must wait for, or null. */
     public DestinationSendGate gateFor(TransactionSendBuffer transaction, long producerId, long arrival) {
-        return hasAnyBefore(arrival) ? gateFor(reader.keysOf(transaction, producerId), arrival) : null;
+        DestinationSendGate held =
+                hasAnyBefore(arrival) ? gateFor(reader.keysOf(transaction, producerId), arrival) : null;
+        return held != null ? held : ids.gateFor(transaction);
     }
 
     /**
@@ -153,7 +163,9 @@ public final class CrossShardKeyHolds {
             own.isStillPreparing = () -> false;
         }
         long arrival = branch.isPrepared() ? branch.number() - 1 : branch.arrive(arrival());
-        return hasAnyBefore(arrival) ? gateFor(reader.keysOf(branch.work(), branch.producers()), arrival) : null;
+        DestinationSendGate held =
+                hasAnyBefore(arrival) ? gateFor(reader.keysOf(branch.work(), branch.producers()), arrival) : null;
+        return held != null ? held : ids.gateFor(branch.work());
     }
 
     private boolean hasAnyBefore(long arrival) {

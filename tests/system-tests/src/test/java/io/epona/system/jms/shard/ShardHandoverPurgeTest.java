@@ -7,7 +7,6 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MessagesHandled;
 import io.epona.jms.destination.EponaQueue;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BatchFragment;
 import io.epona.testing.Extended;
@@ -94,16 +93,16 @@ class ShardHandoverPurgeTest extends ShardedJmsTest {
     }
 
     @Test
-    void shouldNotMoveMessagesToAQueueOfAnotherShardAfterTheirHandover() throws Exception {
+    void shouldMoveMessagesToAQueueOfAnotherShardAfterTheirHandover() throws Exception {
         place("queue://parked", 1);
         admin.createQueue("parked");
 
-        assertFails(
-                ErrorCode.NOT_SUPPORTED,
-                "messages cannot move to another shard",
-                () -> admin.move("orders", "parked", "", EponaAdmin.NO_LIMIT, afterFirstShard(() -> place(RULE, 0))));
+        assertEquals(
+                new MessagesHandled(GROUPS, 0),
+                admin.move("orders", "parked", "", EponaAdmin.NO_LIMIT, afterFirstShard(() -> place(RULE, 0))));
 
-        assertEquals(GROUPS, admin.queue("orders").messages());
+        assertEquals(GROUPS, admin.queue("parked").messages());
+        assertEquals(List.of(0L, (long) GROUPS), backlogs());
     }
 
     @Test

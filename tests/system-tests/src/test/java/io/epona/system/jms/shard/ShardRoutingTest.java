@@ -287,17 +287,14 @@ class ShardRoutingTest extends ShardedJmsTest {
     }
 
     @Test
-    void shouldDetectDuplicatesOnAPartitionedQueueOnlyWithinAGroup() throws Exception {
+    void shouldDetectDuplicatesOnAPartitionedQueueWithAndWithoutAGroup() throws Exception {
         place("queue://orders", 0, 1);
         Queue orders = new EponaQueue("orders");
         for (int attempt = 0; attempt < 2; attempt++) {
             Session session = connect(uri(0)).createSession();
             Message message = session.createTextMessage("m");
             message.setStringProperty("JMS_Epona_DuplicateId", "ungrouped");
-            assertFails(
-                    ErrorCode.NOT_SUPPORTED,
-                    "JMSXGroupID",
-                    () -> session.createProducer(orders).send(message));
+            session.createProducer(orders).send(message);
             for (int group = 0; group < GROUPS; group++) {
                 message.setStringProperty("JMS_Epona_DuplicateId", "id" + group);
                 message.setStringProperty("JMSXGroupID", "g" + group);
@@ -305,7 +302,7 @@ class ShardRoutingTest extends ShardedJmsTest {
             }
         }
 
-        assertEquals(GROUPS, admin.queue("orders").messages());
+        assertEquals(GROUPS + 1, admin.queue("orders").messages());
     }
 
     @Test

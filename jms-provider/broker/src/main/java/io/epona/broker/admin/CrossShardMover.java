@@ -1,0 +1,162 @@
+package io.epona.broker.admin;
+
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.message.MessageGroupKey;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.ConnectionAuthorizer;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/**
+ * Moves messages to a queue on another shard. One step of the bulk operation locks them as a handover's batch, and leaves the cursor where
+ * it was. The client, or else the supervisor, carries the batch to its target. The repetition of that step then gets the outcome.
+ * Event loop only.
+ */
+public final class CrossShardMover {
+    /** A command that has died never fetches its outcome. */
+    private static final int MAX_OUTCOMES = 64;
+
+    private final ShardMembership shards;
+    private final EffectsSchemaVersions versions;
+    private final BatchSource source;
+    private final Map<Step, Outcome> outcomes = new LinkedHashMap<>();
+
+    /** The handover's side of the move. */
+    public interface BatchSource {
+        /**
+         * Locks messages as the open batch. There must be none.
+         *
+         * @param onSettled gets the reason of the target's refusal, or null if it has stored them
+         */
+        void openForOtherQueue(
+                MessageQueue queue, List<TakenMessage> messages, String target, int shard, Consumer<String> onSettled);
+    }
+
+    private record Step(int queue, BulkRequest request) {}
+
+    /** @param refusal null if the messages have moved */
+    private record Outcome(BulkResult result, long mapVersion, String refusal) {}
+
+    public CrossShardMover(ShardMembership shards, EffectsSchemaVersions versions, BatchSource source) {
+        this.shards = shards;
+        this.versions = versions;
+        this.source = source;
+    }
+
+    /**
+     * The shard on which a message that is moved to a queue belongs. One without a group stays on this shard if it can. Until the queue's own
+     * move is assigned, that may be cancelled, so its sources take the message.
+     */
+    public static int shardFor(ShardMembership shards, String queue, long group) {
+        ShardRule rule = shards.map().ruleFor(queue, true);
+        boolean isAssigned = rule.phase() == MovePhase.ASSIGNED;
+        if (group != MessageGroupKey.NONE) {
+            int slot = ShardRule.slotOfGroup(group);
+            return isAssigned ? rule.targetOf(slot) : rule.sourceOf(slot);
+        }
+        int owners = isAssigned ? rule.finalShards() : rule.initialShards();
+        return ShardSets.contains(owners, shards.shard()) ? shards.shard() : ShardSets.lowest(owners);
+    }
+
+    /** Whether the messages of a request go to another shard. */
+    boolean isLeaving(BulkRequest request) {
+        return namesShard(request) && request.targetShard() != shards.shard();
+    }
+
+    private boolean namesShard(BulkRequest request) {
+        return request.targetShard() != BulkRequest.SAME_SHARD && shards.map() != null;
+    }
+
+    /** Selects a request's messages by their groups. If no batch can be carried, a shard that has a part of the target keeps them all. */
+    LongPredicate groupsOf(BulkRequest request, ConnectionAuthorizer user) {
+        if (!namesShard(request)) {
+            return group -> true;
+        } else if (whyImpossible(user) != null
+                && shardFor(shards, request.target(), MessageGroupKey.NONE) == shards.shard()) {
+            return group -> !isLeaving(request);
+        }
+        return group -> shardFor(shards, request.target(), group) == request.targetShard();
+    }
+
+    /** A batch passes through its carrier, which could alter it. */
+    static boolean mayCarry(ConnectionAuthorizer user) {
+        return user.has(Permission.ADMINISTER, PermissionScope.BROKER);
+    }
+
+    private String whyImpossible(ConnectionAuthorizer user) {
+        if (!versions.allows(EffectsSchemaVersions.CROSS_SHARD_MOVES)) {
+            return "until all nodes are upgraded";
+        }
+        return mayCarry(user) || shards.supervised().state().isConnected()
+                ? null
+                : "without a working supervisor or the permission to administer the broker";
+    }
+
+    /** Returns the result of a step whose batch is settled, or that must be repeated. Returns null if the step may open a batch. */
+    BulkResult resultOf(MessageQueue queue, BulkRequest request, ConnectionAuthorizer user)
+            throws RequestRejectedException {
+        Outcome outcome = outcomes.remove(new Step(queue.number(), request));
+        if (outcome != null && outcome.refusal() == null) {
+            return outcome.result();
+        } else if (outcome != null && outcome.mapVersion() == shards.map().version()) {
+            throw new RequestRejectedException(
+                    ErrorCode.ILLEGAL_STATE,
+                    "another shard has refused messages, which stay in their queue: shard=" + request.targetShard()
+                            + " reason=\"" + outcome.refusal() + '"');
+        } else if (shards.outgoing().open() != null && !mayCarry(user)) {
+            throw new RequestRejectedException(
+                    ErrorCode.SHARD_UNAVAILABLE,
+                    "messages are still on their way to another shard, repeat the command: shard="
+                            + shards.outgoing().open().target());
+        }
+        return shards.outgoing().open() == null ? null : repeat(request);
+    }
+
+    /**
+     * Opens the batch of a step, and returns the response that makes the client repeat the step.
+     *
+     * @param result that of the step once the target has stored the batch
+     */
+    BulkResult begin(
+            MessageQueue queue,
+            BulkRequest request,
+            ConnectionAuthorizer user,
+            List<TakenMessage> messages,
+            BulkResult result)
+            throws RequestRejectedException {
+        String problem = whyImpossible(user);
+        if (problem != null) {
+            throw new RequestRejectedException(
+                    ErrorCode.NOT_SUPPORTED,
+                    "messages cannot move to another shard " + problem + ": queue=" + queue.name() + " shard="
+                            + shards.shard() + " target=" + request.target());
+        }
+        long mapVersion = shards.map().version();
+        source.openForOtherQueue(queue, messages, request.target(), request.targetShard(), refusal -> {
+            outcomes.put(new Step(queue.number(), request), new Outcome(result, mapVersion, refusal));
+            if (outcomes.size() > MAX_OUTCOMES) {
+                outcomes.remove(outcomes.keySet().iterator().next());
+            }
+        });
+        if (!mayCarry(user)) {
+            shards.supervised().wake();
+        }
+        return repeat(request);
+    }
+
+    private static BulkResult repeat(BulkRequest request) {
+        return new BulkResult(0, 0, request.cursor(), false);
+    }
+}

@@ -1,0 +1,170 @@
+package io.epona.broker.transaction;
+
+import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DestinationSendGate;
+import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.destination.delivery.SentMessage;
+import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.message.MessageGroupKey;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.producer.DuplicateIdStore;
+import io.epona.broker.transaction.large.LargeTransaction;
+import io.epona.broker.transaction.large.LargeTransactionIterator;
+import io.epona.protocol.shard.DuplicateIdSlot;
+import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.WeakHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Keeps duplicate detection exact while a transaction is open during a move. It commits on the source, although the target already accepts
+ * its keys. So the source tells the target its ids beforehand, and a send or commit that repeats one waits there until the source has told
+ * the outcome. No other sender waits. Event loop only.
+ */
+public final class UndecidedIds {
+    /** Only so many of the latest ids count, of a large transaction and in one copy to a target. */
+    public static final int MAX_IDS = 500_000;
+
+    private final DestinationRegistry destinations;
+    private final SentMessageRouter router;
+    private final QueuedMessageReader reader;
+    private final SentMessage parsed = new SentMessage();
+
+    /** A source asks several times a second, and reading a large transaction is slow. */
+    private final Map<LargeTransaction, Spilled> spilled = new WeakHashMap<>();
+
+    /** @param destination the number of a queue or topic */
+    public record Id(int destination, int slot, UUID hash) {}
+
+    private record Spilled(long lastOrdinal, long mapVersion, Collection<Id> ids) {}
+
+    public UndecidedIds(DestinationRegistry destinations, SentMessageRouter router, QueuedMessageReader reader) {
+        this.destinations = destinations;
+        this.router = router;
+        this.reader = reader;
+    }
+
+    /** The ids that these transactions send to the destinations of the moving rule, which there must be. */
+    public List<Id> sentBy(Stream<TransactionSendBuffer> local, Stream<XaBranchWork> branches) {
+        List<Id> ids = new ArrayList<>();
+        local.forEach(transaction -> {
+            transaction.forEachInMemory(message -> add(message, ids));
+            if (transaction.spilled() != null) {
+                ids.addAll(sentBy(transaction.spilled()));
+            }
+        });
+        branches.forEach(work -> {
+            work.forEachSent((message, send) -> add(message, ids));
+            work.spilledSends().forEach(sends -> ids.addAll(sentBy(sends.transaction())));
+        });
+        return ids;
+    }
+
+    private Collection<Id> sentBy(LargeTransaction transaction) {
+        long mapVersion = destinations.shards().map().version();
+        Spilled known = spilled.get(transaction);
+        if (known != null && known.lastOrdinal() == transaction.lastOrdinal() && known.mapVersion() == mapVersion) {
+            return known.ids();
+        }
+        List<LargeTransaction.DestinationSends> parts = transaction.parts().stream()
+                .filter(sends -> mayHaveIds(transaction, sends))
+                .toList();
+        ArrayDeque<Id> ids = new ArrayDeque<>();
+        for (LargeTransactionIterator each = new LargeTransactionIterator(parts); each.next(); ) {
+            add(reader.pending(each.chunk(), each.index()), ids);
+            if (ids.size() > MAX_IDS) {
+                ids.removeFirst();
+            }
+        }
+        spilled.put(transaction, new Spilled(transaction.lastOrdinal(), mapVersion, ids));
+        return ids;
+    }
+
+    private boolean mayHaveIds(LargeTransaction transaction, LargeTransaction.DestinationSends sends) {
+        SendDestination known = sends.sendDestination();
+        return known == null
+                || isMoving(known.nameText(), known.isQueue())
+                        && transaction.mayHaveDuplicateIds(sends, known.duplicateDetection());
+    }
+
+    private boolean isMoving(String name, boolean isQueue) {
+        ShardMap map = destinations.shards().map();
+        return map.ruleFor(name, isQueue) == map.moving();
+    }
+
+    /** @param message null if it is corrupt */
+    private void add(StoredMessage message, Collection<Id> ids) {
+        if (message != null && router.parser().parse(message, parsed).isWellFormed()) {
+            SendDestination destination = findMoving(parsed.destinationName(), parsed.isForQueue());
+            UUID id = destination == null ? null : router.duplicates().checkedId(destination, parsed);
+            if (id != null) {
+                long group = parsed.group();
+                int slot = group == MessageGroupKey.NONE ? DuplicateIdSlot.SLOT : ShardRule.slotOfGroup(group);
+                ids.add(new Id(destination.number(), slot, id));
+            }
+        }
+        parsed.clear();
+    }
+
+    /** Returns null unless the destination exists and is moving. */
+    private SendDestination findMoving(String name, boolean isQueue) {
+        if (!isMoving(name, isQueue) || !destinations.addresses().exists(name, isQueue)) {
+            return null;
+        }
+        return isQueue
+                ? destinations.sendDestinations().of(destinations.findQueue(name))
+                : destinations.sendDestinations().of(destinations.findTopic(name));
+    }
+
+    private boolean hasAny() {
+        return destinations.shards().arriving() != null
+                && destinations.duplicateIds().hasUndecided();
+    }
+
+    /**
+     * The gate that a message must wait for, or null.
+     *
+     * @param targets the destinations that store it
+     */
+    public DestinationSendGate gateFor(List<SendDestination> targets, SentMessage message) {
+        if (!hasAny()) {
+            return null;
+        }
+        SendDestination source = findMoving(message.destinationName(), message.isForQueue());
+        List<Id> ids = new ArrayList<>();
+        for (int i = 0; source != null && i < targets.size(); i++) {
+            add(router.routes().copyFor(targets.get(i), source, message.stored()), ids);
+        }
+        return gateFor(ids);
+    }
+
+    /** The gate that the commit of a local transaction must wait for, or null. */
+    public DestinationSendGate gateFor(TransactionSendBuffer transaction) {
+        return hasAny() ? gateFor(sentBy(Stream.of(transaction), Stream.empty())) : null;
+    }
+
+    /** The gate that a branch must wait for, or null. */
+    public DestinationSendGate gateFor(XaBranchWork work) {
+        return hasAny() ? gateFor(sentBy(Stream.empty(), Stream.of(work))) : null;
+    }
+
+    private DestinationSendGate gateFor(List<Id> ids) {
+        DuplicateIdStore store = destinations.duplicateIds();
+        for (Id id : ids) {
+            if (store.isUndecided(id.destination(), id.hash())) {
+                return DestinationSendGate.closedWhile(
+                        () -> store.isUndecided(id.destination(), id.hash()),
+                        () -> "a transaction with the same duplicate id is open on the destination's former shard,"
+                                + " see epona shards status:");
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,111 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.AdminRequestSender.ListingRow;
+import io.epona.jms.link.ClientSession;
+import io.epona.jms.placement.ShardHandover;
+import io.epona.jms.request.AdminSession;
+import io.epona.jms.request.BulkRequest;
+import io.epona.jms.request.DestinationRequests;
+import io.epona.jms.request.ShardFanOut;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
+import io.epona.protocol.report.DestinationRow;
+import io.epona.protocol.report.ReportType;
+import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.wire.DestinationKind;
+import jakarta.jms.JMSException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Plans a move of messages between two queues, so that each arrives on the shard that has its key in the target. For one thread; methods block. */
+final class MessageMovePlan implements BulkOperations.Plan {
+    private final ShardFanOut shards;
+    private final MergedListings listings;
+    private final String queue;
+    private final String target;
+    private final String selector;
+
+    /** Whether this client carries the batches between the shards. Otherwise their supervisors do. */
+    private boolean isCarrier;
+
+    MessageMovePlan(ShardFanOut shards, MergedListings listings, String queue, String target, String selector) {
+        this.shards = shards;
+        this.listings = listings;
+        this.queue = queue;
+        this.target = target;
+        this.selector = selector;
+    }
+
+    @Override
+    public List<BulkRequest> prepare(List<AdminSession> all) throws JMSException {
+        List<BulkRequest> withinShards = List.of(MessageRequests.move(queue, target, selector));
+        if (all.size() <= 1) {
+            return withinShards;
+        }
+        List<DestinationRow> rows = new ArrayList<>();
+        listings.forEach(ReportType.DESTINATIONS, "queue://" + target, rows::add);
+        boolean isEverywhere = rows.stream().anyMatch(DestinationRow::isDeadLetterQueue);
+        int owners = isEverywhere ? shards.map().shards() : shards.shardsOf(target, true);
+        List<AdminSession> sources = new ArrayList<>();
+        for (AdminSession shard : all) {
+            if (hasMessages(shard)) {
+                sources.add(shard);
+            }
+        }
+        if (isEverywhere
+                || rows.isEmpty() && sources.isEmpty()
+                || all.stream().anyMatch(each -> each.session().protocolVersion() < Protocol.ACROSS_SHARDS_VERSION)) {
+            prepareWithinShards(sources, owners);
+            return withinShards;
+        }
+        isCarrier = shards.entry().rows(ReportType.OWN_PERMISSIONS, "").stream()
+                .anyMatch(row -> row.permission().equals("administer") && row.isAllowed());
+        List<BulkRequest> requests = new ArrayList<>();
+        for (int owner : ShardSets.list(owners)) {
+            shards.on(owner).call(DestinationRequests.create(DestinationKind.QUEUE, target));
+            requests.add(MessageRequests.move(queue, target, selector, owner));
+        }
+        for (AdminSession source : isCarrier ? sources : List.<AdminSession>of()) {
+            // An interrupted command may have left a batch locked.
+            ShardHandover.carryOpenBatch(shards, source);
+        }
+        return requests;
+    }
+
+    private boolean hasMessages(AdminSession shard) throws JMSException {
+        List<ListingRow> rows = new ArrayList<>();
+        shard.list(DestinationRequests.list(DestinationKind.QUEUE, queue), rows::add);
+        return rows.stream()
+                .anyMatch(row -> row.name().equals(queue) && row.counts().messages() > 0);
+    }
+
+    /** Messages stay on their shard, so the target must belong on each one that has any that match. */
+    private void prepareWithinShards(List<AdminSession> sources, int owners) throws JMSException {
+        for (AdminSession shard : sources) {
+            if (ShardSets.contains(owners, shard.shard())) {
+                shard.call(DestinationRequests.create(DestinationKind.QUEUE, target));
+            } else if (selector.isEmpty() || hasMatch(shard.session())) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.NOT_SUPPORTED,
+                        "messages cannot move to another shard until all shards are upgraded: queue=" + queue
+                                + " shard=" + shard.shard() + " target=" + target);
+            }
+        }
+    }
+
+    /** A dead-letter queue may serve queues on several shards, whose letters are returned by selector. */
+    private boolean hasMatch(ClientSession shard) throws JMSException {
+        return shard.browsing().next(shard.browsing().snapshot(queue, selector)) != null;
+    }
+
+    @Override
+    public void onUnfinished(AdminSession shard) throws JMSException {
+        String blocker = isCarrier ? ShardHandover.carryOpenBatch(shards, shard) : "";
+        if (!blocker.isEmpty()) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    "shard is busy with another handover, repeat the command: shard=" + shard.shard() + " " + blocker);
+        }
+    }
+}
