@@ -38,7 +38,8 @@ final class ConsumerCheck {
     /** Checks the consumers of a shard that gives up slots. */
     void checkMoved(AdminSession shard) throws JMSException {
         Map<Integer, List<String>> absentGateways = new HashMap<>();
-        for (ConsumerRow consumer : withoutRouting(shard, name -> name.shardsIn(after) != ShardSets.of(shard.shard()))) {
+        for (ConsumerRow consumer :
+                withoutRouting(shard, name -> name.shardsIn(after) != ShardSets.of(shard.shard()))) {
             int serving = DestinationName.parse(consumer.destination()).shardsIn(after);
             int target = ShardSets.lowest(serving);
             if (!absentGateways.containsKey(target)) {

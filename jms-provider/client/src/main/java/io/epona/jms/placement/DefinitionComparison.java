@@ -63,10 +63,7 @@ public final class DefinitionComparison {
 
     /** @param definitionOn returns null for a shard that has none */
     private void compare(
-            DefinitionKey key,
-            String destination,
-            Function<ShardDefinitions, ?> definitionOn,
-            List<Difference> lines) {
+            DefinitionKey key, String destination, Function<ShardDefinitions, ?> definitionOn, List<Difference> lines) {
         int needing = map.isOnSeveralShards(destination, key.isQueue())
                 ? map.shards()
                 : map.shardsOf(destination, key.isQueue());

@@ -132,9 +132,7 @@ public final class ShardCutter implements AutoCloseable {
     private Map<String, CutProgress> sendToAll(CutStep step, ShardCut argument) throws JMSException {
         Map<String, CutProgress> responses = new LinkedHashMap<>();
         for (Map.Entry<String, ShardFanOut> shard : connections.entrySet()) {
-            responses.put(
-                    shard.getKey(),
-                    shard.getValue().entry().call(BackupRequests.takeCut(step, token, argument)));
+            responses.put(shard.getKey(), shard.getValue().entry().call(BackupRequests.takeCut(step, token, argument)));
         }
         return responses;
     }

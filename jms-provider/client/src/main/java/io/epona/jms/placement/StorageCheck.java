@@ -55,14 +55,16 @@ final class StorageCheck {
                 // A wildcard pattern may have no row, and has no limits of its own.
                 DestinationRow topic = topics.computeIfAbsent(
                         row.topic(), name -> ReportType.DESTINATIONS.read(Map.of("destination", "topic://" + name)));
-                String subject = topic.destination() + " clientId=" + row.clientId() + " subscription=" + row.subscription();
+                String subject =
+                        topic.destination() + " clientId=" + row.clientId() + " subscription=" + row.subscription();
                 backlogs.add(new Backlog(shard.shard(), subject, topic, row.messages(), row.bytes()));
             }
         }
     }
 
     private void checkHistory(int shard, DestinationName name, DestinationRow row) {
-        String values = "destination=" + row.destination() + " shard=" + shard + " retainedBytes=" + row.retainedBytes();
+        String values =
+                "destination=" + row.destination() + " shard=" + shard + " retainedBytes=" + row.retainedBytes();
         int leaving = name.shardsIn(before) & ~name.shardsIn(after) | ~after.shards();
         if (ShardSets.contains(leaving, shard)) {
             findings.warn("history stays behind, where no replay, seek or catch-up finds it", values);

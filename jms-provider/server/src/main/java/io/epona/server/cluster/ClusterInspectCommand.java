@@ -135,8 +135,11 @@ final class ClusterInspectCommand implements Callable<Integer> {
         return files.clusterId() == 0 ? "" : HexFormat.of().toHexDigits(files.clusterId());
     }
 
-    private record SurvivorRow(String survivor, int compared, List<String> withoutData, @Inline NodeRow files)
-            implements Row {}
+    private record SurvivorRow(
+            String survivor,
+            int compared,
+            List<String> withoutData,
+            @Inline NodeRow files) implements Row {}
 
     private record NoDataRow(@Column("noData") boolean hasNoData, String directory) implements Row {}
 

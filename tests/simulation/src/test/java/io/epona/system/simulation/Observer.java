@@ -110,8 +110,7 @@ final class Observer {
      */
     private boolean hasMissedFence(JMSException e) {
         ErrorCode code = codeOf(e);
-        boolean isRolledBack =
-                code == ErrorCode.TRANSACTION_ROLLED_BACK && hasMissedFence(e.getMessage());
+        boolean isRolledBack = code == ErrorCode.TRANSACTION_ROLLED_BACK && hasMissedFence(e.getMessage());
         boolean isResponsePending =
                 code == ErrorCode.OUTCOME_UNKNOWN && e.getMessage().contains("shard was removed");
         return (code == ErrorCode.WRONG_SHARD || isRolledBack || isResponsePending) && mayMissFence();

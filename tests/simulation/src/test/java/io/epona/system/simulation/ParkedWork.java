@@ -115,8 +115,7 @@ final class ParkedWork {
                 dueTimesMs.add(next.getLongProperty("JMS_Epona_DueTime"));
             } else {
                 String key = Objects.toString(next.getStringProperty("JMSXGroupID"), "");
-                received.computeIfAbsent(key, group -> new ArrayList<>())
-                        .add(next.getBody(String.class));
+                received.computeIfAbsent(key, group -> new ArrayList<>()).add(next.getBody(String.class));
             }
         }
         session.commit();

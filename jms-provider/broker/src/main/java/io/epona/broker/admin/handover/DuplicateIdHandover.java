@@ -145,7 +145,7 @@ final class DuplicateIdHandover {
                             .forEach(target -> pending.add(new Copy(number, target))));
             listUndecided();
             pending.addAll(undecided.keySet());
-        } else if (!undecided.isEmpty() 
+        } else if (!undecided.isEmpty()
                 && pending.stream()
                         .allMatch(copy -> refusals.containsKey(copy) || !ShardSets.contains(targets, copy.target()))) {
             listUndecided();

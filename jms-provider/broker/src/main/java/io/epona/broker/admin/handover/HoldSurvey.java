@@ -148,7 +148,9 @@ public final class HoldSurvey {
                 continue;
             }
             QueueConsumer consumer = receiver.consumer();
-            if (!receiver.isOpen() || !receiver.isRouting() || consumer.prefetched().areAllReceived()) {
+            if (!receiver.isOpen()
+                    || !receiver.isRouting()
+                    || consumer.prefetched().areAllReceived()) {
                 consumer.forEachInFlight(collect);
             } else {
                 recall(receiver);

@@ -258,7 +258,7 @@ public final class DestinationPolicyResolver {
     /** Whether an administrator has paused delivery for a queue, or for a subscription's topic. */
     public boolean isDeliveryPaused(QueueName queue) {
         return deliveryPausedCount > 0
-                        && properties(queue.destination(), queue.isTopic()).isPausedForReceivers();
+                && properties(queue.destination(), queue.isTopic()).isPausedForReceivers();
     }
 
     public void set(String name, boolean isTopic, DestinationProperties properties) {

@@ -51,7 +51,9 @@ class ShardChangeCheckTest extends ShardedJmsTest {
 
             assertFails(ErrorCode.ILLEGAL_STATE, "several shards", () -> shards.move(JOBS, BOTH, false, forced));
             assertFails(ErrorCode.ILLEGAL_STATE, "no port", () -> place(JOBS, 2));
-            assertOnly(".*must connect.*amqp.*newShard=1", shards.checkMove(JOBS, List.of(1), false).warnings());
+            assertOnly(
+                    ".*must connect.*amqp.*newShard=1",
+                    shards.checkMove(JOBS, List.of(1), false).warnings());
             assertEquals(version, shards.status().version());
 
             place("queue://other", 0, 1);
@@ -74,12 +76,18 @@ class ShardChangeCheckTest extends ShardedJmsTest {
         send(session, session.createTopic("news"), null, "text");
         Shards shards = admin.shards();
 
-        assertOnly("history stays behind.*jobs.*", shards.checkMove(JOBS, List.of(1), false).warnings());
+        assertOnly(
+                "history stays behind.*jobs.*",
+                shards.checkMove(JOBS, List.of(1), false).warnings());
         assertLinesMatch(
                 List.of("messages cannot move.*neither a group nor an id.*", "history cannot be replayed.*"),
                 shards.checkMove(JOBS, BOTH, false).warnings());
-        assertOnly("messages cannot move.*not durable.*", shards.checkMove("topic://news", BOTH, false).warnings());
-        assertOnly("target has no room.*limited shard=0 estimatedMessages=16 .*", shards.checkDrain(1).warnings());
+        assertOnly(
+                "messages cannot move.*not durable.*",
+                shards.checkMove("topic://news", BOTH, false).warnings());
+        assertOnly(
+                "target has no room.*limited shard=0 estimatedMessages=16 .*",
+                shards.checkDrain(1).warnings());
         receive(session.createConsumer(session.createQueue("limited")), 1);
         await(() -> shards.checkDrain(1).warnings().isEmpty(), "backlog fits");
     }
