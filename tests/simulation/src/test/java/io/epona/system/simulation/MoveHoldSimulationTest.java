@@ -14,6 +14,8 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.GroupHash;
+import io.epona.protocol.shard.ShardRule;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.VirtualScheduler;
@@ -66,16 +68,20 @@ class MoveHoldSimulationTest {
     }
 
     /** A text with a colon has the group before it. */
+    private static Message messageOf(Session session, String text) throws JMSException {
+        Message message = session.createTextMessage(text);
+        message.setStringProperty("JMSXGroupID", text.contains(":") ? text.split(":")[0] : null);
+        return message;
+    }
+
     private static void send(Session session, Destination to, String... texts) throws JMSException {
         for (String text : texts) {
-            Message message = session.createTextMessage(text);
-            message.setStringProperty("JMSXGroupID", text.contains(":") ? text.split(":")[0] : null);
-            session.createProducer(to).send(message);
+            session.createProducer(to).send(messageOf(session, text));
         }
     }
 
     private void sendExpiring(String text) throws JMSException {
-        sender.createProducer(ORDERS).send(sender.createTextMessage(text), DeliveryMode.PERSISTENT, 4, 1_000);
+        sender.createProducer(ORDERS).send(messageOf(sender, text), DeliveryMode.PERSISTENT, 4, 1_000);
     }
 
     private List<String> listen(Destination from) throws JMSException {
@@ -241,12 +247,19 @@ class MoveHoldSimulationTest {
             admin.shards().move(RULE, isPartitioned ? List.of(0, 1, 2) : List.of(0), false, BOUNDED);
             List<String> orders = listen(shards.connect().createSession().createConsumer(ORDERS), 200);
             HandoverSteps.assign(admin, RULE, 1);
-            List<String> sent = IntStream.range(0, 20).mapToObj(i -> "m" + i).toList();
+            // Shard 0 keeps its lowest slots when the queue is partitioned.
+            String group = IntStream.range(0, ShardRule.SLOTS)
+                    .mapToObj(i -> "g" + i)
+                    .filter(each -> ShardRule.slotOfGroup(GroupHash.of(each)) < ShardRule.SLOTS / 4)
+                    .findFirst()
+                    .orElseThrow();
+            List<String> sent =
+                    IntStream.range(0, 20).mapToObj(i -> group + ":" + i).toList();
             for (String text : sent) {
                 sendExpiring(text);
                 pass(300);
             }
-            assertEquals(List.of(), orders, "the sender's key moves");
+            assertEquals(List.of(), orders, "the group is held");
 
             admin.shards().resume(BOUNDED);
             pass(5_000);
