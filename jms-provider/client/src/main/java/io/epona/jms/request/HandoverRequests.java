@@ -13,7 +13,7 @@ import io.epona.protocol.wire.PutBacklogEncoder;
 import io.epona.protocol.wire.TakeBacklogEncoder;
 import java.util.List;
 
-/** Defines the requests of a {@link ShardHandover}. */
+/** Defines the requests of a {@code ShardHandover}. */
 public final class HandoverRequests {
     public static final MinVersion VERSION = MinVersion.of(Protocol.HANDOVER_VERSION);
 
