@@ -49,7 +49,7 @@ class XaVerbTableTest {
         ROLLBACK            OK:UNDONE      OK:UNDONE OK:UNDONE      HEURMIX:MIXED      OK:UNDONE      RMFAIL
         FORGET              PROTO          PROTO     PROTO          PROTO              PROTO          PROTO
         DEAD_LETTER         PROTO          PROTO     PROTO          PROTO              PROTO          PROTO
-        DEAD_LETTER/noInput PROTO          PROTO     OK:UNDONE      OK:MIXED           OK:UNDONE      OK:UNDONE
+        DEAD_LETTER/noInput PROTO          PROTO     OK:UNDONE      PROTO              PROTO          PROTO
         OPERATOR_COMMIT     PROTO          PROTO     OK:HEUR_DONE   OK:HEUR_DONE       OK:HEUR_DONE   OK:HEUR_DONE
         OPERATOR_ROLLBACK   OK:ABORTED     OK        OK:HEUR_UNDONE HEURMIX:HEUR_MIXED OK:HEUR_UNDONE OK:HEUR_UNDONE
         PREPARE/shards      OK:COORDINATOR RB:UNDONE OK             OK                 OK             OK

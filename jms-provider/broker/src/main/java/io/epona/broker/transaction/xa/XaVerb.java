@@ -35,7 +35,8 @@ enum XaVerb {
     /** A transaction manager sees a cross-shard transaction as a one-phase commit, and can roll back only its coordinator. */
     ROLLBACK(UNDO, UNDO, UNDO, UNDO, UNDO, DEFER),
     FORGET(REJECT, REJECT, REJECT, REJECT, REJECT, REJECT),
-    DEAD_LETTER(REJECT, REJECT, DIVERT, DIVERT, DIVERT, DIVERT),
+    /** Published sends cannot be diverted, and neither can those of a cross-shard transaction on its other shards. */
+    DEAD_LETTER(REJECT, REJECT, DIVERT, REJECT, REJECT, REJECT),
     OPERATOR_COMMIT(REJECT, REJECT, FORCE_APPLY, FORCE_APPLY, FORCE_APPLY, FORCE_APPLY),
     OPERATOR_ROLLBACK(ABORT, ABORT, FORCE_UNDO, FORCE_UNDO, FORCE_UNDO, FORCE_UNDO),
 
@@ -103,7 +104,7 @@ enum XaVerb {
                     case COMMIT_ONE_PHASE -> "branch is prepared";
                     case COMMIT_SENDS -> "branch is not prepared by a transaction manager";
                     case FORGET -> "branch is not completed";
-                    case DEAD_LETTER -> "branch is not prepared, or has consumed messages";
+                    case DEAD_LETTER -> "branch awaits no transaction manager's decision, or has consumed messages";
                     default -> "branch is not prepared";
                 };
         return XaBranchResult.protocol(reason + ": xid=" + xid);
