@@ -100,7 +100,7 @@ public final class CommitCoordinator {
                 rollBackIfFailed(awaitOutcome());
             } else if (!working.isEmpty()) {
                 moveTo(CommitOutcome.RUNNING);
-                rollBackIfFailed(decide(prepare(working)));
+                rollBackIfFailed(decide(prepare(working), working));
             } else if (outcome instanceof CommitOutcome.Forgotten forgotten) {
                 // A repeated commit asks for the outcome, and a normal return would claim success.
                 throw forgotten.cause().toException();
@@ -163,7 +163,7 @@ public final class CommitCoordinator {
             return failure;
         } else if (outcome instanceof CommitOutcome.Undecided undecided) {
             moveTo(CommitOutcome.RUNNING);
-            return decide(undecided.branch());
+            return decide(undecided.branch(), undecided.parts());
         } else if (outcome instanceof CommitOutcome.Unknown unknown) {
             moveTo(shards.isTransacted() ? new CommitOutcome.Forgotten(unknown.cause()) : CommitOutcome.NONE);
             return unknown.cause().toException();
@@ -272,7 +272,7 @@ public final class CommitCoordinator {
     }
 
     /** Commits a prepared cross-shard transaction, and returns like {@link #awaitOutcome}. */
-    private JMSException decide(MultiShardBranch branch) throws JMSException {
+    private JMSException decide(MultiShardBranch branch, List<ClientSession> parts) throws JMSException {
         JMSException failure = null;
         try {
             branch.commit(!isEarly);
@@ -281,7 +281,9 @@ public final class CommitCoordinator {
                     ? SendFlowControlWindow.FORGOTTEN.toException()
                     : rejected(e.getMessage());
         } catch (JMSException e) {
-            moveTo(new CommitOutcome.Undecided(branch));
+            moveTo(new CommitOutcome.Undecided(branch, parts));
+            // A shard may have been removed while this thread waited.
+            parts.stream().filter(shards::isRemoved).forEach(this::onRemoved);
             if (shards.isClosing()) {
                 abandon();
             }
@@ -301,7 +303,8 @@ public final class CommitCoordinator {
                 "outcome of the commit is unknown: shard was removed: shard=" + session.shard()));
         if (outcome instanceof CommitOutcome.Pending pending && pending.session() == session) {
             moveTo(unknown);
-        } else if (outcome instanceof CommitOutcome.Undecided undecided) {
+        } else if (outcome instanceof CommitOutcome.Undecided undecided
+                && undecided.parts().contains(session)) {
             moveTo(unknown);
             undecided.branch().forget(true);
         }

@@ -4,6 +4,7 @@ import io.epona.jms.link.ClientSession;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.xa.MultiShardBranch;
+import java.util.List;
 
 /** All that a session has yet to tell the application about its last commit. */
 sealed interface CommitOutcome {
@@ -19,8 +20,8 @@ sealed interface CommitOutcome {
     /** A thread is preparing or committing a cross-shard transaction. */
     record Running() implements CommitOutcome {}
 
-    /** A cross-shard transaction is prepared, and its commit has timed out. The next call repeats that. */
-    record Undecided(MultiShardBranch branch) implements CommitOutcome {}
+    /** A cross-shard transaction is prepared, and its commit has timed out. The next call repeats that, unless one of its shards was removed. */
+    record Undecided(MultiShardBranch branch, List<ClientSession> parts) implements CommitOutcome {}
 
     /** The broker has forgotten the outcome. A repeated commit says so again, until there is new work or a rollback. */
     record Forgotten(ErrorCodeAndText cause) implements CommitOutcome {}

@@ -11,10 +11,12 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchResponseDecoder;
+import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
+import io.epona.testing.Full;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -42,6 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Extended
 class RemovedShardOutcomeTest extends ShardedJmsTest {
     private static final Queue ORDERS = new EponaQueue("orders");
+    private static final Queue OTHER = new EponaQueue("other");
 
     private FrameProxy proxy;
 
@@ -87,6 +90,72 @@ class RemovedShardOutcomeTest extends ShardedJmsTest {
         session.commit();
     }
 
+    /** It takes the shards 10 s to finish a transaction without its client. */
+    @Full
+    @Test
+    void shouldGoOnAfterTheCoordinatorOfAWaitingCommitWasRemoved() throws Exception {
+        try (FrameProxy coordinator = new FrameProxy(port(1))) {
+            admin.shards().readdress(Map.of(1, coordinator.uri()));
+            place("queue://other", 1);
+            Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+            send(session, OTHER, null, "committed");
+            send(session, ORDERS, null, "committed");
+            coordinator.rule(losingCommitResponse());
+            FutureTask<Void> committing =
+                    new FutureTask<>(() -> assertFails(ErrorCode.OUTCOME_UNKNOWN, "removed", session::commit), null);
+            new Thread(committing).start();
+            Session receiving = connect(uri(0)).createSession();
+            assertEquals(List.of("committed"), receive(receiving.createConsumer(OTHER), 1));
+
+            admin.shards().drain(1, MoveOptions.DEFAULT);
+
+            committing.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
+            assertFails(ErrorCode.OUTCOME_UNKNOWN, "removed", session::commit);
+            session.rollback();
+            send(session, ORDERS, null, "next");
+            session.commit();
+            assertEquals(List.of("committed", "next"), receive(receiving.createConsumer(ORDERS), 2));
+            receiving.close();
+            session.close();
+        }
+    }
+
+    @Full
+    @Test
+    void shouldStillLearnTheOutcomeOfACommitThatDidNotUseTheRemovedShard() throws Exception {
+        place("queue://orders", 1);
+        try (FrameProxy coordinator = new FrameProxy(port(0));
+                Connection connection = connect(coordinator.uri() + "?requestTimeoutMs=5000")) {
+            Session session = connection.createSession(Session.SESSION_TRANSACTED);
+            // This gives the session a part on every shard.
+            MessageConsumer consumer = session.createConsumer(ORDERS);
+            send(session, OTHER, null, "committed");
+            send(session, ORDERS, null, "committed");
+            coordinator.rule(losingCommitResponse());
+            assertFails(ErrorCode.OUTCOME_UNKNOWN, "", session::commit);
+
+            admin.shards().drain(2, MoveOptions.DEFAULT);
+
+            // Shard 0 sends the map before this confirmation.
+            send(connection.createSession(), OTHER, null, "m");
+            session.commit();
+            assertEquals(List.of("committed"), receive(consumer, 1));
+        }
+    }
+
+    /** Drops the response to a coordinator's first commit, which is the request after its prepare. */
+    private static FrameProxy.Rule losingCommitResponse() {
+        AtomicInteger requests = new AtomicInteger();
+        return (isToBroker, template, frame) -> {
+            if (template == CompleteBranchDecoder.TEMPLATE_ID) {
+                requests.incrementAndGet();
+            } else if (template == BranchResponseDecoder.TEMPLATE_ID && requests.get() == 2) {
+                frame.putShort(Protocol.LENGTH_PREFIX + Short.BYTES, (short) HeartbeatDecoder.TEMPLATE_ID);
+            }
+            return frame.limit();
+        };
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldKeepTheOutcomeOfAOnePhaseCommitUnknown(boolean isRepeated) throws Exception {
@@ -129,7 +198,7 @@ class RemovedShardOutcomeTest extends ShardedJmsTest {
 
         admin.shards().drain(2, MoveOptions.DEFAULT);
         // Shard 0 sends the map before this confirmation.
-        send(session, new EponaQueue("other"), null, "m");
+        send(session, OTHER, null, "m");
         assertFalse(failure.isDone());
 
         acknowledged.acknowledge();
