@@ -51,8 +51,9 @@ final class MessageRequests {
 
     /** Moves the messages that belong on one shard of the target. An older broker would ignore the shard. */
     static BulkRequest move(String queue, String target, String selector, int targetShard) {
+        boolean namesShard = targetShard != MoveMessagesEncoder.targetShardNullValue();
         return (cursor, count) -> new AdminRequest<>(
-                MinVersion.ANY,
+                namesShard ? MinVersion.of(Protocol.ACROSS_SHARDS_VERSION) : MinVersion.ANY,
                 ShardRouting.WHERE_PRESENT,
                 BulkStepResult.class,
                 "move queue=" + queue + " target=" + target,
