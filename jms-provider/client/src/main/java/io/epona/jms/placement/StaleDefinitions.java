@@ -71,6 +71,7 @@ final class StaleDefinitions {
     private void apply(Copy copy, AdminRequest<?> request) throws JMSException {
         try {
             shards.on(copy.shard()).call(request);
+            progress.accept("corrected an outdated definition: " + copy.key().describe() + " shard=" + copy.shard());
         } catch (JMSException e) {
             if (Thread.currentThread().isInterrupted() || !shards.isReachable(copy.shard())) {
                 throw e;

@@ -187,6 +187,26 @@ class MoveHoldSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"exclusive", "lastValueKey"})
+    void shouldKeepHoldingAQueueWhoseOrderSpansItsKeys(String property) {
+        shards.run(admin -> {
+            admin.setQueueProperties(NAME, true, Map.of(property, "exclusive".equals(property) ? "true" : "symbol"));
+            Session open = shards.connect().createSession(Session.SESSION_TRANSACTED);
+            send(open, ORDERS, "a:1");
+            startMove(RULE);
+            List<String> orders = listen(ORDERS);
+            send(sender, ORDERS, "b:1");
+            pass(2 * PAST_DEADLINE_MS);
+            assertEquals(List.of(), orders);
+
+            open.commit();
+            pass(PAST_DEADLINE_MS);
+
+            assertEquals(List.of("a:1", "b:1"), orders);
+        });
+    }
+
     @Test
     void shouldLetOtherWorkersPassALongJobWithoutAGroup() {
         shards.run(admin -> {

@@ -13,6 +13,7 @@ import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryVisitor;
 import io.epona.broker.message.queue.QueueIterator;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.session.ShardConnections.Receiver;
@@ -130,10 +131,17 @@ public final class HoldSurvey {
         boolean isNarrowed = loop.nanoTime() - assignedNs >= DEADLINE_NS
                 && (hasDemand || hasNoneReady && !isBusy)
                 && !catchUp.isReadingHistory(queue)
-                && !(queue.isExclusive() && queue.messageCount() > queue.delayedCount())
+                && !isOrderedAcrossKeys(queue)
                 && addStoredKeys(queue, overtakable(queue, receivers), keys);
         long lagMs = deliveries.hold().lagMs(queue);
         return new RemainingKeys(isNarrowed ? keys : RemainingKeys.ALL, isBusy, lagMs);
+    }
+
+    /** Two shards must not deliver an exclusive queue at once, nor an older last value after a newer one. */
+    private boolean isOrderedAcrossKeys(MessageQueue queue) {
+        QueueName name = queue.fullName();
+        return queue.isExclusive()
+                || !policies.properties(name.destination(), name.isTopic()).lastValueKey().isEmpty();
     }
 
     /**
