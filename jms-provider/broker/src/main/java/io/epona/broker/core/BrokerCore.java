@@ -97,7 +97,7 @@ public final class BrokerCore {
         CoreComponents components = new CoreComponents(recovered, loop);
         isDurable = recovered.settings.isDurable();
         site = recovered.site();
-        siteStore = recovered.state.site();
+        siteStore = recovered.siteStore();
         journal = components.journal;
         indexedJournal = components.indexedJournal;
         effects = components.effects;

@@ -11,6 +11,7 @@ import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
+import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
 import io.epona.logging.AsyncLogger;
@@ -82,6 +83,10 @@ public final class CoreRecovery {
 
     Optional<SiteAgent> site() {
         return Optional.ofNullable(site);
+    }
+
+    SiteStore siteStore() {
+        return state.site();
     }
 
     /** @throws JournalOpenException if the journal is a standby's or a fenced site's, whose messages the primary delivers */
