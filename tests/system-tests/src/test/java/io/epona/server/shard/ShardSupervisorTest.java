@@ -255,7 +255,7 @@ class ShardSupervisorTest {
                     "shards.tls.key=" + shards.path("key.pem"));
         }
 
-        assertEquals(List.of(), shards.run(0, "shards add " + shards.address(1)).err());
+        shards.addSecondWithoutAWarning();
         shards.awaitConnected(0, 1);
         abandonMove("assigned");
 

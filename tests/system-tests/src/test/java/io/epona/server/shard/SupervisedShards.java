@@ -65,8 +65,15 @@ final class SupervisedShards implements AutoCloseable {
     void startTwo() throws Exception {
         start(0, "shardRequired=true");
         start(1, "shardRequired=true");
-        assertEquals(List.of(), run(0, "shards add " + address(1)).err());
+        addSecondWithoutAWarning();
         awaitConnected(0, 1);
+    }
+
+    /** The command reports its progress if a login takes more than a second, which depends on the machine. */
+    void addSecondWithoutAWarning() throws Exception {
+        List<String> lines = new ArrayList<>(run(0, "shards add " + address(1)).err());
+        lines.removeIf(line -> line.startsWith("waiting, a supervisor is logging in"));
+        assertEquals(List.of(), lines);
     }
 
     EponaBroker broker(int shard) {
