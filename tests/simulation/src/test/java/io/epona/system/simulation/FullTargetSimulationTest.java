@@ -1,5 +1,6 @@
 package io.epona.system.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +10,7 @@ import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.Schedule;
 import io.epona.jms.destination.EponaQueue;
+import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.VirtualScheduler;
 import jakarta.jms.BytesMessage;
@@ -158,7 +160,16 @@ class FullTargetSimulationTest {
                 session.commit();
             }
         });
-        Coroutine first = shards.start(admin -> admin.shards().move("queue://orders", List.of(1), false, bounded));
+        Coroutine first = shards.start(admin -> {
+            MoveOptions options = new MoveOptions(bounded.timeout(), false, line -> {
+                progress.add(line);
+                if (line.endsWith("assigned")) {
+                    // The step for schedules must then carry messages, as if another client had opened their batch.
+                    assertDoesNotThrow(() -> HandoverSteps.takeMoving(admin, 0, BacklogReceipt.NONE));
+                }
+            });
+            admin.shards().move("queue://orders", List.of(1), false, options);
+        });
         shards.start(admin -> {
             while (!first.isOver()) {
                 shards.broker(1).stallDisk(VirtualScheduler.ms(3_000));
