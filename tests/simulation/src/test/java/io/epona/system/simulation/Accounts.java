@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The users and permissions of a scenario, and how its clients log in. */
-enum Accounts {
+public enum Accounts {
     /** A broker without users. */
     NONE,
     /** Anonymous clients that may do everything except for {@link #DENIED}. */

@@ -20,7 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /** Three shards without faults and a client's machine, for scripted tests that need simulated time or disks. */
-final class SimulatedShards implements AutoCloseable {
+public final class SimulatedShards implements AutoCloseable {
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
     private static final int COUNT = 3;
 
@@ -34,11 +34,11 @@ final class SimulatedShards implements AutoCloseable {
     private final List<SimulatedBroker> brokers = new ArrayList<>();
 
     /** Runs as a coroutine. */
-    interface Script {
+    public interface Script {
         void run(EponaAdmin admin) throws JMSException;
     }
 
-    SimulatedShards(boolean hasSupervisors) {
+    public SimulatedShards(boolean hasSupervisors) {
         Observer observer = new Observer(scheduler, scenario, line -> {}, new HashSet<>());
         ShardSupervisors supervisors = new ShardSupervisors(new Workload(scenario, scheduler, observer), network);
         for (int shard = 0; shard < COUNT; shard++) {
@@ -62,19 +62,19 @@ final class SimulatedShards implements AutoCloseable {
         });
     }
 
-    SimulatedBroker broker(int shard) {
+    public SimulatedBroker broker(int shard) {
         return brokers.get(shard);
     }
 
     /** Returns when the script has ended. */
-    void run(Script script) {
+    public void run(Script script) {
         Coroutine thread = start(script);
         if (!scheduler.runUntil(thread::isOver, TIMEOUT_NS)) {
             throw thread.stuck("script does not end");
         }
     }
 
-    Coroutine start(Script script) {
+    public Coroutine start(Script script) {
         return Coroutine.start(machine.process(), "script", () -> {
             EponaAdmin admin = SimulatedAdmins.connect(
                     scenario.uri(0, ""), scenario.accounts().credentials(Login.OPERATOR), machine.newPlatform());
@@ -84,7 +84,7 @@ final class SimulatedShards implements AutoCloseable {
     }
 
     /** Connects to one shard alone. Call it in a script. */
-    EponaAdmin adminOf(int shard) throws JMSException {
+    public EponaAdmin adminOf(int shard) throws JMSException {
         return SimulatedAdmins.connect(
                 scenario.uri(shard, "&shardRouting=0"),
                 scenario.accounts().credentials(Login.OPERATOR),
@@ -92,20 +92,20 @@ final class SimulatedShards implements AutoCloseable {
     }
 
     /** Returns a started connection. Call it in a script. */
-    XAConnection connect() throws JMSException {
+    public XAConnection connect() throws JMSException {
         return connect(scenario.accounts(), Login.APPLICATION);
     }
 
     /** Returns an administrator who has logged in, once the brokers have users. Call it in a script. */
-    EponaAdmin adminAs(Login login) throws JMSException {
+    public EponaAdmin adminAs(Login login) throws JMSException {
         return SimulatedAdmins.connect(scenario.uri(0, ""), Accounts.LOGINS.credentials(login), machine.newPlatform());
     }
 
-    long nowNs() {
+    public long nowNs() {
         return scheduler.nowNs();
     }
 
-    XAConnection connect(Accounts accounts, Login login) throws JMSException {
+    public XAConnection connect(Accounts accounts, Login login) throws JMSException {
         XAConnection connection = accounts.xaFactory(scenario.uri(0, ""), login)
                 .with(machine.runtime())
                 .createXAConnection();

@@ -1,4 +1,4 @@
-package io.epona.system.simulation;
+package io.epona.system.simulation.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
@@ -13,6 +13,8 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.ErrorCode;
+import io.epona.system.simulation.Accounts;
+import io.epona.system.simulation.SimulatedShards;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.VirtualScheduler;

@@ -1,4 +1,4 @@
-package io.epona.system.simulation;
+package io.epona.system.simulation.shard;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -11,6 +11,7 @@ import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.Schedule;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.system.simulation.SimulatedShards;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.VirtualScheduler;
 import jakarta.jms.BytesMessage;

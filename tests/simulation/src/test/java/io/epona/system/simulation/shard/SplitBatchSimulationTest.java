@@ -1,4 +1,4 @@
-package io.epona.system.simulation;
+package io.epona.system.simulation.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -11,6 +11,8 @@ import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
+import io.epona.system.simulation.DeliveryFixture;
+import io.epona.system.simulation.SimulatedShards;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.VirtualScheduler;
 import jakarta.jms.JMSException;

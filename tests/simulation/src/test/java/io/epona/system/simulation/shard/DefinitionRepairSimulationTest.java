@@ -1,10 +1,11 @@
-package io.epona.system.simulation;
+package io.epona.system.simulation.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.system.simulation.SimulatedShards;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.VirtualScheduler;
 import jakarta.jms.JMSException;

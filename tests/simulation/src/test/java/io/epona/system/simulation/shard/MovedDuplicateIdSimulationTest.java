@@ -1,4 +1,4 @@
-package io.epona.system.simulation;
+package io.epona.system.simulation.shard;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,6 +7,7 @@ import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
+import io.epona.system.simulation.SimulatedShards;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.VirtualScheduler;

@@ -1,4 +1,4 @@
-package io.epona.system.simulation;
+package io.epona.system.simulation.shard;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,6 +16,8 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.GroupHash;
 import io.epona.protocol.shard.ShardRule;
+import io.epona.system.simulation.DeliveryFixture;
+import io.epona.system.simulation.SimulatedShards;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.VirtualScheduler;

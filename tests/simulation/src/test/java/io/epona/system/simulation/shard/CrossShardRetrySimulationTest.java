@@ -1,4 +1,4 @@
-package io.epona.system.simulation;
+package io.epona.system.simulation.shard;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -13,6 +13,7 @@ import io.epona.jms.admin.ShardStatus;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.GroupHash;
 import io.epona.protocol.shard.ShardRule;
+import io.epona.system.simulation.SimulatedShards;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.VirtualScheduler;
