@@ -119,6 +119,7 @@ meth public long wantedFreeSpace(int)
 meth public org.agrona.concurrent.EpochClock clock()
 meth public void admit(java.nio.file.Path) throws java.io.IOException
 meth public void admit(java.nio.file.Path,int) throws java.io.IOException
+meth public void reportClientPorts(java.util.function.Supplier<java.util.Map<java.lang.Integer,java.lang.String>>)
 meth public void reportReloadErrors(java.util.function.Supplier<java.lang.String>)
 meth public void stepDown()
 
@@ -155,15 +156,18 @@ supr java.lang.Record
 
 CLSS public final io.epona.broker.replica.ClusterView
 cons public init(int,long,java.util.List<io.epona.broker.replica.ClusterView$Member>,io.epona.broker.replica.ClusterView$Counters,java.util.Map<java.lang.Integer,java.lang.Long>)
+cons public init(int,long,java.util.List<io.epona.broker.replica.ClusterView$Member>,io.epona.broker.replica.ClusterView$Counters,java.util.Map<java.lang.Integer,java.lang.Long>,java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Fitness>)
 fld public final static long MAX_LAG_MS = 3000
 innr public final static !enum Role
 innr public final static Counters
+innr public final static Fitness
 innr public final static Member
 meth public boolean canRestart(int)
 meth public boolean canStop(int)
 meth public boolean hasQuorum()
 meth public boolean isClockWrong(io.epona.broker.replica.ClusterView$Member)
 meth public boolean isFreshWithout(int,long)
+meth public boolean risksLockoutWithout(int)
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
@@ -172,8 +176,10 @@ meth public int node()
 meth public int quorum()
 meth public int remainingWithout(int)
 meth public io.epona.broker.replica.ClusterView$Counters counters()
+meth public io.epona.broker.replica.ClusterView$Fitness fitnessOf(io.epona.broker.replica.ClusterView$Member)
 meth public io.epona.broker.replica.ClusterView$Member self()
 meth public java.util.List<io.epona.broker.replica.ClusterView$Member> members()
+meth public java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Fitness> fitness()
 meth public java.util.Map<java.lang.Integer,java.lang.Long> clockOffsetsMs()
 meth public java.util.Optional<io.epona.broker.replica.ClusterView$Member> leader()
 meth public long clockOffsetMs(io.epona.broker.replica.ClusterView$Member)
@@ -192,6 +198,18 @@ meth public long elections()
 meth public long resyncCopiedBytes()
 meth public long resyncTotalBytes()
 meth public long resyncs()
+supr java.lang.Record
+
+CLSS public final static io.epona.broker.replica.ClusterView$Fitness
+ outer io.epona.broker.replica.ClusterView
+cons public init(java.lang.String,java.lang.String,boolean)
+fld public final static io.epona.broker.replica.ClusterView$Fitness FIT
+meth public boolean hasOtherFiles()
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.lang.String listenError()
+meth public java.lang.String otherAccess()
 supr java.lang.Record
 
 CLSS public final static io.epona.broker.replica.ClusterView$Member

@@ -305,6 +305,7 @@ meth public java.util.Map<java.lang.String,java.lang.String> properties()
 supr java.lang.Record
 
 CLSS public final io.epona.jms.admin.ShardCutter
+ anno 0 java.lang.Deprecated(boolean forRemoval=false, java.lang.String since="")
 intf java.lang.AutoCloseable
 meth public long step()
 meth public void close()
@@ -350,6 +351,7 @@ meth public long version()
 supr java.lang.Record
 
 CLSS public final io.epona.jms.admin.ShardSupervisor
+ anno 0 java.lang.Deprecated(boolean forRemoval=false, java.lang.String since="")
 cons public init(io.epona.protocol.shard.SupervisedShard,boolean,io.epona.jms.admin.ShardSupervisor$Connector)
 innr public abstract interface static Connector
 intf java.lang.AutoCloseable
@@ -363,11 +365,16 @@ CLSS public abstract interface static io.epona.jms.admin.ShardSupervisor$Connect
 meth public abstract io.epona.jms.admin.EponaAdmin connect(java.lang.String) throws jakarta.jms.JMSException
 
 CLSS public final io.epona.jms.admin.Shards
+innr public final static CheckResult
 innr public final static DefinitionDifference
 meth public boolean isReachable(int)
 meth public int add(java.lang.String,io.epona.jms.admin.MoveOptions) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.ShardStatus status() throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.ShardStatus$Rule cancel(io.epona.jms.admin.MoveOptions) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.Shards allowingCutOff()
+meth public io.epona.jms.admin.Shards$CheckResult checkAdd(java.lang.String) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.Shards$CheckResult checkDrain(int) throws jakarta.jms.JMSException
+meth public io.epona.jms.admin.Shards$CheckResult checkMove(java.lang.String,java.util.Collection<java.lang.Integer>,boolean) throws jakarta.jms.JMSException
 meth public java.util.Enumeration<jakarta.jms.Message> browse(java.lang.String,java.lang.String) throws jakarta.jms.JMSException
 meth public java.util.List<io.epona.jms.admin.Shards$DefinitionDifference> definitionDifferences() throws jakarta.jms.JMSException
 meth public java.util.SortedMap<java.lang.Integer,java.lang.String> addresses()
@@ -378,6 +385,16 @@ meth public void readdress(java.util.Map<java.lang.Integer,java.lang.String>) th
 meth public void replace(int,io.epona.jms.admin.MoveOptions) throws jakarta.jms.JMSException
 meth public void resume(io.epona.jms.admin.MoveOptions) throws jakarta.jms.JMSException
 supr java.lang.Object
+
+CLSS public final static io.epona.jms.admin.Shards$CheckResult
+ outer io.epona.jms.admin.Shards
+cons public init(java.util.List<java.lang.String>,java.util.List<java.lang.String>)
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public java.util.List<java.lang.String> refusals()
+meth public java.util.List<java.lang.String> warnings()
+supr java.lang.Record
 
 CLSS public final static io.epona.jms.admin.Shards$DefinitionDifference
  outer io.epona.jms.admin.Shards
@@ -660,6 +677,14 @@ meth public abstract void close() throws java.lang.Exception
 
 CLSS public abstract interface java.lang.Comparable<%0 extends java.lang.Object>
 meth public abstract int compareTo({java.lang.Comparable%0})
+
+CLSS public abstract interface !annotation java.lang.Deprecated
+ anno 0 java.lang.annotation.Documented()
+ anno 0 java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy value=RUNTIME)
+ anno 0 java.lang.annotation.Target(java.lang.annotation.ElementType[] value=[CONSTRUCTOR, FIELD, LOCAL_VARIABLE, METHOD, PACKAGE, MODULE, PARAMETER, TYPE])
+intf java.lang.annotation.Annotation
+meth public abstract !hasdefault boolean forRemoval()
+meth public abstract !hasdefault java.lang.String since()
 
 CLSS public abstract java.lang.Enum<%0 extends java.lang.Enum<{java.lang.Enum%0}>>
 cons protected init(java.lang.String,int)
