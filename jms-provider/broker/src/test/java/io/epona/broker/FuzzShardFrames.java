@@ -79,15 +79,7 @@ final class FuzzShardFrames {
                         .encodedLength();
             case 9, 10 -> takeBacklog();
             case 11, 12 -> putBacklog();
-            case 18 ->
-                new ShareUseEncoder()
-                        .wrapAndApplyHeader(buffer, 0, header)
-                        .to(shard())
-                        .kind(DestinationKind.values()[values.random().nextInt(DestinationKind.values().length)])
-                        .sentBytes(values.random().nextLong())
-                        .name(values.name("topic.", 3))
-                        .creator(values.oneIn(2) ? "" : values.name("user", 2))
-                        .encodedLength();
+            case 18 -> shareUse();
             case 19 ->
                 new CutTokenEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)
@@ -120,6 +112,17 @@ final class FuzzShardFrames {
                         .text(map())
                         .encodedLength();
         };
+    }
+
+    private int shareUse() {
+        return new ShareUseEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .to(shard())
+                .kind(DestinationKind.values()[values.random().nextInt(DestinationKind.values().length)])
+                .sentBytes(values.random().nextLong())
+                .name(values.name("topic.", 3))
+                .creator(values.oneIn(2) ? "" : values.name("user", 2))
+                .encodedLength();
     }
 
     private short shard() {

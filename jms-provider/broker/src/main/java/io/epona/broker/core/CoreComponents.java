@@ -63,7 +63,6 @@ import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueMemory;
-import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.ConsistencyCheck;
 import io.epona.broker.recovery.compaction.Checkpointer;
@@ -153,9 +152,8 @@ final class CoreComponents {
     private final ResponsesAwaitingDurability awaitingDurability;
     private final XaBranchAssociations branches;
     private final CrossShardKeyHolds keyHolds;
-    private final Optional<PrimaryCuts> cuts;
+    private final Optional<SiteAgent> site;
     private final LargeTransactionCommitter largeCommitter;
-    private final SiteReport siteReport;
     private final BrokerFrameEncoder frames = new BrokerFrameEncoder();
 
     CoreComponents(CoreRecovery recovered, BrokerEventLoop loop) throws JournalOpenException {
@@ -165,10 +163,8 @@ final class CoreComponents {
         this.state = recovered.state;
         this.destinations = state.destinations();
         this.journal = recovered.journal;
-        this.siteReport = new SiteReport(recovered.site());
-        this.cuts = recovered.site().map(SiteAgent::cuts);
+        this.site = recovered.site();
         recovered.finish();
-        BrokerRecovery recovery = recovered.handler;
         DestinationPolicyResolver policies = destinations.policies();
         this.effects = state.effects();
         this.numbers = state.numbers();
@@ -216,10 +212,9 @@ final class CoreComponents {
         this.metrics = new MetricsHistorySampler(destinations, router, deliveries, journal, loop, clock);
         this.acceptor = acceptor(requests());
         List<JournaledState> recorded = journaledParts();
-        this.checkpoints = new Checkpointer(journal, state, recorded, recovery);
-        this.quarantine = new DamagedMessageQuarantine(
-                state, indexedJournal, deliveries, throttle, loop, clock, checkpoints::request);
-        this.check = new ConsistencyCheck(state, journal, recovery.unknownQueues());
+        this.checkpoints = new Checkpointer(journal, state, recorded, recovered.handler);
+        this.quarantine = quarantine(throttle);
+        this.check = new ConsistencyCheck(state, journal, recovered.handler.unknownQueues());
         this.dutyCycle = dutyCycle(recovered.deadlines, deadLetters, expiry, recorded);
     }
 
@@ -235,6 +230,11 @@ final class CoreComponents {
                 this::beginAckTimeouts,
                 destinations.temporaries()::awaitOwners,
                 () -> loop.schedule(settings.resumeGraceMs(), temporaryRequests::deleteAbandoned));
+    }
+
+    private DamagedMessageQuarantine quarantine(ProducerThrottle throttle) {
+        return new DamagedMessageQuarantine(
+                state, indexedJournal, deliveries, throttle, loop, clock, checkpoints::request);
     }
 
     private void beginAckTimeouts() {
@@ -400,7 +400,7 @@ final class CoreComponents {
     private ReportRequestHandler reports(ShardMapHandler shardMaps) {
         ReportComponents reports =
                 new ReportComponents(state, deliveries, connections, indexedJournal, catchUp, settings, access, clock);
-        reports.addBrokerReports(flow, leadership, siteReport);
+        reports.addBrokerReports(flow, leadership, new SiteReport(site));
         reports.addDestinationReports(scheduler);
         reports.addShardReports(shardMaps, shardConnections(), handoverProgress()::rows);
         return reports.handler()
@@ -422,6 +422,7 @@ final class CoreComponents {
 
     private BackupRequestHandler backups() {
         BackupFence fence = branches.backupFence();
+        Optional<PrimaryCuts> cuts = site.map(SiteAgent::cuts);
         return new BackupRequestHandler(
                 indexedJournal, state.shards(), effects, fence, cuts, settings.isDurable(), loop, clock);
     }

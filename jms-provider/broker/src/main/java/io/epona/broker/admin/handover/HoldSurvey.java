@@ -141,7 +141,9 @@ public final class HoldSurvey {
     private boolean isOrderedAcrossKeys(MessageQueue queue) {
         QueueName name = queue.fullName();
         return queue.isExclusive()
-                || !policies.properties(name.destination(), name.isTopic()).lastValueKey().isEmpty();
+                || !policies.properties(name.destination(), name.isTopic())
+                        .lastValueKey()
+                        .isEmpty();
     }
 
     /**
