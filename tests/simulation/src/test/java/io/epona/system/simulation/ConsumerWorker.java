@@ -114,17 +114,15 @@ final class ConsumerWorker implements Worker {
     }
 
     /**
-     * A move waits for unacknowledged messages, and they may time out, so a listener must not wait for the rest of its batch forever. It waits
-     * for long enough that a move recalls the batch.
+     * Unacknowledged messages may time out, and a move recalls none that are acknowledged individually. In those cases a listener must not
+     * wait for the rest of its batch forever.
      */
     private boolean isBatchOverdue(RecordingSession session) {
-        long timeoutMs = workload.scenario.hasAckTimeout(source) || mode == Mode.INDIVIDUAL
-                ? RECEIVE_TIMEOUT_MS
-                : 2 * Scenario.RECALL_MS;
-        return (workload.scenario.has(Feature.SHARD_MOVES) || workload.scenario.hasAckTimeout(source))
+        boolean mayBlockMove = workload.scenario.has(Feature.SHARD_MOVES) && mode == Mode.INDIVIDUAL;
+        return (mayBlockMove || workload.scenario.hasAckTimeout(source))
                 && !workload.isDraining()
                 && session.hasUnsettled()
-                && workload.scheduler.nowNs() - activeNs > VirtualScheduler.ms(timeoutMs);
+                && workload.scheduler.nowNs() - activeNs > VirtualScheduler.ms(RECEIVE_TIMEOUT_MS);
     }
 
     /** Returns false if the listener is to throw. */

@@ -62,7 +62,7 @@ enum Feature {
     VERIFIED_SENDER,
     /** Queues and the topic have an acknowledgement timeout, and consumers sometimes hang beyond it. */
     ACK_TIMEOUT,
-    /** The producers' users have a send rate, and without shards another user stays at its other quotas. Only with logins. */
+    /** The producers' users have a send rate, and another user stays at its other quotas. Only with logins. */
     QUOTAS,
     /** Each broker has a standby at a second site, which faults hit too. Only a run with faults switches over under load. */
     STANDBY,

@@ -139,7 +139,7 @@ final class GatewayConnection {
         if (style.level() != null) {
             properties.put(Durability.PROPERTY, style.level().label());
         }
-        workload.drawGroup(id, style.target(), Workload.SHARED_GROUPS)
+        workload.drawGroup(id, style.target(), Workload.SHARED_GROUPS, workload.placement.needsKeys(style.target()))
                 .ifPresent(group -> properties.put("JMSXGroupID", group));
         ProtocolClient.Message message = new ProtocolClient.Message(
                 style.target().address(), style.isPersistent(), properties, MessageBodies.body(id, style.length()));

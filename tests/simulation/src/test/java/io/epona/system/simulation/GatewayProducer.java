@@ -98,9 +98,7 @@ final class GatewayProducer implements GatewayWorker {
 
     /** Mostly one that its shard serves. */
     private Target drawTarget() {
-        List<Target> all = workload.scenario.targets().stream()
-                .filter(target -> !workload.placement.needsKeys(target))
-                .toList();
+        List<Target> all = workload.scenario.targets();
         List<Target> served = all.stream()
                 .filter(target -> workload.placement.shardOf(target) == shard)
                 .toList();

@@ -35,7 +35,9 @@ final class ProducerWorker implements Worker {
 
     /** Sends to a queue without consumers, and to one that refuses, in groups of its own, so that nothing may delay it. */
     static ProducerWorker bystander(Workload workload) {
-        ProducerWorker bystander = new ProducerWorker(workload, Mode.AUTO, List.of(Target.SINK, Target.REFUSING));
+        // A fence delays senders, so its queue must be one that stays where it is.
+        Target unconsumed = workload.placement.needsKeys(Target.SINK) ? Target.REVOCABLE : Target.SINK;
+        ProducerWorker bystander = new ProducerWorker(workload, Mode.AUTO, List.of(unconsumed, Target.REFUSING));
         bystander.hasOwnGroups = true;
         return bystander;
     }

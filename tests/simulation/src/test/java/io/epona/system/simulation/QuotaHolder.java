@@ -19,6 +19,7 @@ final class QuotaHolder {
     static final String RULE = "user:" + LOGIN.user() + " connections=1 consumers=1 destinations=2";
 
     private static final String OWN_QUEUE = "quota.own";
+    static final String DESTINATION = "queue://" + OWN_QUEUE;
     private static final long PAUSE_NS = VirtualScheduler.ms(300);
 
     private final Workload workload;
@@ -32,9 +33,8 @@ final class QuotaHolder {
         this.workload = workload;
     }
 
-    /** Each shard has its own counts, and a move would change them. */
     boolean isEnabled() {
-        return workload.scenario.has(Feature.QUOTAS) && !workload.scenario.has(Feature.SHARDS);
+        return workload.scenario.has(Feature.QUOTAS);
     }
 
     /** Creates the queue that must count against the quota after every restart. */
@@ -43,8 +43,15 @@ final class QuotaHolder {
         session.createProducer(session.createQueue(OWN_QUEUE)).send(session.createMessage());
     }
 
+    /** Runs after the faults. It takes all that the quotas allow again, and leaves the queue empty. */
+    static void check(Connection connection) throws JMSException {
+        Session session = connection.createSession();
+        takeAll(session).close();
+        session.createConsumer(session.createQueue(OWN_QUEUE)).receive();
+    }
+
     /** Takes the one consumer and the one temporary queue that the quotas leave. */
-    static MessageConsumer takeAll(Session session) throws JMSException {
+    private static MessageConsumer takeAll(Session session) throws JMSException {
         session.createTemporaryQueue();
         return session.createConsumer(session.createQueue(OWN_QUEUE), "JMSPriority < 0");
     }

@@ -94,7 +94,7 @@ final class RecordingProducer {
                 workload.senders.onJmsSend(id, login, isForged).entrySet()) {
             message.setObjectProperty(claim.getKey(), claim.getValue());
         }
-        Optional<String> group = workload.drawGroup(id, style.target(), groupPrefix);
+        Optional<String> group = workload.drawGroup(id, style.target(), groupPrefix, false);
         if (group.isPresent()) {
             message.setStringProperty("JMSXGroupID", group.get());
         }

@@ -34,6 +34,7 @@ final class ShardOperator {
     /** Longer than the shards take to resolve a transaction. */
     private static final long RESOLUTION_NS = VirtualScheduler.ms(40_000);
 
+    private static final int MAX_WAITS_FOR_ROOM = 10;
     private static final int THIRD = 2;
     private static final List<List<Integer>> PLACEMENTS =
             List.of(List.of(0), List.of(1), List.of(0, 1), List.of(0, 1), List.of(0, 1));
@@ -88,19 +89,17 @@ final class ShardOperator {
         });
     }
 
-    /** A backlog that nobody consumes needs room on its new shard. Some runs leave it whole, for the clients of gateways. */
+    /** Some runs leave a backlog that nobody consumes whole, for the clients of gateways. */
     private boolean mayMove(Target target) {
-        boolean hasRoom = scenario.hasRoom();
         return scenario.has(Feature.SHARD_MOVES)
                 && switch (target) {
                     case SOLO -> true;
                     case COMPETED -> scenario.has(Feature.COMPETING_CONSUMERS);
                     case BLOCKING -> scenario.has(Feature.BLOCKING_QUEUE);
-                    // The bystander of a healthy run sends to these two, and may not be fenced.
+                    // The bystander of a healthy run sends to this one, and may not be fenced.
                     case REFUSING -> scenario.has(Feature.REFUSING_QUEUE) && !scenario.isHealthy();
-                    case SINK ->
-                        hasRoom && !scenario.isHealthy() && !mustBeWhole(target) && workload.random.nextInt(4) > 0;
-                    case NEWS -> hasRoom && workload.uses(Feature.TOPIC, 2);
+                    case SINK -> !mustBeWhole(target) && workload.random.nextInt(4) > 0;
+                    case NEWS -> workload.uses(Feature.TOPIC, 2);
                     default -> false;
                 };
     }
@@ -173,6 +172,12 @@ final class ShardOperator {
             }
             if (movesJobs()) {
                 moveJobs();
+            }
+            if (scenario.has(Feature.QUOTAS)) {
+                // It keeps a part on shard 0, where it counts together with its user's other destinations.
+                repeat(
+                        "queue with a quota partitioned",
+                        shards -> shards.move(QuotaHolder.DESTINATION, List.of(0, 1), false, options()));
             }
             repeat("shard added", shards -> shards.add(scenario.address(THIRD), options()));
             for (int left = 1 + workload.random.nextInt(4); left > 0; left--) {
@@ -374,8 +379,17 @@ final class ShardOperator {
         admin.close();
     }
 
-    /** Runs until the changes are complete, and the shards have resolved all that the faults have left in doubt. */
-    void finish() {
+    /**
+     * Runs until the changes are complete, and the shards have resolved all that the faults have left in doubt.
+     *
+     * @param makeRoom consumes the backlogs that no application does, for which a move's target may have no room
+     */
+    void finish(Runnable makeRoom) {
+        for (int left = changes == null || scenario.hasRoom() ? 0 : MAX_WAITS_FOR_ROOM;
+                left > 0 && !workload.scheduler.runUntil(changes::isOver, RESOLUTION_NS);
+                left--) {
+            makeRoom.run();
+        }
         if (changes != null && !workload.scheduler.runUntil(changes::isOver, TIMEOUT_NS)) {
             throw changes.stuck("change of the shards does not end after the faults have");
         }

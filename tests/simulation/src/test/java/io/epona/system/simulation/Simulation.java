@@ -167,7 +167,7 @@ final class Simulation implements AutoCloseable {
             sites.stopFaults();
             awaitLostConnections();
             operate("recovery", connection -> coordinator.recover(xaResource(connection), connection));
-            shardOperator.finish();
+            shardOperator.finish(() -> operate("make room", this::makeRoom));
             await(List.of(), () -> !workload.hasHang());
             workload.startDraining();
             await(List.of(), () -> applications.stream().allMatch(Application::isDone));
@@ -307,10 +307,7 @@ final class Simulation implements AutoCloseable {
         assertEquals(Set.of(), workload.uncompleted.keySet(), "completion listeners were not called");
         awaitLostConnections();
         if (quotaHolder.isEnabled()) {
-            operate(
-                    "check quotas",
-                    QuotaHolder.LOGIN,
-                    connection -> QuotaHolder.takeAll(connection.jms().createSession()));
+            operate("check quotas", QuotaHolder.LOGIN, connection -> QuotaHolder.check(connection.jms()));
         }
         if (scenario.has(Feature.STANDBY)) {
             drainAtOtherSite();
@@ -359,6 +356,21 @@ final class Simulation implements AutoCloseable {
 
     private static XAResource xaResource(ApplicationConnection connection) throws JMSException {
         return ((XAConnection) connection.jms()).createXASession().getXAResource();
+    }
+
+    private void makeRoom(ApplicationConnection connection) throws JMSException {
+        RecordingSession session = new RecordingSession(workload, connection, Mode.CLIENT, coordinator);
+        for (Source source : List.of(Source.SINK, Source.NEWS_ARCHIVE)) {
+            Reader reader = session.newReader(source, true);
+            MessageConsumer consumer = source.subscribe(session.jms());
+            for (Message next = consumer.receive(DRAIN_TIMEOUT_MS);
+                    next != null;
+                    next = consumer.receive(DRAIN_TIMEOUT_MS)) {
+                session.onReceived(reader, next);
+                assertTrue(session.commit(), "a message of a backlog cannot be acknowledged");
+            }
+            consumer.close();
+        }
     }
 
     /** Consumes what is left. The consumers of the applications should have left nothing. */

@@ -79,9 +79,13 @@ final class Workload {
         return id;
     }
 
-    /** With shards, puts some messages into groups, which all sessions with the same prefix share. */
-    Optional<String> drawGroup(int id, Target target, String prefix) {
-        if (!uses(Feature.SHARDS, 2)) {
+    /**
+     * With shards, puts some messages into groups, which all sessions with the same prefix share.
+     *
+     * @param isRequired whether this message must get one
+     */
+    Optional<String> drawGroup(int id, Target target, String prefix, boolean isRequired) {
+        if (!isRequired && !uses(Feature.SHARDS, 2)) {
             return Optional.empty();
         }
         String group = prefix + random.nextInt(4);
