@@ -46,6 +46,11 @@ public final class PrivateFileModes {
         return of(file, "rw-r-----");
     }
 
+    /** Mode 600, for a password or a key. */
+    public static FileAttribute<?>[] ofSecret(Path file) {
+        return of(file, "rw-------");
+    }
+
     /** Mode 750. */
     public static FileAttribute<?>[] ofDirectory(Path directory) {
         return of(directory, "rwxr-x---");

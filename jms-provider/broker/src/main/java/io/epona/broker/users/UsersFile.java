@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Reads and edits the users file. Each line has a name, a {@linkplain ScramVerifier#text verifier} and roles, separated
@@ -72,8 +73,7 @@ public final class UsersFile {
             List<String> lines = content == null ? new ArrayList<>(List.of(HEADER)) : validLines(file, content);
             EntryLine former = lineOf(user.name(), lines);
             Set<String> roles = keepsRoles && former != null ? parse(former).roles() : user.roles();
-            String line = user.name() + " " + user.verifier().text() + " "
-                    + (roles.isEmpty() ? NO_ROLES : String.join(",", roles));
+            String line = line(user, roles);
             if (former == null) {
                 lines.add(line);
             } else {
@@ -81,6 +81,18 @@ public final class UsersFile {
             }
             return encode(lines);
         });
+    }
+
+    private static String line(User user, Set<String> roles) {
+        return user.name() + " " + user.verifier().text() + " "
+                + (roles.isEmpty() ? NO_ROLES : String.join(",", roles));
+    }
+
+    /** Returns the content of a new file with these users. */
+    public static String text(List<User> users) {
+        return users.stream()
+                .map(user -> line(user, user.roles()))
+                .collect(Collectors.joining("\n", HEADER + "\n", "\n"));
     }
 
     /** Removes a user, and returns whether the user existed. */

@@ -16,6 +16,7 @@ import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.PasswordReader;
+import io.epona.server.shell.Terminals;
 import io.epona.server.text.SettingText;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityException;
@@ -218,8 +219,8 @@ final class FlowOptions {
             return PasswordReader.ofFile(file);
         } else if (System.getenv(variable) != null) {
             return System.getenv(variable);
-        } else if (System.console() != null) {
-            return PasswordReader.ofConsole(System.console(), "Password for " + user);
+        } else if (Terminals.console().isPresent()) {
+            return PasswordReader.ofConsole(Terminals.console().orElseThrow(), "Password for " + user);
         }
         throw new IllegalArgumentException("password is required: use --" + side + "-password-file or set " + variable);
     }

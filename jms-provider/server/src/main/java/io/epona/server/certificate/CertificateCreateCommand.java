@@ -64,13 +64,13 @@ final class CertificateCreateCommand implements Callable<Integer> {
     public Integer call() throws CommandFailedException, IOException, InterruptedException, GeneralSecurityException {
         check("host", hosts, HOST);
         check("client", clients, CLIENT);
-        if (days < 1 || clients.contains(BROKER) || clients.contains(TestCertificateAuthority.NAME)) {
+        if (days < 1 || clients.contains(BROKER) || clients.contains(LocalCertificateAuthority.NAME)) {
             String reason = days < 1 ? "days must be 1 or more: days=" + days : "name is reserved: client=" + clients;
             throw new CommandFailedException(CliExitCode.USAGE, reason, null);
         }
         Set<String> names = new LinkedHashSet<>(hosts);
-        names.addAll(List.of("localhost", "127.0.0.1", "::1"));
-        TestCertificateAuthority authority = TestCertificateAuthority.in(directory);
+        names.addAll(LocalCertificateAuthority.LOOPBACK_NAMES);
+        LocalCertificateAuthority authority = LocalCertificateAuthority.in(directory);
         Path broker = authority.issueToHost(BROKER, names, days);
         String host =
                 names.stream().filter(name -> !name.contains("*")).findFirst().orElseThrow();

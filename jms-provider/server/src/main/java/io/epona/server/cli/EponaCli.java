@@ -22,6 +22,7 @@ import io.epona.server.message.ReceiveCommand;
 import io.epona.server.message.SendCommand;
 import io.epona.server.monitor.StatusCommand;
 import io.epona.server.schedule.SchedulesCommand;
+import io.epona.server.setup.InitCommand;
 import io.epona.server.shard.ShardsCommand;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
@@ -157,6 +158,7 @@ public final class EponaCli implements StandardStreams.Owner {
     /** Not a constant: loading these classes would delay the signal handlers. */
     private static Map<String, Class<?>> commands() {
         Map<String, Class<?>> commands = new LinkedHashMap<>();
+        commands.put("init", InitCommand.class);
         commands.put("run", RunBrokerCommand.class);
         commands.put("reload", ReloadUsersCommand.class);
         commands.put("send", SendCommand.class);

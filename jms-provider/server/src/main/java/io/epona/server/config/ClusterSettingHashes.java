@@ -31,6 +31,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.PROBE_HOST,
             ConfigKey.PROBE_PORT,
             ConfigKey.PROBE_METRICS,
+            ConfigKey.BASE_DIRECTORY,
             ConfigKey.DATA,
             ConfigKey.AUDIT,
             ConfigKey.LDAP_URL,

@@ -81,6 +81,13 @@ public enum ConfigKey {
             "false",
             ConfigValueRule.flag(),
             "also serve `/metrics` on the probe port, without authentication"),
+    /** The base of relative paths. */
+    BASE_DIRECTORY(
+            "baseDirectory",
+            "",
+            ConfigValueRule.path(),
+            "directory against which relative paths in the file and in variables are resolved;"
+                    + " `.` is the directory of the file; if unset, the working directory"),
     /** Directory. */
     DATA(
             "data",

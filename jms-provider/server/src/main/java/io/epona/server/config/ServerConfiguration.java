@@ -74,9 +74,20 @@ public final class ServerConfiguration {
         for (ConfigEntry entry : environment.entries()) {
             configuration.addEntry(entry, true);
         }
+        configuration.applyBaseDirectory();
         configuration.warnOfHiddenRules();
         configuration.warnings.addAll(environment.checkUnknown());
         return configuration;
+    }
+
+    private void applyBaseDirectory() {
+        if (has(ConfigKey.BASE_DIRECTORY)) {
+            Value written = values.get(ConfigKey.BASE_DIRECTORY);
+            Path named = file == null ? Path.of(written.text()) : file.resolveSibling(written.text());
+            Path base = named.toAbsolutePath().normalize();
+            values.put(ConfigKey.BASE_DIRECTORY, new Value(base.toString(), written.origin()));
+            resolvePathsAgainst(base);
+        }
     }
 
     private void addEntry(ConfigEntry entry, boolean isOverride) throws ConfigException {

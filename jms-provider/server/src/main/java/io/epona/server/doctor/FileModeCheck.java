@@ -1,6 +1,7 @@
 package io.epona.server.doctor;
 
 import io.epona.broker.users.UsersFile;
+import io.epona.server.text.ShellWord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -31,13 +32,13 @@ final class FileModeCheck {
         Stream.concat(Stream.of(data), links)
                 .filter(FileModeCheck::exposesMessages)
                 .forEach(directory -> report.addWarning(
-                        "data", "is world-readable: directory=" + directory, "chmod o-rwx " + shellWord(directory)));
+                        "data", "is world-readable: directory=" + directory, "chmod o-rwx " + ShellWord.of(directory)));
     }
 
     static void checkPrivateKey(Path file, DoctorReport report) {
         try {
             if (UsersFile.isReadableByOthers(file)) {
-                report.addWarning("private key", "is world-readable: file=" + file, "chmod o-r " + shellWord(file));
+                report.addWarning("private key", "is world-readable: file=" + file, "chmod o-r " + ShellWord.of(file));
             }
         } catch (IOException e) {
             LOGGER.debug("mode cannot be checked: file={} cause={}", file, e.toString());
@@ -61,10 +62,5 @@ final class FileModeCheck {
             LOGGER.debug("mode cannot be checked: file={} cause={}", path, e.toString());
             return false;
         }
-    }
-
-    static String shellWord(Path path) {
-        String text = path.toString();
-        return text.matches("[\\w/.-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

@@ -14,6 +14,7 @@ import io.epona.server.config.GatewayConfigurer;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.config.SiteConfigurer;
 import io.epona.server.shell.CommandErrorReporter;
+import io.epona.server.text.ShellWord;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -86,7 +87,7 @@ final class SettingsCheck {
                     report.addFinding(
                             USERS,
                             "file is world-readable, which allows offline password guessing: file=" + file,
-                            "chmod o-r " + FileModeCheck.shellWord(file));
+                            "chmod o-r " + ShellWord.of(file));
                 }
             } else if (!configuration.flag(ConfigKey.ANONYMOUS) && isRemotelyReachable()) {
                 report.addFinding(

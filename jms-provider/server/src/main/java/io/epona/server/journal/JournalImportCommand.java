@@ -91,7 +91,7 @@ final class JournalImportCommand implements Callable<Integer> {
                 names = "--user",
                 paramLabel = "NAME",
                 description = {
-                    "User name.",
+                    "User name (default: the environment variable EPONA_USER).",
                     "The password is read from --password-file, the environment variable EPONA_PASSWORD, or a prompt."
                 })
         private String user;
@@ -147,8 +147,8 @@ final class JournalImportCommand implements Callable<Integer> {
                 .or(BrokerLoginOptions::environmentUrl)
                 .orElseThrow(() -> new ParameterException(
                         spec.commandLine(), "missing target: give DIR or --url, or set EPONA_URL"));
-        BrokerLogin login =
-                BrokerLogin.of(url, broker.user, BrokerLoginOptions.password(broker.user, broker.passwordFile));
+        String user = BrokerLoginOptions.user(broker.user, broker.passwordFile);
+        BrokerLogin login = BrokerLogin.of(url, user, BrokerLoginOptions.password(user, broker.passwordFile));
         return source -> new BrokerImportTarget(
                 login,
                 broker.allowsDifferences,

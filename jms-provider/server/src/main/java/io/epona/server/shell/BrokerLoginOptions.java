@@ -14,6 +14,7 @@ public final class BrokerLoginOptions {
     static final String PASSWORD_VARIABLE = "EPONA_PASSWORD";
 
     private static final String URL_VARIABLE = "EPONA_URL";
+    private static final String USER_VARIABLE = "EPONA_USER";
 
     @Option(
             names = "--url",
@@ -25,7 +26,7 @@ public final class BrokerLoginOptions {
             names = "--user",
             paramLabel = "NAME",
             description = {
-                "User name.",
+                "User name (default: the environment variable EPONA_USER).",
                 "The password is read from --password-file, the environment variable EPONA_PASSWORD",
                 "or EPONA_PASSWORD_FILE, or a prompt."
             })
@@ -59,15 +60,33 @@ public final class BrokerLoginOptions {
         return value;
     }
 
-    /** Returns null if no user was given. */
+    /** Returns null for an anonymous connection. */
     public String user() {
-        return user;
+        return user(user, passwordFile);
+    }
+
+    /**
+     * Like {@link #user()}, for a command that declares these options itself. The variable counts only if a password
+     * is available: scripts that log in anonymously, by certificate or by token may set it for another program.
+     *
+     * @param option null if it is absent; an empty name overrides the variable, and connects anonymously
+     */
+    public static String user(String option, Path passwordFile) {
+        String name = option == null ? SettingText.variable(USER_VARIABLE) : option;
+        return name.isEmpty() || option == null && !hasPasswordSource(passwordFile) ? null : name;
+    }
+
+    private static boolean hasPasswordSource(Path passwordFile) {
+        return passwordFile != null
+                || System.getenv(PASSWORD_VARIABLE) != null
+                || !SettingText.variable(PASSWORD_VARIABLE + "_FILE").isEmpty()
+                || Terminals.console().isPresent();
     }
 
     /** Returns null if no user was given. May prompt for the password, but only once. */
     public String password() throws CommandFailedException, IOException {
         if (password == null) {
-            password = password(user, passwordFile);
+            password = password(user(), passwordFile);
         }
         return password;
     }
@@ -79,7 +98,7 @@ public final class BrokerLoginOptions {
         }
         String variable = System.getenv(PASSWORD_VARIABLE);
         String variableFile = SettingText.variable(PASSWORD_VARIABLE + "_FILE");
-        Console console = System.console();
+        Console console = Terminals.console().orElse(null);
         if (passwordFile != null) {
             return PasswordReader.ofFile(passwordFile);
         } else if (variable != null) {

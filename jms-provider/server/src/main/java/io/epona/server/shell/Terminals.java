@@ -4,9 +4,10 @@ import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** Tells whether the process's output goes to a terminal, which Java has no API for. If that is unknown, it does not. */
-final class Terminals {
+public final class Terminals {
     private Terminals() {}
 
     static boolean isStandardError() {
@@ -14,7 +15,7 @@ final class Terminals {
     }
 
     static boolean isStandardOutput() {
-        return isTerminalDevice(1) || hasTerminalConsole();
+        return isTerminalDevice(1) || console().isPresent();
     }
 
     /** Works on Linux only. */
@@ -28,13 +29,15 @@ final class Terminals {
         }
     }
 
-    /** Whether both input and output are a terminal. JDK 22 to 24 have a console even if they are redirected. */
-    private static boolean hasTerminalConsole() {
-        Console console = System.console();
+    /** The console, if both input and output are a terminal. JDK 22 to 24 have one even if they are redirected. */
+    public static Optional<Console> console() {
+        return Optional.ofNullable(System.console()).filter(Terminals::isTerminal);
+    }
+
+    private static boolean isTerminal(Console console) {
         try {
-            return console != null
-                    && (Runtime.version().feature() < 22
-                            || (Boolean) Console.class.getMethod("isTerminal").invoke(console));
+            return Runtime.version().feature() < 22
+                    || (Boolean) Console.class.getMethod("isTerminal").invoke(console);
         } catch (ReflectiveOperationException e) {
             return false;
         }

@@ -8,6 +8,7 @@ import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.PasswordReader;
 import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.Terminals;
 import java.io.Console;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -114,7 +115,7 @@ final class UsersAddCommand implements Callable<Integer> {
     }
 
     private String password() throws CommandFailedException, IOException {
-        Console console = System.console();
+        Console console = Terminals.console().orElse(null);
         if (isCertificateOnly) {
             // A random password that is never disclosed.
             return new BigInteger(RANDOM_BITS, new SecureRandom()).toString(Character.MAX_RADIX);

@@ -41,7 +41,7 @@ class TlsFilesTest {
     @TempDir
     static Path directory;
 
-    private static TestCertificateAuthority authority;
+    private static LocalCertificateAuthority authority;
     /** A certificate followed by its key. */
     private static String ec;
 
@@ -50,7 +50,7 @@ class TlsFilesTest {
 
     @BeforeAll
     static void makeCertificates() throws Exception {
-        authority = TestCertificateAuthority.in(directory);
+        authority = LocalCertificateAuthority.in(directory);
         ec = Files.readString(authority.issue("ec", "CN=ec", 2, "-groupname", "secp256r1"));
         rsa = Files.readString(authority.issue("rsa", "CN=rsa", 2, "-keyalg", "RSA", "-keysize", "2048"));
         password = Files.writeString(
@@ -104,7 +104,7 @@ class TlsFilesTest {
         Cipher cipher = Cipher.getInstance(algorithm);
         cipher.init(Cipher.ENCRYPT_MODE, secret);
         byte[] hidden = cipher.doFinal(decoded(key(pem)));
-        return TestCertificateAuthority.pem(
+        return LocalCertificateAuthority.pem(
                 "ENCRYPTED PRIVATE KEY", new EncryptedPrivateKeyInfo(cipher.getParameters(), hidden).getEncoded());
     }
 
@@ -119,13 +119,13 @@ class TlsFilesTest {
         byte[] ofRsa = older(decoded(key(rsa)));
         read(
                 file("chain.pem", certificates(rsa)),
-                file("older.pem", TestCertificateAuthority.pem("RSA PRIVATE KEY", ofRsa)),
+                file("older.pem", LocalCertificateAuthority.pem("RSA PRIVATE KEY", ofRsa)),
                 null);
         String parameters = "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n";
         byte[] ofEc = withPublicKey(older(decoded(key(ec))));
         read(
                 file("chain.pem", certificates(ec)),
-                file("older.pem", parameters + TestCertificateAuthority.pem("EC PRIVATE KEY", ofEc)),
+                file("older.pem", parameters + LocalCertificateAuthority.pem("EC PRIVATE KEY", ofEc)),
                 null);
     }
 
@@ -158,7 +158,7 @@ class TlsFilesTest {
         assertRefused(
                 "truncated",
                 chain,
-                file("cut.pem", TestCertificateAuthority.pem("ENCRYPTED PRIVATE KEY", half)),
+                file("cut.pem", LocalCertificateAuthority.pem("ENCRYPTED PRIVATE KEY", half)),
                 password);
     }
 
@@ -200,7 +200,7 @@ class TlsFilesTest {
         store.load(null, null);
         KeyStore ofAuthority =
                 KeyStore.getInstance(directory.resolve("authority.p12").toFile(), PASSWORD);
-        store.setCertificateEntry("one", ofAuthority.getCertificate(TestCertificateAuthority.NAME));
+        store.setCertificateEntry("one", ofAuthority.getCertificate(LocalCertificateAuthority.NAME));
         Path file = directory.resolve("trust.p12");
         try (OutputStream out = Files.newOutputStream(file)) {
             store.store(out, PASSWORD);

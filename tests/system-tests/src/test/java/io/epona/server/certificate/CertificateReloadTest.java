@@ -30,8 +30,8 @@ class CertificateReloadTest {
     @TempDir
     private static Path issued;
 
-    private static TestCertificateAuthority authority;
-    private static TestCertificateAuthority nextAuthority;
+    private static LocalCertificateAuthority authority;
+    private static LocalCertificateAuthority nextAuthority;
     private static Path valid;
     private static Path ofAnotherHost;
     private static Path ofNextAuthority;
@@ -45,8 +45,8 @@ class CertificateReloadTest {
 
     @BeforeAll
     static void issue() throws Exception {
-        authority = TestCertificateAuthority.in(issued);
-        nextAuthority = TestCertificateAuthority.in(issued.resolve("next"));
+        authority = LocalCertificateAuthority.in(issued);
+        nextAuthority = LocalCertificateAuthority.in(issued.resolve("next"));
         valid = authority.issueToHost("valid", List.of(HOST), 2);
         ofAnotherHost = authority.issueToHost("other", List.of("node1.example"), 3);
         ofNextAuthority = nextAuthority.issueToHost("next", List.of(HOST), 3);

@@ -9,11 +9,11 @@ import javax.net.ssl.SSLContext;
 
 /** A CA, and its certificate for the servers of a test on this machine. */
 public final class HostCertificates {
-    private final TestCertificateAuthority authority;
+    private final LocalCertificateAuthority authority;
     private final Path localhost;
 
     public HostCertificates(Path directory) throws Exception {
-        authority = TestCertificateAuthority.in(directory);
+        authority = LocalCertificateAuthority.in(directory);
         localhost = issue("localhost", "dns:localhost,ip:127.0.0.1");
     }
 

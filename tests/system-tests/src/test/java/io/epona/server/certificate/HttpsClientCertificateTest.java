@@ -158,7 +158,7 @@ class HttpsClientCertificateTest {
     @Test
     void shouldRequireACertificateFromTheTrustedCa(@TempDir Path other) throws Exception {
         start("required");
-        Path forged = TestCertificateAuthority.in(other).issueToUser("alice", 2);
+        Path forged = LocalCertificateAuthority.in(other).issueToUser("alice", 2);
 
         assertEquals(200, status(alice, null));
         assertThrows(IOException.class, () -> status(certificates.trustingContext(), "alice"));

@@ -23,12 +23,12 @@ import javax.net.ssl.TrustManagerFactory;
 final class TestCertificates {
     private static final int TIMEOUT_MS = 10_000;
 
-    final TestCertificateAuthority authority;
+    final LocalCertificateAuthority authority;
     final Path broker;
     final Path alice;
 
     TestCertificates(Path directory) throws Exception {
-        authority = TestCertificateAuthority.in(directory);
+        authority = LocalCertificateAuthority.in(directory);
         broker = authority.issueToHost("broker", List.of("localhost", "127.0.0.1"), 2);
         alice = authority.issueToUser("alice", 2);
     }

@@ -19,13 +19,16 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A certificate authority for testing, stored in a directory: {@code authority.p12} holds the signing key, and {@code
+ * A private certificate authority, stored in a directory: {@code authority.p12} holds the signing key, and {@code
  * authority.pem} the CA certificate. Each issued PEM file contains the certificate, the CA certificate and the private
  * key. Files that contain keys are readable only by their owner.
  */
-final class TestCertificateAuthority {
+public final class LocalCertificateAuthority {
     /** The CA's key alias and base file name. */
     static final String NAME = "authority";
+
+    /** The names by which a client reaches a broker on its own machine. */
+    public static final List<String> LOOPBACK_NAMES = List.of("localhost", "127.0.0.1", "::1");
 
     private static final String ISSUED = "issued";
     private static final String OWNER_ONLY = "rw-------";
@@ -36,22 +39,28 @@ final class TestCertificateAuthority {
     private final Path directory;
     private final Path store;
 
-    private TestCertificateAuthority(Path directory) {
+    private LocalCertificateAuthority(Path directory) {
         this.directory = directory;
         store = directory.resolve(NAME + ".p12");
     }
 
-    /** Opens the CA in a directory, creating both if missing. */
-    static TestCertificateAuthority in(Path directory)
+    /** Opens the CA in a directory, and creates the directory and a test CA if they are missing. */
+    static LocalCertificateAuthority in(Path directory)
             throws IOException, InterruptedException, GeneralSecurityException {
-        TestCertificateAuthority authority = new TestCertificateAuthority(Files.createDirectories(directory));
+        return in(directory, "CN=Epona test authority");
+    }
+
+    /** Opens the CA in a directory, and creates the directory and a CA with this subject if they are missing. */
+    public static LocalCertificateAuthority in(Path directory, String subject)
+            throws IOException, InterruptedException, GeneralSecurityException {
+        LocalCertificateAuthority authority = new LocalCertificateAuthority(Files.createDirectories(directory));
         // Two commands that both created a CA would leave certificates that the surviving one has not signed.
         FileEditLock lock = FileEditLock.acquire(authority.store);
         try (lock) {
             if (!Files.exists(authority.store)) {
                 authority.withTemporaryStore(draft -> {
                     String[] options = {"-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign"};
-                    KeytoolRunner.generateKeyPair(draft, NAME, "CN=Epona test authority", AUTHORITY_DAYS, options);
+                    KeytoolRunner.generateKeyPair(draft, NAME, subject, AUTHORITY_DAYS, options);
                     return install(draft, authority.store, OWNER_ONLY);
                 });
             }
@@ -62,7 +71,7 @@ final class TestCertificateAuthority {
     }
 
     /** Returns the file of the CA certificate. */
-    Path certificate() {
+    public Path certificate() {
         return directory.resolve(NAME + ".pem");
     }
 
@@ -70,7 +79,7 @@ final class TestCertificateAuthority {
      * Issues a certificate for one or more host names or addresses. It also allows client authentication, which cluster
      * nodes need.
      */
-    Path issueToHost(String file, Collection<String> names, int days)
+    public Path issueToHost(String file, Collection<String> names, int days)
             throws IOException, InterruptedException, GeneralSecurityException {
         String alternatives = names.stream()
                 .map(name -> (name.matches("[\\d.]+|.*:.*") ? "ip:" : "dns:") + name)
