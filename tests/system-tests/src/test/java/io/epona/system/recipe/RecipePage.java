@@ -7,16 +7,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
-/** The code blocks of the page. */
+/** The code blocks of the manual's pages on autoscaling and spooling. */
 final class RecipePage {
-    private static final Path PAGE = Path.of("../../docs/operations/recipes.md");
+    private static final Path AUTOSCALING = Path.of("../../docs/operations/autoscaling.md");
+    private static final Path SPOOLING = Path.of("../../docs/operations/spooling.md");
     private static final Pattern BLOCK = Pattern.compile("(?s)```\\w+\n(.*?)```");
 
     private RecipePage() {}
 
     /** @param replacements pairs of a text that the block must have, and what the test needs in its place */
     static String blockWith(String text, String... replacements) throws IOException {
-        String block = BLOCK.matcher(Files.readString(PAGE))
+        String block = BLOCK.matcher(Files.readString(AUTOSCALING) + Files.readString(SPOOLING))
                 .results()
                 .map(match -> match.group(1))
                 .filter(code -> code.contains(text))
