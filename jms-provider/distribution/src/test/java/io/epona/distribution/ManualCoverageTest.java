@@ -21,7 +21,14 @@ class ManualCoverageTest {
             .toList();
 
     @ParameterizedTest
-    @ValueSource(strings = {"installation.md", "backup.md", "cluster-runbooks.md", "cluster-offline-change.md"})
+    @ValueSource(
+            strings = {
+                "installation.md",
+                "backup.md",
+                "restore-helm.md",
+                "cluster-runbooks.md",
+                "cluster-offline-change.md"
+            })
     void shouldHaveATestForEveryCommandBlock(String page) throws IOException {
         assertEquals(
                 List.of(),
