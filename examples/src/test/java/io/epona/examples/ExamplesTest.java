@@ -122,11 +122,11 @@ class ExamplesTest {
     @ParameterizedTest
     @MethodSource("examples")
     void shouldBeListedInTheManual(Path example) throws IOException {
-        String link = "(../../examples/" + example.getFileName() + ")";
+        String name = "`examples/" + example.getFileName() + "`";
 
         assertTrue(
-                Files.readString(ROOT.resolve("../docs/guide/examples.md")).contains(link),
-                "examples.md lacks " + link);
+                Files.readString(ROOT.resolve("../docs/guide/examples.md")).contains(name),
+                "examples.md lacks " + name);
     }
 
     private static Path recreate(Path directory) throws IOException {

@@ -52,7 +52,7 @@ class SampleSystemTest {
     private static final List<String> TEXTS = List.of("a", "b", "c");
     private static final Path MANUAL = Path.of("../../docs/guide");
     private static final Pattern QUOTE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-    private static final Pattern SOURCE_LINK = Pattern.compile("]\\((\\S+?\\.java)\\)");
+    private static final Pattern SOURCE_PATH = Pattern.compile("`(examples/\\S+?\\.java)`");
 
     @TempDir
     private Path directory;
@@ -130,12 +130,20 @@ class SampleSystemTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"transactions.md", "message-groups.md", "replay.md", "../operations/search.md", "schedules.md"})
-    void shouldQuoteOnlyCodeOfTheSourcesThatThePageLinksTo(String file) throws IOException {
+            strings = {
+                "transactions.md",
+                "xa.md",
+                "message-groups.md",
+                "replay.md",
+                "catch-up.md",
+                "../operations/search.md",
+                "schedules.md"
+            })
+    void shouldQuoteOnlyCodeOfTheSourcesThatThePageNames(String file) throws IOException {
         String page = unindented(MANUAL.resolve(file));
         StringBuilder programs = new StringBuilder();
-        for (MatchResult link : SOURCE_LINK.matcher(page).results().toList()) {
-            programs.append(unindented(MANUAL.resolve(link.group(1))));
+        for (MatchResult source : SOURCE_PATH.matcher(page).results().toList()) {
+            programs.append(unindented(Path.of("../..", source.group(1))));
         }
 
         List<String> quotes =
