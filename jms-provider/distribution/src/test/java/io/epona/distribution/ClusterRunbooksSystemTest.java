@@ -22,6 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Full
 class ClusterRunbooksSystemTest {
     private static final String PAGE = "cluster-runbooks.md#";
+    private static final String MEMBERS_PAGE = "cluster-members.md#";
+    private static final String RECOVERY_PAGE = "cluster-recovery.md#";
+    private static final String CONVERT_PAGE = "cluster-convert.md#";
+    private static final String ENCRYPTION_PAGE = "cluster-encryption.md#";
     private static final String RESTART = "Restart a node";
     private static final String MEMBERS = "Change the members offline";
     private static final String MOVE = "Move a node";
@@ -80,7 +84,7 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows({PAGE + RESTORE, PAGE + RESCUE, PAGE + SINGLE, PAGE + SEED})
+    @Follows({RECOVERY_PAGE + RESTORE, RECOVERY_PAGE + RESCUE, CONVERT_PAGE + SINGLE, CONVERT_PAGE + SEED})
     void shouldRestoreThenRescueDivergedDataThenGoBackToASingleBrokerAndGrowAgain() throws Exception {
         cluster.node(1).run(manual.block(RESTORE, 1));
         cluster.runOnAll(manual.block(RESTORE, 2));
@@ -150,7 +154,7 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows({PAGE + RESTART, PAGE + "Upgrade", PAGE + "Replace a node", PAGE + LOST_MAJORITY})
+    @Follows({PAGE + RESTART, PAGE + "Upgrade", PAGE + "Replace a node", RECOVERY_PAGE + LOST_MAJORITY})
     void shouldRestartUpgradeAndReplaceNodesAndSurviveTheLossOfTwo() throws Exception {
         restart(cluster.node(0));
         for (String step : List.of(manual.block("Upgrade", 1), manual.block("Replace a node", 1))) {
@@ -183,7 +187,14 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows({PAGE + MOVE, PAGE + GROW, PAGE + SHRINK, PAGE + SETTING, PAGE + RETIRE, PAGE + CANCEL})
+    @Follows({
+        MEMBERS_PAGE + MOVE,
+        MEMBERS_PAGE + GROW,
+        MEMBERS_PAGE + SHRINK,
+        MEMBERS_PAGE + SETTING,
+        MEMBERS_PAGE + RETIRE,
+        MEMBERS_PAGE + CANCEL
+    })
     void shouldGrowShrinkAndMoveANodeWhileServing() throws Exception {
         cluster.prepare(3);
         cluster.prepare(4);
@@ -248,7 +259,7 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows({PAGE + RESTART, PAGE + ENCRYPT, PAGE + ROTATE})
+    @Follows({PAGE + RESTART, ENCRYPTION_PAGE + ENCRYPT, ENCRYPTION_PAGE + ROTATE})
     void shouldTurnOnEncryptionAndRotateTheCa() throws Exception {
         distributeCertificates("");
         cluster.runOnAll(manual.block(ENCRYPT, 1));

@@ -27,6 +27,10 @@ class ManualCoverageTest {
                 "backup.md",
                 "restore-helm.md",
                 "cluster-runbooks.md",
+                "cluster-members.md",
+                "cluster-convert.md",
+                "cluster-encryption.md",
+                "cluster-recovery.md",
                 "cluster-offline-change.md"
             })
     void shouldHaveATestForEveryCommandBlock(String page) throws IOException {

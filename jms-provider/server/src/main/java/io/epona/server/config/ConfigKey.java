@@ -264,7 +264,7 @@ public enum ConfigKey {
             "shardRequired",
             "false",
             ConfigValueRule.flag(),
-            "reject sends, consumers, browsers and XA recovery until the broker is a shard, also after it has [lost its data](../operations/shards.md#when-a-shard-has-lost-its-data)"),
+            "reject sends, consumers, browsers and XA recovery until the broker is a shard, also after it has [lost its data](../operations/shards-recovery.md#when-a-shard-has-lost-its-data)"),
     /** User of the supervisor. */
     SHARDS_USER(
             "shards.user",
@@ -446,7 +446,7 @@ public enum ConfigKey {
             "cluster.tls.certificate",
             "",
             ConfigValueRule.path(),
-            "the node's certificate file, which enables [encryption](../operations/cluster.md#encryption) between nodes"),
+            "the node's certificate file, which enables [encryption](../operations/cluster-encryption.md#encryption) between nodes"),
     /** Key of the node. */
     CLUSTER_TLS_KEY(
             "cluster.tls.key",

@@ -112,8 +112,7 @@ class ShardedSiteRunbookTest {
 
     @Test
     void shouldSwitchOverUnderLoadAndPromoteAtACut() throws Exception {
-        List<String> commands = ManualBlock.readAll("standby.md").stream()
-                .filter(block -> "standby.md#Shards".equals(block.section()))
+        List<String> commands = ManualBlock.readAll("site-shards.md").stream()
                 .flatMap(block -> block.text().lines())
                 .toList();
         assertEquals(4, commands.size());

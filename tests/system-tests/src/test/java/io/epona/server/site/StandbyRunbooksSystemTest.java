@@ -32,7 +32,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -43,8 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(480)
 @Full
 class StandbyRunbooksSystemTest {
-    private static final Set<String> SECTIONS = Set.of("standby.md#Setting up", "standby.md#Switchover");
-
     @TempDir
     private Path directory;
 
@@ -57,8 +54,9 @@ class StandbyRunbooksSystemTest {
     @BeforeEach
     void prepare() throws Exception {
         ManualBlock.readAll("standby.md").stream()
-                .filter(block -> SECTIONS.contains(block.section()))
+                .filter(block -> "standby.md#Setting up".equals(block.section()))
                 .forEach(blocks::add);
+        blocks.addAll(ManualBlock.readAll("site-switchover.md"));
         certificates = new HostCertificates(Files.createDirectory(directory.resolve("certificates")));
         HttpBrokerFixture.addUser(directory.resolve("users.txt"), "ops", "ops");
         HttpBrokerFixture.addUser(directory.resolve("users.txt"), "shop", "shop");
@@ -66,6 +64,7 @@ class StandbyRunbooksSystemTest {
         String rule = emergency.remove(emergency.size() - 1).text();
         blocks.addAll(ManualBlock.readAll("site-drills.md"));
         blocks.addAll(emergency);
+        blocks.removeIf(output -> "text".equals(output.language()));
         Files.writeString(directory.resolve("rights.txt"), rule + "\nallow shop all queue://orders\n");
         Files.writeString(directory.resolve("site-password.txt"), "a password for the link");
         east = secured("east");
