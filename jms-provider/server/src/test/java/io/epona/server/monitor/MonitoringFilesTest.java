@@ -26,7 +26,6 @@ import org.junit.jupiter.api.Test;
 /** The files that describe the metrics match the code. */
 class MonitoringFilesTest {
     private static final Path MANUAL = Path.of("../../docs/reference/metrics.md");
-    private static final Path CLUSTER_MANUAL = Path.of("../../docs/reference/cluster-status.md");
     private static final Path FILES = Path.of("../../docs/operations/monitoring");
     private static final List<String> HISTOGRAMS =
             List.of(PrometheusCollector.SYNC_SECONDS, PrometheusCollector.STAGE_SECONDS);
@@ -34,24 +33,17 @@ class MonitoringFilesTest {
 
     @Test
     void shouldListTheMetricsAsTheManualDoes() throws IOException {
-        Map<Boolean, List<String>> rows = metrics()
-                .map(PrometheusMetric::row)
-                .sorted()
-                .collect(Collectors.partitioningBy(row -> row.startsWith("| `epona_cluster_")));
-        List<String> ofBroker = rows.get(false);
-        List<String> documented = metricRows(MANUAL);
+        List<String> rows = metrics().map(PrometheusMetric::row).sorted().toList();
+        List<String> documented = metricRows();
 
-        assertEquals(
-                ofBroker, documented.stream().limit(ofBroker.size()).sorted().toList());
+        assertEquals(rows, documented.stream().limit(rows.size()).sorted().toList());
         assertEquals(
                 HISTOGRAMS,
                 documented.stream()
-                        .skip(ofBroker.size())
+                        .skip(rows.size())
                         .filter(row -> !processRows().contains(row))
                         .map(row -> row.split("`")[1])
                         .toList());
-        assertEquals(
-                rows.get(true), metricRows(CLUSTER_MANUAL).stream().sorted().toList());
     }
 
     private static Stream<PrometheusMetric> metrics() {
@@ -75,8 +67,8 @@ class MonitoringFilesTest {
                         .toList();
     }
 
-    private static List<String> metricRows(Path page) throws IOException {
-        return Files.readAllLines(page).stream()
+    private static List<String> metricRows() throws IOException {
+        return Files.readAllLines(MANUAL).stream()
                 .filter(line -> line.startsWith("| `epona_"))
                 .toList();
     }
