@@ -157,7 +157,7 @@ public final class BrokerSession implements XaParticipantSession {
         branches.onReopened(this);
         confirmer.adoptProducer();
         blocked.begin(sendTimeoutMs);
-        sendPipeline.requireConfirmationsNearLimit();
+        sendPipeline.onOpen();
     }
 
     /** Responds to the request that opened the session, with its first credit and this many {@link SessionPermits}. */

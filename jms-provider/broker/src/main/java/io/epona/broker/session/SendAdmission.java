@@ -285,9 +285,18 @@ final class SendAdmission {
         return capacity.tryChargeBlockedSend();
     }
 
-    /** Whether the next send might be rejected. Any send to a source of routes might exceed the limits of their targets. */
+    /** Whether a send to any destination might have to wait for the outcome of its duplicate id on another shard. */
+    boolean expectsUndecidedIds() {
+        return holds.undecidedIds().areExpected();
+    }
+
+    /**
+     * Whether the next send might be rejected, or have to wait. Any send to a source of routes might exceed the limits
+     * of their targets.
+     */
     boolean isNearLimit() {
         return capacity.isNearLimit(lastTargets)
+                || holds.undecidedIds().mayDelay(lastTargets)
                 || lastDestination != null && router.routes().hasRoutes(lastDestination);
     }
 

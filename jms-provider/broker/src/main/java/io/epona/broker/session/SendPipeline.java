@@ -344,8 +344,15 @@ public final class SendPipeline {
         confirmer.requireConfirmations();
     }
 
+    /** Warns a session that is being opened if its first sends may be rejected, or have to wait. */
+    void onOpen() {
+        if (admission.isNearLimit() || admission.expectsUndecidedIds()) {
+            confirmer.requireConfirmations();
+        }
+    }
+
     /** If the next send might be rejected, makes the client wait for its outcome even if it is non-persistent. */
-    void requireConfirmationsNearLimit() {
+    private void requireConfirmationsNearLimit() {
         if (admission.isNearLimit()) {
             confirmer.requireConfirmations();
         }

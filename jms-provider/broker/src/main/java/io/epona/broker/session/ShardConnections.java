@@ -45,15 +45,23 @@ public final class ShardConnections {
                     && ShardAccess.cannotFollow(shards, connection.protocolVersion(), previous.version())) {
                 connections.interrupt(connection, ErrorCode.CLOSED_BY_ADMINISTRATOR, ShardAccess.CANNOT_FOLLOW);
             } else if (access.isRouting()) {
+                if (shards.arriving() != null) {
+                    // A repeat of an undecided duplicate id must wait, which an unconfirmed send cannot.
+                    requireConfirmations(connection);
+                }
                 connection.write(socket -> frames.shardMapChanged(socket, shards.shard(), shards.durableMap()));
             } else if (connection.revokeConsumers(queue -> !access.mayConsume(queue))) {
                 // Released clients reconnect after this code, and are then told why their consumer is rejected.
                 connections.interrupt(
                         connection, ErrorCode.DESTINATION_DELETED, "a destination has moved to another shard");
             } else {
-                connection.sessions().forEach(session -> session.sendPipeline().requireConfirmations());
+                requireConfirmations(connection);
             }
         }
+    }
+
+    private static void requireConfirmations(BrokerConnection connection) {
+        connection.sessions().forEach(session -> session.sendPipeline().requireConfirmations());
     }
 
     /** Repeats the map. A client's confirmation brings along the transacted sends that it has buffered. */

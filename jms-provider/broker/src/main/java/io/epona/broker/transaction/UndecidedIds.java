@@ -12,6 +12,7 @@ import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionIterator;
 import io.epona.protocol.shard.DuplicateIdSlot;
+import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import java.util.ArrayDeque;
@@ -121,6 +122,22 @@ public final class UndecidedIds {
         return isQueue
                 ? destinations.sendDestinations().of(destinations.findQueue(name))
                 : destinations.sendDestinations().of(destinations.findTopic(name));
+    }
+
+    /** Whether this shard has undecided ids, or may get some before senders reach it. */
+    public boolean areExpected() {
+        ShardRule rule = destinations.shards().arriving();
+        return rule != null && rule.phase() == MovePhase.CLOSED || hasAny();
+    }
+
+    /** Whether a send to these destinations may have to wait. Only one that awaits its confirmation can. */
+    public boolean mayDelay(List<SendDestination> targets) {
+        for (int i = 0; i < targets.size() && areExpected(); i++) {
+            if (isMoving(targets.get(i).nameText(), targets.get(i).isQueue())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean hasAny() {

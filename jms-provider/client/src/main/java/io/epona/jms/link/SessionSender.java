@@ -142,6 +142,11 @@ public final class SessionSender {
         return 0;
     }
 
+    /** See {@link SendFlowControlWindow#requireConfirmations}. Lock held. */
+    public void requireConfirmations() {
+        sends.requireConfirmations();
+    }
+
     /** Blocks until the broker has confirmed the send with this sequence; throws if it was rejected. */
     public void awaitSent(long sequence, String destination) throws JMSException {
         lock.lock();

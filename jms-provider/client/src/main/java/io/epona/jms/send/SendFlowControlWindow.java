@@ -172,6 +172,12 @@ public final class SendFlowControlWindow {
         log.reject(sequence, reason);
     }
 
+    /** Acts like the broker's warning: the next send to each destination is confirmed. */
+    public void requireConfirmations() {
+        knownDestinations.clear();
+        isRejectionAnnounced = true;
+    }
+
     /** Sends a message without confirmation. */
     public void sendUnconfirmed(EncodedMessageSlice message) {
         sequenceAfterUnconfirmed = log.nextSequence();

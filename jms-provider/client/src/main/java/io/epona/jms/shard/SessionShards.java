@@ -9,6 +9,7 @@ import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
@@ -223,7 +224,18 @@ public final class SessionShards {
         links = List.copyOf(next.links().values());
         opened = List.copyOf(byKept.get(true));
         byKept.get(false).forEach(session -> removed |= ShardSets.of(session.shard()));
+        anticipateWarnings();
         return byKept.get(false);
+    }
+
+    /** A move's targets ask for confirmed sends, but another shard's map may overtake that warning. */
+    private void anticipateWarnings() {
+        ShardRule moving = map() == null ? null : map().moving();
+        for (ClientSession session : opened) {
+            if (moving != null && moving.holdsDeliveryOn(session.shard())) {
+                session.sender().requireConfirmations();
+            }
+        }
     }
 
     /** From now on the parts are closed one by one, and what is left of a transaction must not commit. Lock held. */

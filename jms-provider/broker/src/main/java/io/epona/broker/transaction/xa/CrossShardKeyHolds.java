@@ -123,6 +123,10 @@ public final class CrossShardKeyHolds {
         return null;
     }
 
+    public UndecidedIds undecidedIds() {
+        return ids;
+    }
+
     /** Marks the arrival of a request. It does not wait for branches that are prepared later, which could starve it. */
     public long arrival() {
         return numbers.last();

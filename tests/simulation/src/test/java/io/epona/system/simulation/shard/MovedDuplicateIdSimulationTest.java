@@ -13,6 +13,7 @@ import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.Extended;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -97,6 +98,37 @@ class MovedDuplicateIdSimulationTest {
             Coroutine.await(move::isOver);
 
             assertEquals(List.of("a", "b", "c"), consume().stream().sorted().toList());
+        });
+    }
+
+    @Extended
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldLetANonPersistentRepeatWaitToo(boolean isSessionOpen) {
+        shards.run(admin -> {
+            admin.shards().move("queue://other", List.of(1), false, MoveOptions.DEFAULT);
+            Session first = shards.connect().createSession(Session.SESSION_TRANSACTED);
+            Session session = shards.connect().createSession();
+            if (isSessionOpen) {
+                session.createProducer(new EponaQueue("other")).send(session.createMessage());
+            }
+            send(first, ID, "a");
+            HandoverSteps.assign(admin, RULE, 1);
+            Coroutine repeat = shards.start(unused -> {
+                for (String id : List.of("b", "c", "a", "d")) {
+                    Message message = session.createTextMessage(id);
+                    message.setStringProperty(ID, id);
+                    session.createProducer(ORDERS).send(message, DeliveryMode.NON_PERSISTENT, 4, 0);
+                }
+                session.close();
+            });
+            Coroutine.delay(VirtualScheduler.ms(200));
+
+            first.commit();
+            admin.shards().resume(MoveOptions.DEFAULT);
+            Coroutine.await(repeat::isOver);
+
+            assertEquals(List.of("a", "b", "c", "d"), consume());
         });
     }
 
