@@ -296,7 +296,7 @@ public final class BulkMessageOperations {
     /** Collects the messages first, because the queue must not change during iteration. */
     private BulkResult find(
             AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector, int maxCount) {
-        BulkCursor start = bulkRequest.cursor();
+        BulkCursor start = mover.startOf(queue, bulkRequest, request.authorizer());
         QueueIterator iterator = new QueueIterator(queue, start.lastMessage(), start.priority(), start.afterMessage());
         LongPredicate groups = mover.groupsOf(bulkRequest, request.authorizer());
         int limit = Math.min(maxCount, bulkRequest.limit());
@@ -327,6 +327,7 @@ public final class BulkMessageOperations {
             }
         }
         BulkCursor end = new BulkCursor(start.lastMessage(), Math.max(0, iterator.priority()), iterator.number());
+        mover.onSearched(queue, bulkRequest, request.authorizer(), end);
         return new BulkResult(foundChunks.size(), skippedCount, end, iterator.isAtEnd());
     }
 

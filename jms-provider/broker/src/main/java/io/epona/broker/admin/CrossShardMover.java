@@ -14,8 +14,11 @@ import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
@@ -28,10 +31,14 @@ public final class CrossShardMover {
     /** A command that has died never fetches its outcome. */
     private static final int MAX_OUTCOMES = 64;
 
+    /** Each running command needs only its latest cursor. */
+    private static final int MAX_POSITIONS = 1_000;
+
     private final ShardMembership shards;
     private final EffectsSchemaVersions versions;
     private final BatchSource source;
     private final Map<Step, Outcome> outcomes = new LinkedHashMap<>();
+    private final Set<Position> positions = new LinkedHashSet<>();
 
     /** The handover's side of the move. */
     public interface BatchSource {
@@ -45,6 +52,9 @@ public final class CrossShardMover {
     }
 
     private record Step(int queue, BulkRequest request) {}
+
+    /** A cursor that a step has returned, with all that has decided which groups it passed over. */
+    private record Position(int queue, int requestHash, BulkCursor cursor, long mapVersion, boolean canCarry) {}
 
     /** @param refusal null if the messages have moved */
     private record Outcome(BulkResult result, long mapVersion, String refusal) {}
@@ -88,6 +98,31 @@ public final class CrossShardMover {
             return group -> !isLeaving(request);
         }
         return group -> shardFor(shards, request.target(), group) == request.targetShard();
+    }
+
+    /**
+     * Where a step begins. A cursor has passed over the messages that belonged on other shards. If the map has changed
+     * since, a group's later messages would overtake those, so the search starts again.
+     */
+    BulkCursor startOf(MessageQueue queue, BulkRequest request, ConnectionAuthorizer user) {
+        BulkCursor cursor = request.cursor();
+        boolean isValid = !namesShard(request) || positions.contains(positionOf(queue, request, user, cursor));
+        return isValid ? cursor : cursor.rewound();
+    }
+
+    /** Remembers where a step has ended, for {@link #startOf}. */
+    void onSearched(MessageQueue queue, BulkRequest request, ConnectionAuthorizer user, BulkCursor end) {
+        if (namesShard(request)) {
+            positions.add(positionOf(queue, request, user, end));
+        }
+        if (positions.size() > MAX_POSITIONS) {
+            positions.remove(positions.iterator().next());
+        }
+    }
+
+    private Position positionOf(MessageQueue queue, BulkRequest request, ConnectionAuthorizer user, BulkCursor cursor) {
+        int hash = Objects.hash(request.selector(), request.target(), request.targetShard());
+        return new Position(queue.number(), hash, cursor, shards.map().version(), whyImpossible(user) == null);
     }
 
     /** A batch passes through its carrier, which could alter it. */

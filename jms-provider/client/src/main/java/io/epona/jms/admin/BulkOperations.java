@@ -81,7 +81,8 @@ final class BulkOperations {
             long skipped = 0;
             for (BulkRequest request : requests) {
                 long before = count[0];
-                if (before > 0 && before == limit) {
+                // After a change of the map, this shard's messages could overtake those that an earlier one has left.
+                if (before > 0 && before == limit || hasChangedSince(map)) {
                     break;
                 }
                 long left = limit == Long.MAX_VALUE ? limit : limit - before;

@@ -1,6 +1,7 @@
 package io.epona.system.simulation.shard;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -30,11 +31,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.stream.Collector;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -105,6 +108,31 @@ class CrossShardRetrySimulationTest {
                 assertArrayEquals(
                         expected,
                         found.stream().mapToLong(ShardStatus.Shard::messages).toArray());
+                assertRetriedOnceInOrder(shards);
+            });
+        }
+    }
+
+    /** The large message ends a step in the middle of the queue, on whichever shard its group is. */
+    @Extended
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void shouldKeepEachGroupInOrderIfTheQueueMovesDuringTheRetry(int to) {
+        try (SimulatedShards shards = new SimulatedShards(false)) {
+            shards.run(admin -> {
+                failAndMove(shards, admin, 1, 2);
+                AtomicBoolean hasMoved = new AtomicBoolean();
+                Executable move = () -> admin.shards().move("queue://orders", List.of(to), false, MoveOptions.DEFAULT);
+
+                admin.move("DLQ.orders", "orders", "", EponaAdmin.NO_LIMIT, done -> {
+                    long arrived = assertDoesNotThrow(() -> shards.adminOf(to).queue("orders"))
+                            .messages();
+                    if (arrived > 0 && !hasMoved.getAndSet(true)) {
+                        assertDoesNotThrow(move);
+                    }
+                });
+
+                assertTrue(hasMoved.get());
                 assertRetriedOnceInOrder(shards);
             });
         }
