@@ -24,6 +24,7 @@ import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -60,6 +61,8 @@ final class ShardMapEditor {
     private ShardMap accepted;
     /** Whether shard 0 has rejected the last map, since another client was first. */
     private boolean hasLostRace;
+    /** Whether this command is a cancel that shard 0 has not recorded. */
+    private boolean isMovingBack;
 
     private final ShardHandover handover;
     private final MoveHolds holds;
@@ -137,6 +140,7 @@ final class ShardMapEditor {
 
     /** @param unrecorded a cancel that shard 0 is too old to record; null to follow the task of shard 0 */
     ShardMap finish(ShardMap start, ShardTask unrecorded) throws JMSException {
+        isMovingBack |= unrecorded != null;
         ShardMap map = start;
         while (true) {
             accepted = map;
@@ -203,6 +207,18 @@ final class ShardMapEditor {
         return next;
     }
 
+    /** Like {@link #assign}, but returns null if shard 0 is too old to record a task. */
+    ShardMap assignIfSupported(ShardMap map, ShardTask task) throws JMSException {
+        try {
+            return assign(map, task);
+        } catch (JMSException e) {
+            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
     private void offer(ShardMap map, AdminRequest<Void> request) throws JMSException {
         try {
             shards.on(0).call(request);
@@ -263,14 +279,24 @@ final class ShardMapEditor {
         return next;
     }
 
-    /** Nothing is held yet, so this wait costs applications nothing. Work that begins during it does not prolong it. */
+    /**
+     * Nothing is held yet, so this wait costs applications nothing. Work that begins during it does not prolong it. At
+     * the timeout the move starts anyway, since a resume and the supervisor continue only a move that is in the map.
+     */
     private void awaitOpenWork(ShardRule rule) throws JMSException {
         // The shards have just asked their clients for the transacted sends that those have buffered.
         pause(FLUSH_MS);
         Set<String> open = Set.copyOf(holds.stalls(rule));
-        await(
-                "the move has not started, since it would stall consumers",
-                () -> holds.stalls(rule).stream().filter(open::contains).toList());
+        try {
+            await(
+                    "the move has not started, since it would stall consumers",
+                    () -> holds.stalls(rule).stream().filter(open::contains).toList());
+        } catch (JMSException e) {
+            if (!e.getMessage().contains(REPEAT)) {
+                throw e;
+            }
+            options.progress().accept("warning: the timeout has passed, so the move starts behind open work");
+        }
     }
 
     /** A schedule sends on its own shard, and leaves that only in the handover of a source. */
@@ -377,11 +403,11 @@ final class ShardMapEditor {
 
     /** Cancels a closed move, which lets its senders go on, and throws. The move back of a cancel is not undone in turn. */
     private void backOff(ShardMap map, String reason) throws JMSException {
-        if (first().task() instanceof ShardTask.Cancel) {
+        if (isMovingBack || first().task() instanceof ShardTask.Cancel) {
             return;
         }
         ShardTask cancel = ShardTask.Cancel.of(map.moving());
-        ShardMap next = assign(map, cancel);
+        ShardMap next = Objects.requireNonNullElse(assignIfSupported(map, cancel), map);
         publish(next);
         finishMove(next, cancel);
         throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "move has backed off, since senders wait: " + reason);

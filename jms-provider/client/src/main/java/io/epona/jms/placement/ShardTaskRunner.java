@@ -184,14 +184,7 @@ final class ShardTaskRunner {
 
     /** Returns the next map, which is another client's if that was first; null if shard 0 is too old. */
     private ShardMap record(ShardMap map, ShardTask task) throws JMSException {
-        try {
-            return editor.attempt(map, current -> editor.assign(current, task));
-        } catch (JMSException e) {
-            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
-                throw e;
-            }
-            return null;
-        }
+        return editor.attempt(map, current -> editor.assignIfSupported(current, task));
     }
 
     /** See {@link ShardChanges#cancel}. */

@@ -292,10 +292,7 @@ class ShardHandoverRepairTest extends ShardedJmsTest {
         admin.setQueueProperties("orders", true, Map.of("maxDeliveries", "1", "deadLetterQueue", "orders.failed"));
         send(connect(uri(0)).createSession(), ORDERS, null, "poison");
         Session failing = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
-        // Behind an open transaction, the move starts only if the queue has no consumer.
-        try (MessageConsumer consumer = failing.createConsumer(ORDERS)) {
-            receive(consumer, 1);
-        }
+        receive(failing.createConsumer(ORDERS), 1);
         send(failing, ORDERS, null, "rolled back");
         assertFails(ErrorCode.ILLEGAL_STATE, "transaction", () -> moveUntilAssigned("queue://orders.#"));
         failing.close();
