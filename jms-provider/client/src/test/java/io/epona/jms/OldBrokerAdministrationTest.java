@@ -5,7 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.wire.StepDownDecoder;
 import jakarta.jms.JMSException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -24,6 +27,24 @@ class OldBrokerAdministrationTest {
                         "for this operation: protocolVersion=8 wanted=15",
                         () -> admin.durableSubscriptions().purge("c", "s", "", 1, count -> {}));
             }
+        }
+    }
+
+    @Test
+    void shouldNotResendARequestToAnOlderNodeAfterAFailover() throws Exception {
+        try (FakeBroker broker = new FakeBroker().ignore(StepDownDecoder.TEMPLATE_ID);
+                EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            CompletableFuture<JMSException> failure =
+                    CompletableFuture.supplyAsync(() -> assertThrows(JMSException.class, () -> admin.stepDown(1)));
+            broker.awaitCount("template=" + StepDownDecoder.TEMPLATE_ID, 1);
+
+            broker.protocolVersion = 13;
+            broker.cut();
+
+            assertEquals(
+                    ErrorCode.NOT_SUPPORTED.label() + " request may have taken effect before a reconnect, and now the"
+                            + " broker is too old for this operation: protocolVersion=13 wanted=14",
+                    failure.get(Await.DEADLINE_MS, TimeUnit.MILLISECONDS).getMessage());
         }
     }
 

@@ -187,7 +187,7 @@ public final class AdminRequestSender {
     }
 
     private <R> R call(AdminRequest<R> request, boolean isOptional) throws JMSException {
-        request.minVersion().require(transport.protocolVersion());
+        MinVersion version = request.minVersion();
         int length = measure(request);
         AdminRequest.Encoding encoding = request.encoding();
         IntFunction<OutgoingFrame> frame = number -> new OutgoingFrame(
@@ -195,9 +195,14 @@ public final class AdminRequestSender {
                 (buffer, offset, header) -> Protocol.HEADER_LENGTH + encoding.encode(number, buffer, offset, header));
         lock.lock();
         try {
-            RequestsAwaitingResponse.Request sent = isOptional
-                    ? requests.callIfReachable(frame, request.description())
-                    : requests.call(frame, request.description());
+            version.require(transport.protocolVersion());
+            RequestsAwaitingResponse.Request sent = requests.beginAwaited(frame);
+            sent.checkBeforeReplay(() -> version.refusalOfReplay(transport.protocolVersion(), sent.isInDoubt()));
+            if (isOptional) {
+                requests.awaitIfReachable(sent, request.description());
+            } else {
+                requests.await(sent, request.description());
+            }
             Object response = responses.remove(sent.number());
             if (!isOptional) {
                 sent.throwIfRejected();

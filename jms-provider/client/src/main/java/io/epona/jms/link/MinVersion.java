@@ -1,6 +1,7 @@
 package io.epona.jms.link;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import jakarta.jms.JMSException;
@@ -32,12 +33,25 @@ public record MinVersion(int version, String rejection) {
     /** @throws JMSException with the code of {@link ErrorCode#NOT_SUPPORTED} if the broker is too old */
     public void require(int brokerVersion) throws JMSException {
         if (!isMetBy(brokerVersion)) {
-            throw JmsExceptionFactory.of(
-                    ErrorCode.NOT_SUPPORTED,
-                    rejection == null
-                            ? "broker is too old for this operation: protocolVersion=" + brokerVersion + " wanted="
-                                    + version
-                            : rejection + ": protocolVersion=" + brokerVersion);
+            throw JmsExceptionFactory.of(ErrorCode.NOT_SUPPORTED, describe(brokerVersion));
         }
+    }
+
+    /**
+     * Why a pending request must not be sent after a reconnect, which may have led to an older node; null if it may.
+     *
+     * @param isInDoubt whether the former broker may have executed it
+     */
+    ErrorCodeAndText refusalOfReplay(int brokerVersion, boolean isInDoubt) {
+        String doubt = isInDoubt ? "request may have taken effect before a reconnect, and now the " : "";
+        return isMetBy(brokerVersion)
+                ? null
+                : new ErrorCodeAndText(ErrorCode.NOT_SUPPORTED, doubt + describe(brokerVersion));
+    }
+
+    private String describe(int brokerVersion) {
+        return rejection == null
+                ? "broker is too old for this operation: protocolVersion=" + brokerVersion + " wanted=" + version
+                : rejection + ": protocolVersion=" + brokerVersion;
     }
 }

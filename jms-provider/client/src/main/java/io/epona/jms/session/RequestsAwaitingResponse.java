@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /** The requests of a session that await a response; they are resent after a reconnect. Guarded by the session lock. */
 public final class RequestsAwaitingResponse {
@@ -36,6 +37,7 @@ public final class RequestsAwaitingResponse {
         private boolean isEarly;
         private boolean hasLeft;
         private ErrorCodeAndText rejection;
+        private Supplier<ErrorCodeAndText> replayCheck = () -> null;
 
         private Request(int number, OutgoingFrame frame, Runnable onResponse) {
             this.number = number;
@@ -45,6 +47,11 @@ public final class RequestsAwaitingResponse {
 
         public int number() {
             return number;
+        }
+
+        /** @param check says why the broker of a new link must not get the request; null if it may */
+        public void checkBeforeReplay(Supplier<ErrorCodeAndText> check) {
+            replayCheck = check;
         }
 
         public boolean isComplete() {
@@ -183,12 +190,10 @@ public final class RequestsAwaitingResponse {
         return request;
     }
 
-    /** Like {@link #call}, but gives the request up if this is a shard that is unreachable or silent. It is then not complete. */
-    public Request callIfReachable(IntFunction<OutgoingFrame> frame, String what) throws JMSException {
-        Request request = beginAwaited(frame);
+    /** Like {@link #await}, but leaves the request incomplete if this is a shard that is unreachable or silent. */
+    public void awaitIfReachable(Request request, String what) throws JMSException {
         try {
             link.await(request::isComplete, link.requestWait(LinkCall.SHARD_EXCHANGE, what));
-            return request;
         } finally {
             open.remove(request.number);
         }
@@ -224,7 +229,10 @@ public final class RequestsAwaitingResponse {
     /** Resends the pending requests on a new link, oldest first. */
     public void replay() {
         for (Request request : List.copyOf(open.values())) {
-            if (request.frame != null) {
+            ErrorCodeAndText refusal = request.replayCheck.get();
+            if (refusal != null) {
+                complete(request.number, refusal);
+            } else if (request.frame != null) {
                 request.write(writer, false);
             }
         }
