@@ -39,6 +39,8 @@ public final class TransactionParticipant {
     private final boolean acknowledgesAsync;
     private final ConsumerRollbackHandler rollbackHandler;
     private boolean isNextRecoveryUncounted;
+    /** The transaction that has inherited this part's lost work; null unless the shard was removed with some. */
+    private LocalTransactionState heir;
 
     TransactionParticipant(
             EponaUri uri,
@@ -96,14 +98,19 @@ public final class TransactionParticipant {
         return transaction.rollbackCause();
     }
 
-    /** Why the current work cannot commit once this shard is removed. Lock held. */
-    public ErrorCodeAndText removalCause() {
-        return isRollbackOnly() ? rollbackCause() : LOST_WORK;
+    /** Fails the work of the session's part on shard 0, because this shard is removed, and returns why. Lock held. */
+    public ErrorCodeAndText passLostWorkTo(TransactionParticipant first) {
+        ErrorCodeAndText cause = isRollbackOnly() ? rollbackCause() : LOST_WORK;
+        heir = first.transaction;
+        heir.inherit(transaction, cause);
+        return cause;
     }
 
-    /** See {@link LocalTransactionState#markRollbackOnly}. Lock held. */
-    public void markRollbackOnly(ErrorCodeAndText cause) {
-        transaction.markRollbackOnly(cause);
+    /** Called after an automatic or individual acknowledgement, whose loss must not fail later work. Lock held. */
+    public void onSettledAlone() {
+        if (heir != null && !hasWork()) {
+            heir.release(transaction);
+        }
     }
 
     /** See {@link LocalTransactionState#hasRejectedCommit}. Lock held. */
@@ -197,6 +204,7 @@ public final class TransactionParticipant {
             lock.scope().failIfUnchecked(e);
             throw e;
         } finally {
+            onSettledAlone();
             lock.unlock();
         }
     }

@@ -3,6 +3,7 @@ package io.epona.jms.receive;
 import io.epona.jms.session.ErrorCodeAndText;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
@@ -15,6 +16,8 @@ public final class TimedOutDeliveries {
     private Map<ClientConsumer, Set<Long>> ids;
 
     private ErrorCodeAndText cause;
+    /** The causes of the session's parts on removed shards. Null while there are none. */
+    private Map<TimedOutDeliveries, ErrorCodeAndText> inherited;
 
     void add(ClientConsumer consumer, DeliveryIdRanges ranges, ErrorCodeAndText newCause) {
         cause = newCause;
@@ -28,13 +31,24 @@ public final class TimedOutDeliveries {
     }
 
     /** Takes over the cause from the session's part on a shard that was removed. */
-    public void setCause(ErrorCodeAndText inherited) {
-        cause = inherited;
+    public void inherit(TimedOutDeliveries removed, ErrorCodeAndText itsCause) {
+        inherited = inherited == null ? new LinkedHashMap<>() : inherited;
+        inherited.put(removed, itsCause);
+    }
+
+    /** Drops the cause of a removed part, whose deliveries have all been settled one by one. */
+    public void release(TimedOutDeliveries removed) {
+        if (inherited != null && inherited.remove(removed) != null && inherited.isEmpty()) {
+            inherited = null;
+        }
     }
 
     /** Why the current work cannot be committed or acknowledged as a whole; null if nothing has timed out. */
     public ErrorCodeAndText cause() {
-        return cause;
+        if (cause != null || inherited == null) {
+            return cause;
+        }
+        return inherited.values().iterator().next();
     }
 
     /** Forgets a delivery that the application settles on its own. Returns the cause if it had timed out, and null otherwise. */
@@ -48,7 +62,8 @@ public final class TimedOutDeliveries {
             ids.remove(consumer);
         }
         if (ids.isEmpty()) {
-            clear();
+            ids = null;
+            cause = null;
         }
         return taken;
     }
@@ -57,5 +72,6 @@ public final class TimedOutDeliveries {
     public void clear() {
         ids = null;
         cause = null;
+        inherited = null;
     }
 }

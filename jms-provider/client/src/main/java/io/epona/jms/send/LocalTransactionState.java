@@ -69,8 +69,13 @@ public final class LocalTransactionState {
     }
 
     /** Fails the current work, local or XA, because it has lost its part on another shard. */
-    public void markRollbackOnly(ErrorCodeAndText cause) {
-        consumers.timedOut().setCause(cause);
+    public void inherit(LocalTransactionState removed, ErrorCodeAndText cause) {
+        consumers.timedOut().inherit(removed.consumers.timedOut(), cause);
+    }
+
+    /** Undoes {@link #inherit}. */
+    public void release(LocalTransactionState removed) {
+        consumers.timedOut().release(removed.consumers.timedOut());
     }
 
     /** Whether an outage has made the current transaction rollback-only. */

@@ -26,6 +26,7 @@ public record ShardConsumer(ClientSession session, ClientConsumer consumer) {
         } else {
             session.receiving().acknowledge(consumer, delivery);
         }
+        session.transactions().onSettledAlone();
     }
 
     /** See {@link TransactionParticipant#acknowledgeOnly}. Takes the lock, and blocks. */

@@ -6,10 +6,10 @@ import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.SessionSender;
 import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.link.TransactionParticipant;
 import io.epona.jms.receive.SessionReceiver;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.EncodedMessageSlice;
-import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
@@ -68,9 +68,8 @@ public final class ShardedSession {
                 transactions.onRemoved(session);
                 if (session.transactions().hasWork()) {
                     // Before the lock is released, or a commit could go on without the removed shard's part.
-                    ErrorCodeAndText cause = session.transactions().removalCause();
-                    shards.first().transactions().markRollbackOnly(cause);
-                    branches.onLostWork(cause);
+                    TransactionParticipant first = shards.first().transactions();
+                    branches.onLostWork(session.transactions().passLostWorkTo(first));
                 }
                 session.link().setRemoved(session.shard());
             }

@@ -1,5 +1,6 @@
 package io.epona.system.simulation;
 
+import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.SimulatedAdmins;
@@ -10,6 +11,7 @@ import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.SimulatedNetwork;
 import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.production.Login;
+import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.XAConnection;
 import java.util.ArrayList;
@@ -99,6 +101,13 @@ public final class SimulatedShards implements AutoCloseable {
     /** Returns an administrator who has logged in, once the brokers have users. Call it in a script. */
     public EponaAdmin adminAs(Login login) throws JMSException {
         return SimulatedAdmins.connect(scenario.uri(0, ""), Accounts.LOGINS.credentials(login), machine.newPlatform());
+    }
+
+    /** Call it in a script. */
+    public JMSContext createContext(int mode) {
+        return new EponaConnectionFactory(scenario.uri(0, ""))
+                .with(machine.runtime())
+                .createContext(mode);
     }
 
     public long nowNs() {
