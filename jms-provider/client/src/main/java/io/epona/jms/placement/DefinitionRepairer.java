@@ -92,6 +92,11 @@ final class DefinitionRepairer {
                     differences.put(key, repairIfDue(key, repairs, earlier.get(key)));
                 }
             }
+            MissingParts.find(shards, map).forEach((key, lacking) -> {
+                if (!differences.containsKey(key)) {
+                    differences.put(key, repairIfDue(key, partRepairs(key, lacking), earlier.get(key)));
+                }
+            });
             copies.keySet().retainAll(differences.keySet());
         } finally {
             definitions.clear();
@@ -269,6 +274,17 @@ final class DefinitionRepairer {
                 : deleted.stream()
                         .<Repair>map(shard -> () -> restore(key, wanted, shard))
                         .toList();
+    }
+
+    private List<Repair> partRepairs(DefinitionKey key, int lacking) {
+        Map<String, String> properties = definitions.values().stream()
+                .map(shard -> shard.properties(key))
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .orElse(Map.of());
+        return ShardSets.list(lacking).stream()
+                .<Repair>map(shard -> () -> restore(key, properties, shard))
+                .toList();
     }
 
     private List<Integer> shardsWhere(Predicate<ShardDefinitions> condition) {

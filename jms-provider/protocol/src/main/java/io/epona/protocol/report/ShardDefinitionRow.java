@@ -30,6 +30,9 @@ public record ShardDefinitionRow(
         long changedMs,
         long useStamp)
         implements Row {
+    /** Asks only for the shard's parts of the partitioned destinations that some role may use, but not create. */
+    public static final String RESTRICTED_PARTS = "restrictedParts";
+
     /** A destination with one of its properties; with an empty one if it has none. */
     public static ShardDefinitionRow ofDestination(DefinitionKey key, String property, String value) {
         return new ShardDefinitionRow(

@@ -137,7 +137,7 @@ public final class ReportComponents {
                 ReportType.SHARD,
                 new ShardReport(
                         destinations, state.numbers(), state.branches(), maps, shardConnections, access, clock));
-        handler.with(ReportType.SHARD_DEFINITIONS, new ShardDefinitionReport(destinations));
+        handler.with(ReportType.SHARD_DEFINITIONS, new ShardDefinitionReport(destinations, access));
         handler.with(
                 ReportType.SHARD_BACKLOG,
                 new ShardBacklogReport(

@@ -1,19 +1,24 @@
 package io.epona.broker.admin.report;
 
+import io.epona.broker.destination.DestinationCreators;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.policy.DefinitionChangeLog;
+import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.storage.effect.DestinationOrigin;
+import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
 import java.util.Map;
 
 /**
@@ -28,20 +33,30 @@ public final class ShardDefinitionReport implements Report<ShardDefinitionRow> {
     private static final long TOMBSTONES = 1L << Integer.SIZE;
 
     private final DestinationRegistry destinations;
+    private final AccessControl access;
 
-    public ShardDefinitionReport(DestinationRegistry destinations) {
+    public ShardDefinitionReport(DestinationRegistry destinations, AccessControl access) {
+        this.access = access;
         this.destinations = destinations;
     }
 
     @Override
     public void fill(ReportPageBuilder<ShardDefinitionRow> page, String about, long after) {
+        boolean isOfParts = about.equals(ShardDefinitionRow.RESTRICTED_PARTS);
         long cursor = Math.max(0, after);
         for (int looked = 0; cursor < destinations.lastNumber(); looked++) {
             if (looked == SCAN_LIMIT || page.isFull()) {
                 page.continueAfter(cursor);
                 return;
             }
-            addDefinition(page, (int) ++cursor);
+            if (isOfParts) {
+                addRestrictedPart(page, (int) ++cursor);
+            } else {
+                addDefinition(page, (int) ++cursor);
+            }
+        }
+        if (isOfParts) {
+            return;
         }
         long timeUs = Math.max(0, cursor - TOMBSTONES);
         for (DefinitionChangeLog.Entry entry : destinations.shards().changes().after(timeUs)) {
@@ -75,6 +90,31 @@ public final class ShardDefinitionReport implements Report<ShardDefinitionRow> {
             if (properties.isEmpty() && destinations.origin(number) == DestinationOrigin.DECLARED) {
                 page.add(ShardDefinitionRow.ofDestination(key, "", ""));
             }
+        }
+    }
+
+    private void addRestrictedPart(ReportPageBuilder<ShardDefinitionRow> page, int number) {
+        MessageQueue queue = destinations.queueByNumber(number);
+        Topic topic = destinations.topicByNumber(number);
+        boolean isQueue = queue != null && !queue.fullName().isTopic();
+        ShardMembership shards = destinations.shards();
+        if (shards.map() == null || !isQueue && (topic == null || topic.isPattern())) {
+            return;
+        }
+        String name = isQueue ? queue.name() : topic.name();
+        ShardRule rule = shards.map().ruleFor(name, isQueue);
+        PermissionScope scope = isQueue ? PermissionScope.queue(name) : PermissionScope.topic(name);
+        // Except on the home shard, a consumer gets a part without the permission. An unused one must not spread.
+        boolean isEstablished = rule.home() == shards.shard()
+                || isQueue && queue.messageCount() > 0
+                || destinations.sendDestinations().hasJournaled(name, isQueue)
+                || destinations.origin(number) == DestinationOrigin.DECLARED
+                || !destinations.creators().of(number).equals(DestinationCreators.NONE);
+        if (rule.isPartitioned()
+                && rule.hasSlotsOn(shards.shard())
+                && isEstablished
+                && !access.users().mayAllUsersCreate(scope)) {
+            page.add(ShardDefinitionRow.ofDestination(DefinitionKey.ofDestination(name, isQueue), "", ""));
         }
     }
 

@@ -19,6 +19,7 @@ import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.Extended;
+import io.epona.testing.Full;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.Connection;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +60,10 @@ class PartitionedAccessSimulationTest {
 
     private void start(boolean hasSupervisors, String quotas) throws IOException {
         shards = new SimulatedShards(hasSupervisors);
+        restrict(quotas);
+    }
+
+    private void restrict(String quotas) throws IOException {
         PermissionRules rules = PermissionRules.read(Files.writeString(directory.resolve("rights"), RULES));
         Users users = Users.of(UsersFile.read(ProductionConditions.usersFile()), true, rules)
                 .withQuotas(QuotaRules.read(Files.writeString(directory.resolve("quotas"), quotas)));
@@ -126,6 +132,36 @@ class PartitionedAccessSimulationTest {
             for (int group = 0; group < GROUPS; group++) {
                 send(restricted, "shop.closed", group);
             }
+        });
+    }
+
+    @Full
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, false", "2, false", "0, true"})
+    void shouldAddThePartsThatAreMissingWhenThePermissionIsRevoked(int usedGroup, boolean areDeleted)
+            throws IOException {
+        shards = new SimulatedShards(true);
+        shards.run(admin -> {
+            partition(admin);
+            if (areDeleted) {
+                admin.setQueueProperties("shop.closed", true, Map.of("autoDeleteAfterMs", "1000"));
+            }
+            send(shards.connect().createSession(), "shop.closed", usedGroup);
+            Coroutine.delay(VirtualScheduler.ms(5_000));
+        });
+
+        restrict("role:consumer destinations=0");
+
+        shards.run(admin -> {
+            Session restricted = sessionOf(Login.CONSUMER);
+            Coroutine.delay(VirtualScheduler.ms(90_000));
+            for (int group = 0; group < GROUPS; group++) {
+                send(restricted, "shop.closed", group);
+            }
+            admin.deleteQueue("shop.closed", true);
+            assertThrows(JMSException.class, () -> restricted.createConsumer(new EponaQueue("shop.closed")));
+            Coroutine.delay(VirtualScheduler.ms(90_000));
+            assertRejectedOnEachShard(ErrorCode.NOT_AUTHORIZED, restricted, "shop.closed");
         });
     }
 
