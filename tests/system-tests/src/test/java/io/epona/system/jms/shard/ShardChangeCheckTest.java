@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.settings.Budgets;
 import io.epona.jms.admin.DurableSubscriptionInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
@@ -27,10 +29,18 @@ import org.junit.jupiter.api.Test;
 class ShardChangeCheckTest extends ShardedJmsTest {
     private static final String JOBS = "queue://jobs";
     private static final List<Integer> BOTH = List.of(0, 1);
+    private static final int SMALL_HEAP = 1024 * 1024;
+
+    private boolean isHeapSmall;
 
     @Override
     boolean hasAmqp(int shard) {
         return shard < 2;
+    }
+
+    @Override
+    BrokerBuilder configure(BrokerBuilder builder) {
+        return isHeapSmall ? builder.budgets(Budgets.ofProcess().withHeap(SMALL_HEAP)) : builder;
     }
 
     private static void assertOnly(String regex, List<String> lines) {
@@ -90,6 +100,26 @@ class ShardChangeCheckTest extends ShardedJmsTest {
                 shards.checkDrain(1).warnings());
         receive(session.createConsumer(session.createQueue("limited")), 1);
         await(() -> shards.checkDrain(1).warnings().isEmpty(), "backlog fits");
+    }
+
+    @Test
+    void shouldWarnOfATargetWhoseHeapIsFull() throws Exception {
+        stop(1);
+        isHeapSmall = true;
+        restart(1);
+        Shards shards = admin.shards();
+        assertEquals(List.of(), shards.checkMove(JOBS, BOTH, false).warnings());
+        place("queue://filler.#", 1);
+        Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+
+        for (int i = 0; i < 1_000; i++) {
+            send(session, session.createQueue("filler." + i), null, "m");
+        }
+        assertFails(ErrorCode.TRANSACTION_ROLLED_BACK, "heap", session::commit);
+
+        assertOnly(
+                "target has little or no room in its heap.*shard=1 usedBytes=.*",
+                shards.checkMove(JOBS, BOTH, false).warnings());
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.ShardStatus;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.SupervisedShard;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.Connection;
@@ -129,6 +130,10 @@ abstract class ShardedJmsTest {
     void restart(int shard) throws Exception {
         start(shard, "shard" + shard);
         await(() -> admin.shards().isReachable(shard), "administrator has reached the shard");
+    }
+
+    SupervisedShard supervised(int shard) {
+        return brokers[shard].supervisedShard();
     }
 
     int port(int shard) {
