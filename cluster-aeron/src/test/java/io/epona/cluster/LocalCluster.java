@@ -126,12 +126,16 @@ final class LocalCluster implements AutoCloseable {
                 preferredLeaders);
     }
 
+    private static Map<String, Integer> settingHashes(int usersHash) {
+        return Map.of("users", usersHash, ClusterView.Fitness.meaningPrefix("users") + usersHash, 0);
+    }
+
     void start(int... numbers) {
         for (int node : numbers) {
 
             agreements[node] = new AeronAgreement(
                     settings(node),
-                    () -> Map.of("users", usersHashes.get(node)),
+                    () -> settingHashes(usersHashes.get(node)),
                     () -> SystemEpochClock.INSTANCE.time() + clocksAheadMs.get(node));
             nodes[node] = BrokerNode.start(broker(node), agreements[node], serving -> {});
         }

@@ -5,7 +5,9 @@ import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,14 +56,30 @@ public final class FitnessRule {
         if (sharesHost) {
             errors.keySet().removeAll(ports(leader).keySet());
         }
-        List<String> access = leader.differencesFrom(member).stream()
-                .filter(ACCESS.asMatchPredicate())
-                .toList();
-        boolean hasOtherFiles = access.stream()
-                .filter(leader.settings()::containsKey)
-                .filter(member.settings()::containsKey)
-                .anyMatch(FILES::contains);
-        return new ClusterView.Fitness(String.join(", ", errors.values()), String.join(",", access), hasOtherFiles);
+        List<String> access = new ArrayList<>();
+        List<String> inexact = new ArrayList<>();
+        boolean hasOtherFiles = false;
+        for (String key : leader.differencesFrom(member)) {
+            boolean isFileOfBoth = FILES.contains(key)
+                    && leader.settings().containsKey(key)
+                    && member.settings().containsKey(key);
+            if (isFileOfBoth && !hasOtherMeaning(key, leader, member)) {
+                inexact.add(key);
+            } else if (ACCESS.matcher(key).matches()) {
+                access.add(key);
+                hasOtherFiles |= isFileOfBoth;
+            }
+        }
+        return new ClusterView.Fitness(
+                String.join(", ", errors.values()), String.join(",", access), hasOtherFiles, String.join(",", inexact));
+    }
+
+    /** Equal passwords may have other salts, so a file's text proves nothing. An older node advertises no more. */
+    private static boolean hasOtherMeaning(String file, ClusterNodeHealth leader, ClusterNodeHealth member) {
+        Set<String> meanings = new HashSet<>(leader.settings().keySet());
+        meanings.addAll(member.settings().keySet());
+        meanings.removeIf(key -> !key.startsWith(ClusterView.Fitness.meaningPrefix(file)));
+        return meanings.size() > 1;
     }
 
     private static Map<String, String> ports(ClusterNodeHealth health) {

@@ -17,9 +17,24 @@ class FitnessRuleTest {
         return FitnessRule.compare(health(leader, ""), health(follower, ""), false);
     }
 
+    private static Map<String, Integer> file(String key, int textHash, int meaningHash) {
+        return Map.of(key, textHash, Fitness.meaningPrefix(key) + meaningHash, 0);
+    }
+
+    @Test
+    void shouldOnlyWarnOfFilesThatMayDifferJustInTheirSalts() {
+        Fitness inexact = new Fitness("", "", false, "users");
+        Map<String, Integer> olderNode = Map.of("users", 2);
+
+        assertEquals(inexact, compare(file("users", 1, 7), file("users", 2, 7)));
+        assertEquals(inexact, compare(file("users", 1, 7), olderNode));
+        assertEquals(Fitness.FIT, compare(file("users", 2, 7), olderNode));
+        assertEquals(new Fitness("", "users", true), compare(file("users", 1, 7), file("users", 2, 8)));
+    }
+
     @Test
     void shouldGuardOnlyDifferencesThatNeedNoRestart() {
-        assertEquals(new Fitness("", "rights", true), compare(Map.of("rights", 1), Map.of("rights", 2)));
+        assertEquals(new Fitness("", "rights", true), compare(file("rights", 1, 1), file("rights", 2, 2)));
         assertEquals(new Fitness("", "users", false), compare(Map.of(), Map.of("users", 2)));
         assertEquals(new Fitness("", "users", false), compare(Map.of("users", 2), Map.of()));
         assertEquals(new Fitness("", "anonymous", false), compare(Map.of("anonymous", 1), Map.of("anonymous", 2)));

@@ -122,11 +122,25 @@ public record ClusterView(
      *
      * @param listenError why it cannot bind a client port, or an empty string
      * @param otherAccess the keys of the access settings in which it differs from the leader, separated by commas
-     * @param hasOtherFiles whether both have a users or permissions file whose content differs, which needs no restart to correct
+     * @param hasOtherFiles whether their files have other users, roles or rules, which needs no restart to correct
+     * @param inexactCopies the keys of the files that differ, but perhaps only in salts or layout, separated by commas
      */
-    public record Fitness(String listenError, String otherAccess, boolean hasOtherFiles) {
+    public record Fitness(String listenError, String otherAccess, boolean hasOtherFiles, String inexactCopies) {
         /** Of a member without a known problem. */
         public static final Fitness FIT = new Fitness("", "", false);
+
+        /** Of a member without inexact copies. */
+        public Fitness(String listenError, String otherAccess, boolean hasOtherFiles) {
+            this(listenError, otherAccess, hasOtherFiles, "");
+        }
+
+        /**
+         * Starts the key by which a node advertises the hash of a file's user names and roles, or permission rules.
+         * That hash is the rest of the key, whose value is 0, so that older nodes see no difference in their settings.
+         */
+        public static String meaningPrefix(String fileKey) {
+            return "meaning " + fileKey + " ";
+        }
     }
 
     /** {@link Fitness#FIT} if it is not known. */

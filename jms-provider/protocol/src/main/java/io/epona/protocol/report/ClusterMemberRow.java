@@ -32,5 +32,6 @@ public record ClusterMemberRow(
         long resyncTotalBytes,
         String listenError,
         String otherAccess,
-        @Column("otherFiles") boolean hasOtherFiles)
+        @Column("otherFiles") boolean hasOtherFiles,
+        String inexactCopies)
         implements Row {}

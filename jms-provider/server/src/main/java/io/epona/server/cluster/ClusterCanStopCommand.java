@@ -53,6 +53,7 @@ final class ClusterCanStopCommand implements Callable<Integer> {
         try (LeaderConnection leader = choice.open(options, site, List.of())) {
             view = FreshClusterView.without(node, leader, choice, FILE_REPORT_DELAY_MS);
         }
+        ClusterHealthFindings.printWarnings(view, options.err());
         boolean canStop = view.canRestart(node);
         long remaining = view.remainingWithout(node);
         try (PrintWriter out = options.output()) {

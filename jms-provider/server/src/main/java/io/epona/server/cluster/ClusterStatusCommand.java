@@ -3,6 +3,7 @@ package io.epona.server.cluster;
 import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.ClusterStatus;
 import io.epona.protocol.report.MembershipRow;
+import io.epona.server.monitor.ClusterHealthFindings;
 import io.epona.server.monitor.ClusterStatusRow;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLoginOptions;
@@ -88,6 +89,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
             change.map(MemberChangeSession::describe).ifPresent(out::println);
         }
         out.flush();
+        ClusterHealthFindings.printWarnings(view, options.err());
         return view.hasQuorum() ? CliExitCode.OK : CliExitCode.FAILED;
     }
 

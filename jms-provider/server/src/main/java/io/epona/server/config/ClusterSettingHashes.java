@@ -1,5 +1,10 @@
 package io.epona.server.config;
 
+import io.epona.broker.replica.ClusterView;
+import io.epona.broker.users.PermissionRules;
+import io.epona.broker.users.User;
+import io.epona.broker.users.Users;
+import io.epona.broker.users.UsersFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -108,7 +113,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
     private final Map<String, Integer> fixed = new LinkedHashMap<>();
     private final Map<ConfigKey, Content> contents = new HashMap<>();
 
-    private record Content(FileTime changed, long size, int hash) {}
+    private record Content(FileTime changed, long size, int hash, int meaningHash) {}
 
     ClusterSettingHashes(ServerConfiguration configuration) {
         this.configuration = configuration;
@@ -153,6 +158,10 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             if (configuration.has(key)) {
                 all.put(key.key(), hash(key));
             }
+            if (key != ConfigKey.QUOTAS && contents.containsKey(key)) {
+                int meaningHash = contents.get(key).meaningHash();
+                all.put(ClusterView.Fitness.meaningPrefix(key.key()) + meaningHash, 0);
+            }
         }
         return all;
     }
@@ -165,7 +174,8 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             if (known == null || !known.changed().equals(changed) || known.size() != Files.size(file)) {
                 // Files.readString rejects UTF-16. The text is not normalized, because older nodes hash it as it is.
                 byte[] bytes = Files.readAllBytes(file);
-                known = new Content(changed, bytes.length, new String(bytes, StandardCharsets.UTF_8).hashCode());
+                int textHash = new String(bytes, StandardCharsets.UTF_8).hashCode();
+                known = new Content(changed, bytes.length, textHash, meaningHash(key, file));
                 contents.put(key, known);
             }
         } catch (IOException e) {
@@ -173,5 +183,17 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             return known == null ? 0 : known.hash();
         }
         return known.hash();
+    }
+
+    /** Covers the users' names and roles, or the permission rules. */
+    private static int meaningHash(ConfigKey key, Path file) throws IOException {
+        try {
+            List<User> users = key == ConfigKey.USERS ? UsersFile.read(file) : List.of();
+            PermissionRules rules = key == ConfigKey.RIGHTS ? PermissionRules.read(file) : null;
+            return Users.of(users, false, rules).accessHash();
+        } catch (IllegalArgumentException e) {
+            // The broker reports an invalid file separately.
+            return 0;
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.epona.server.monitor;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Member;
+import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -44,6 +45,24 @@ public final class ClusterHealthFindings {
                 .filter(member -> member.role() != ClusterView.Role.UNREACHABLE && view.isClockWrong(member))
                 .forEach(member -> findings.add(wrongClock(member, view.clockOffsetMs(member))));
         return findings;
+    }
+
+    /** Returns the possible problems, which affect no exit code. */
+    static List<HealthFinding> warningsIn(ClusterView view) {
+        return view.members().stream()
+                .filter(member -> !view.fitnessOf(member).inexactCopies().isEmpty())
+                .map(member -> unfit(
+                        member,
+                        "has no exact copy of the leader's files, so its passwords or permissions may differ",
+                        "settings=" + view.fitnessOf(member).inexactCopies(),
+                        "copy the same files to all nodes"))
+                .toList();
+    }
+
+    /** Prints the warnings on a command's standard error. */
+    public static void printWarnings(ClusterView view, PrintWriter err) {
+        warningsIn(view).forEach(warning -> err.println(warning.line()));
+        err.flush();
     }
 
     private static List<HealthFinding> ofFitness(Member member, ClusterView.Fitness fitness) {

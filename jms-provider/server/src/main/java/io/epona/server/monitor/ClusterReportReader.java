@@ -43,7 +43,7 @@ public final class ClusterReportReader {
     }
 
     private static ClusterView.Fitness fitness(ClusterMemberRow row) {
-        return new ClusterView.Fitness(row.listenError(), row.otherAccess(), row.hasOtherFiles());
+        return new ClusterView.Fitness(row.listenError(), row.otherAccess(), row.hasOtherFiles(), row.inexactCopies());
     }
 
     private static ClusterView.Member member(ClusterMemberRow row) {

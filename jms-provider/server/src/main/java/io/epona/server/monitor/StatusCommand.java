@@ -79,6 +79,7 @@ public final class StatusCommand implements Callable<Integer> {
                 table = new CliTextTable("BROKER", options.broker().url());
                 columns.forEach((name, value) -> table.add(name, displayValue(name, value)));
                 addSites(table, List.of(status));
+                status.cluster().ifPresent(view -> ClusterHealthFindings.printWarnings(view, options.err()));
             } else {
                 DeploymentStatus status = DeploymentStatus.of(admin);
                 columns = BrokerStatusSnapshot.status(admin);
@@ -86,6 +87,7 @@ public final class StatusCommand implements Callable<Integer> {
                 findings = status.findings();
                 table = table(status, columns.keySet());
                 shards = status.shardRows();
+                status.snapshots().forEach(this::printWarnings);
             }
         }
         PrintWriter out = spec.commandLine().getOut();
@@ -97,6 +99,12 @@ public final class StatusCommand implements Callable<Integer> {
         }
         out.flush();
         return findings.isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
+    }
+
+    private void printWarnings(int shard, BrokerStatusSnapshot status) {
+        status.cluster().stream()
+                .flatMap(view -> ClusterHealthFindings.warningsIn(view).stream())
+                .forEach(warning -> options.err().println(warning.onShard(shard).line()));
     }
 
     /** Builds a table with a column for each reachable shard. */

@@ -1,8 +1,12 @@
 package io.epona.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.users.User;
+import io.epona.broker.users.UsersFile;
+import io.epona.protocol.scram.ScramVerifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -48,6 +52,23 @@ class ClusterSettingHashesTest {
 
         assertTrue(
                 new ClusterSettingHashes(ServerConfiguration.read(file)).get().containsKey("journal.scrubRate"));
+    }
+
+    private static Map<String, Integer> hashesWith(Path file, String user, String role) throws Exception {
+        ScramVerifier verifier = ScramVerifier.of("secret".toCharArray(), ScramVerifier.MIN_ITERATIONS);
+        UsersFile.add(file, new User(user, verifier, Set.of(role)));
+        return new ClusterSettingHashes(ServerConfiguration.defaults().override(ConfigKey.USERS, file)).get();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"alice,app,true", "bob,app,false", "alice,admin,false"})
+    void shouldAdvertiseTheUsersApartFromTheirSalts(String user, String role, boolean isSame, @TempDir Path directory)
+            throws Exception {
+        Map<String, Integer> own = hashesWith(directory.resolve("own"), "alice", "app");
+        Map<String, Integer> other = hashesWith(directory.resolve("other"), user, role);
+
+        assertNotEquals(own.get("users"), other.get("users"));
+        assertEquals(isSame, own.keySet().equals(other.keySet()));
     }
 
     @ParameterizedTest

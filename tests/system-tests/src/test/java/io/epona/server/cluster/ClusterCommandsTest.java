@@ -192,6 +192,20 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void shouldOnlyWarnOfUsersFilesThatMayDifferJustInTheirSalts() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            nodes.cluster().reportFitness(1, new ClusterView.Fitness("", "", false, "users"));
+
+            for (String command : List.of("status", "cluster status", "cluster can-stop 0")) {
+                CliRun run = CliRun.run("", (command + " --url " + nodes.uri()).split(" "));
+                assertRun(run, 0);
+                assertTrue(run.err().get(0).startsWith("! node 1 has no exact copy"), run.toString());
+            }
+            assertRun(cluster(nodes.uri(), "step-down"), 0);
+        }
+    }
+
+    @Test
     void shouldReportAPortOfTheLeaderThatAFollowerCannotReach() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             nodes.cluster().reportBlocked(2, 0);

@@ -66,6 +66,7 @@ public final class ClusterReport implements Report<ClusterMemberRow> {
                 counters.resyncTotalBytes(),
                 fitness.listenError(),
                 fitness.otherAccess(),
-                fitness.hasOtherFiles());
+                fitness.hasOtherFiles(),
+                fitness.inexactCopies());
     }
 }
