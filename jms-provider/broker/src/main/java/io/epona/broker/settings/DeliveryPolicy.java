@@ -6,7 +6,9 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
 
 /**
- * The policy for redelivery, dead-lettering and expiry.
+ * The policy for redelivery, dead-lettering and expiry. Start from {@link #DEFAULT}, as in
+ * {@code DeliveryPolicy.DEFAULT.withMaxDeliveries(5).withRedeliveryDelayMs(1_000)}. A value that is out of its range
+ * causes an {@link IllegalArgumentException}.
  *
  * @param maxDeliveries how often a message is delivered before it is dead-lettered; 0 for no limit
  * @param redeliveryDelayMs the delay before the first redelivery
@@ -47,6 +49,90 @@ public record DeliveryPolicy(
         check("redeliveryBackoff", redeliveryBackoff, 1, MAX_BACKOFF);
         check("maxRedeliveryDelayMs", maxRedeliveryDelayMs, 0, MAX_DELAY_MS);
         check("redeliveryJitter", redeliveryJitter, 0, 1);
+    }
+
+    /** Returns a copy that dead-letters a message after this many deliveries; 0 for no limit. */
+    public DeliveryPolicy withMaxDeliveries(int deliveries) {
+        return new DeliveryPolicy(
+                deliveries,
+                redeliveryDelayMs,
+                redeliveryBackoff,
+                maxRedeliveryDelayMs,
+                redeliveryJitter,
+                deadLetterQueue,
+                expiryQueue);
+    }
+
+    /** Returns a copy with this delay before the first redelivery. */
+    public DeliveryPolicy withRedeliveryDelayMs(long delayMs) {
+        return new DeliveryPolicy(
+                maxDeliveries,
+                delayMs,
+                redeliveryBackoff,
+                maxRedeliveryDelayMs,
+                redeliveryJitter,
+                deadLetterQueue,
+                expiryQueue);
+    }
+
+    /** Returns a copy whose delay grows by this factor with each redelivery, at least 1. */
+    public DeliveryPolicy withRedeliveryBackoff(double factor) {
+        return new DeliveryPolicy(
+                maxDeliveries,
+                redeliveryDelayMs,
+                factor,
+                maxRedeliveryDelayMs,
+                redeliveryJitter,
+                deadLetterQueue,
+                expiryQueue);
+    }
+
+    /** Returns a copy with this longest delay, before jitter. */
+    public DeliveryPolicy withMaxRedeliveryDelayMs(long delayMs) {
+        return new DeliveryPolicy(
+                maxDeliveries,
+                redeliveryDelayMs,
+                redeliveryBackoff,
+                delayMs,
+                redeliveryJitter,
+                deadLetterQueue,
+                expiryQueue);
+    }
+
+    /** Returns a copy that randomly lengthens or shortens each delay by up to this fraction, 0 to 1. */
+    public DeliveryPolicy withRedeliveryJitter(double fraction) {
+        return new DeliveryPolicy(
+                maxDeliveries,
+                redeliveryDelayMs,
+                redeliveryBackoff,
+                maxRedeliveryDelayMs,
+                fraction,
+                deadLetterQueue,
+                expiryQueue);
+    }
+
+    /** Returns a copy with this dead-letter queue; {@code *} is the destination's name, and empty discards. */
+    public DeliveryPolicy withDeadLetterQueue(String queue) {
+        return new DeliveryPolicy(
+                maxDeliveries,
+                redeliveryDelayMs,
+                redeliveryBackoff,
+                maxRedeliveryDelayMs,
+                redeliveryJitter,
+                queue,
+                expiryQueue);
+    }
+
+    /** Returns a copy with this expiry queue; {@code *} is the destination's name, and empty discards. */
+    public DeliveryPolicy withExpiryQueue(String queue) {
+        return new DeliveryPolicy(
+                maxDeliveries,
+                redeliveryDelayMs,
+                redeliveryBackoff,
+                maxRedeliveryDelayMs,
+                redeliveryJitter,
+                deadLetterQueue,
+                queue);
     }
 
     /** The dead-letter queue of a destination, or an empty string. */
