@@ -9,15 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.protocol.EponaUri.Host;
 import io.epona.protocol.tls.ClientTls;
 import io.epona.protocol.tls.TlsFiles;
+import io.epona.testing.GeneratedManual;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
 
 class EponaUriTest {
     @Test
@@ -157,26 +159,22 @@ class EponaUriTest {
         assertThrows(IllegalArgumentException.class, () -> EponaUri.parse(longest + "x"));
     }
 
-    @ParameterizedTest
-    @EnumSource(UriText.class)
-    void shouldBeInTheManual(UriText option) throws IOException {
-        String row = String.format("| `%s` | none | text | %s |", option.key(), option.meaning());
+    @Test
+    void shouldHaveEveryOptionInTheManual() throws IOException {
+        Path manual = Path.of("../../docs/reference/connection-uri.md");
+        List<String> rows = new ArrayList<>();
+        for (UriText option : UriText.values()) {
+            rows.add(String.format("| `%s` | none | text | %s |", option.key(), option.meaning()));
+        }
+        for (UriOption option : UriOption.values()) {
+            rows.add(String.format(
+                    "| `%s` | %d | %s | %s |", option.key(), option.defaultValue(), option.range(), option.meaning()));
+        }
+        Collections.sort(rows);
+        GeneratedManual.updateRows(manual, line -> line.matches("\\| `\\w+` \\| (none|-?\\d+) \\|.*\\|.*\\|"), rows);
 
-        assertTrue(
-                Files.readString(Path.of("../../docs/reference/connection-uri.md"))
-                        .contains(row),
-                row);
-    }
+        rows.removeAll(Files.readAllLines(manual));
 
-    @ParameterizedTest
-    @EnumSource(UriOption.class)
-    void shouldBeInTheManual(UriOption option) throws IOException {
-        String row = String.format(
-                "| `%s` | %d | %s | %s |", option.key(), option.defaultValue(), option.range(), option.meaning());
-
-        assertTrue(
-                Files.readString(Path.of("../../docs/reference/connection-uri.md"))
-                        .contains(row),
-                row);
+        assertEquals(List.of(), rows, GeneratedManual.HINT);
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.harness.CommandResult;
 import io.epona.testing.Extended;
+import io.epona.testing.GeneratedManual;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import java.io.File;
 import java.io.IOException;
@@ -17,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The files that describe the metrics match the code. */
@@ -44,6 +47,18 @@ class MonitoringFilesTest {
                         .filter(row -> !processRows().contains(row))
                         .map(row -> row.split("`")[1])
                         .toList());
+    }
+
+    /** A new metric follows the one before it in its record. The two histograms are described in the manual itself. */
+    @BeforeAll
+    static void updateManual() throws IOException {
+        Predicate<String> isOfCluster = row -> row.startsWith("| `epona_cluster_");
+        Predicate<String> isGenerated =
+                line -> line.matches("\\| `(epona|jvm|process)_.*") && !HISTOGRAMS.contains(line.split("`")[1]);
+        Map<Boolean, List<String>> rows = Stream.concat(metrics().map(PrometheusMetric::row), processRows().stream())
+                .collect(Collectors.partitioningBy(isOfCluster));
+        GeneratedManual.updateRows(MANUAL, isGenerated.and(isOfCluster.negate()), rows.get(false));
+        GeneratedManual.updateRows(CLUSTER_MANUAL, isOfCluster, rows.get(true));
     }
 
     private static Stream<PrometheusMetric> metrics() {
