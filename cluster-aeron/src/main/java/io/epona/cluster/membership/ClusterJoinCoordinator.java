@@ -33,9 +33,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Decides when a node may start Aeron: at once if its own files are sound, or after a {@link Resync} if they are lost
@@ -49,6 +51,8 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(3);
 
+    /** An operator may take this long to start all nodes of a new cluster before the first one warns. */
+    private static final long FIRST_START_NS = TimeUnit.MINUTES.toNanos(5);
     /** An empty node asks silent members for their membership in every so many rounds. */
     private static final int MEMBERSHIP_ROUNDS = 20;
 
@@ -419,11 +423,13 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     private void bootstrapTogether(List<NodeStatusReport> others) throws IOException {
         Optional<NodeStatusReport> origin = Seeding.origin(others);
         if (others.size() < settings.members().size() - 1) {
-            awaitNewCluster(
+            report(
                     journalId == ResyncJournalFile.NO_JOURNAL
                             ? "node waits, since it has no data: it may begin with all others, or while a majority of them serves"
                             : "node waits for all others, to start a new cluster with its messages",
-                    others);
+                    others,
+                    lifecycle.nowNs() - startNs < FIRST_START_NS ? Level.INFO : Level.WARN);
+            pollAgain(NEW_CLUSTER_PAUSE_NS);
         } else if (origin.isPresent() && journalId == ResyncJournalFile.NO_JOURNAL) {
             copyOrigin(origin.get(), others);
         } else if (origin.isPresent() && origin.get().state().journalId() != journalId) {
@@ -489,18 +495,19 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     }
 
     private void await(String reason, List<NodeStatusReport> others) {
-        report(reason, others);
+        report(reason, others, Level.WARN);
         pollAgain(PAUSE_NS);
     }
 
     private void awaitNewCluster(String reason, List<NodeStatusReport> others) {
-        report(reason, others);
+        report(reason, others, Level.WARN);
         pollAgain(NEW_CLUSTER_PAUSE_NS);
     }
 
-    private void report(String what, List<NodeStatusReport> others) {
-        if (lifecycle.nowNs() - startNs >= QUIET_NS && waiting.isDue(what + peers.missing())) {
-            LOGGER.warn("{}: answering={} missing={}", what, others.size(), peers.missing());
+    private void report(String what, List<NodeStatusReport> others, Level level) {
+        if (lifecycle.nowNs() - startNs >= QUIET_NS && waiting.isDue(level + what + peers.missing())) {
+            Consumer<String> log = level == Level.WARN ? LOGGER::warn : LOGGER::info;
+            log.accept(what + ": answering=" + others.size() + " missing=" + peers.missing());
         }
     }
 

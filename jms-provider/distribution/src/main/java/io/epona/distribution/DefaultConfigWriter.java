@@ -11,7 +11,8 @@ final class DefaultConfigWriter {
     private static final int WIDTH = 100;
 
     private static final String HEAD = """
-            # Broker configuration, for epona run --config FILE. Commented-out settings show their defaults.
+            # Broker configuration. It applies ONLY if it is named: epona run --config FILE, or EPONA_CONFIG.
+            # Commented-out settings show their defaults. For a secured set-up, see epona init.
             # An unknown key or an invalid value fails startup.
             # See docs/reference/configuration.md.
             """;

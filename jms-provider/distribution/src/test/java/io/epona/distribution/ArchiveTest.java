@@ -1,6 +1,7 @@
 package io.epona.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -363,5 +364,27 @@ class ArchiveTest {
                         .toList();
 
         assertEquals(List.of("0/0 2026-11-21 00:00"), heads);
+    }
+
+    @Test
+    void shouldWarnOfItsEditedSettingsUnlessTheyAreNamed() throws Exception {
+        Path settings = home.resolve("conf/epona.properties");
+        String shipped = Files.readString(settings);
+        assertEquals(List.of(), configurationWarnings(Map.of()));
+        try {
+            Files.writeString(settings, shipped + "name=edited\n");
+
+            assertLinesMatch(List.of(".* IGNORED.*/conf/epona.properties"), configurationWarnings(Map.of()));
+            assertEquals(List.of(), configurationWarnings(Map.of("EPONA_CONFIG", settings.toString())));
+        } finally {
+            Files.writeString(settings, shipped);
+        }
+    }
+
+    private List<String> configurationWarnings(Map<String, String> variables) throws Exception {
+        try (ShellCommand command = ShellCommand.start(scratch, variables, epona, "run", "--print-config")) {
+            assertEquals(0, command.exitCode());
+            return command.err().stream().filter(line -> line.contains("epona.properties")).toList();
+        }
     }
 }

@@ -73,7 +73,7 @@ class InstallationSystemTest {
     })
     void shouldServeFromInstallationThroughRestoreAndUpgradeToPurge() throws Exception {
         machine.run(manual.block("Debian package", 1));
-        assertTrue(machine.log().matches("(?s).*level=warn [^\n]*" + NEW_JOURNAL + ".*"), machine::log);
+        assertTrue(machine.log().matches("(?s).*level=info [^\n]*" + NEW_JOURNAL + ".*"), machine::log);
         machine.run(manual.block("Backup and restore", 1));
         machine.run(manual.block("Taking backups", 1));
         machine.run("sudo sh -c 'cmp /backups/epona/backup.manifest /backups/epona-*/backup.manifest'");

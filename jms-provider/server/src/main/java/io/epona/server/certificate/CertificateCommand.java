@@ -5,6 +5,6 @@ import picocli.CommandLine.Command;
 /** {@code epona certificate}: generates test certificates for TLS. */
 @Command(
         name = "certificate",
-        description = "Generate test certificates for TLS.",
+        description = "Issue TLS certificates from a private CA.",
         subcommands = CertificateCreateCommand.class)
 public final class CertificateCommand {}

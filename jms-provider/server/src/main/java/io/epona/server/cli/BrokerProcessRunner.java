@@ -8,6 +8,7 @@ import io.epona.server.BuildVersion;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ClusterNodeConfigurer;
 import io.epona.server.config.ConfigKey;
+import io.epona.server.config.IgnoredConfigFiles;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.console.ConsoleRoutes;
 import io.epona.server.http.ManagementHttpServer;
@@ -47,7 +48,7 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         if (configuration.has(ConfigKey.CLUSTER_MEMBERS) || configuration.has(ConfigKey.SITE_PARTNER)) {
             ClusterNodeConfigurer.shortenDnsCache();
         }
-        configuration.warnings().forEach(warning -> LOGGER.warn("{}", warning));
+        logConfiguration();
         audit.open();
         BrokerBuilder builder = builder();
         NewJournalGuard.check(configuration);
@@ -66,6 +67,16 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         } catch (IOException e) {
             throw new CommandFailedException(CliExitCode.START_REFUSED, CommandErrorReporter.cause(e), e);
         }
+    }
+
+    private void logConfiguration() {
+        configuration
+                .file()
+                .ifPresentOrElse(
+                        file -> LOGGER.info("configuration file is in effect: file={}", file.toAbsolutePath()),
+                        () -> LOGGER.info("no configuration file is in effect, only options, variables and defaults"));
+        IgnoredConfigFiles.warnings(configuration).forEach(warning -> LOGGER.warn("{}", warning));
+        configuration.warnings().forEach(warning -> LOGGER.warn("{}", warning));
     }
 
     /** Contradictory settings must not exit like a crash, after which a supervisor would restart the broker. */

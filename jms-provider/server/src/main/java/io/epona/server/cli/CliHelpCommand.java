@@ -9,7 +9,10 @@ import picocli.CommandLine.Spec;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** {@code epona help}: the same as {@code --help}. Picocli's own help command does not reach nested commands. */
-@Command(name = "help", description = "Show the help of a command.")
+@Command(
+        name = "help",
+        description = "Show the help of a command.",
+        exitCodeList = {"0:help shown", "2:usage error"})
 final class CliHelpCommand implements Runnable {
     @Spec
     private CommandSpec spec;

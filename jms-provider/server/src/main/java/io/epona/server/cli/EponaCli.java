@@ -4,43 +4,17 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.transport.Transports;
 import io.epona.server.LogConfigurator;
 import io.epona.server.LogConfigurator.LogLevel;
-import io.epona.server.backup.BackupCommand;
-import io.epona.server.backup.RestoreCommand;
-import io.epona.server.bridge.BridgeCommand;
-import io.epona.server.bridge.MigrateCommand;
-import io.epona.server.certificate.CertificateCommand;
-import io.epona.server.cluster.ClusterCommand;
-import io.epona.server.connection.ConnectionsCommand;
-import io.epona.server.connection.ConsumersCommand;
-import io.epona.server.definition.DefinitionsCommand;
-import io.epona.server.destination.DestinationsCommand;
-import io.epona.server.destination.RoutesCommand;
-import io.epona.server.doctor.DoctorCommand;
-import io.epona.server.journal.JournalCommand;
-import io.epona.server.message.MessagesCommand;
-import io.epona.server.message.ReceiveCommand;
-import io.epona.server.message.SendCommand;
-import io.epona.server.monitor.StatusCommand;
-import io.epona.server.schedule.SchedulesCommand;
-import io.epona.server.setup.InitCommand;
-import io.epona.server.shard.ShardsCommand;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CliVersionProvider;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.StandardStreams;
-import io.epona.server.site.SiteCommand;
-import io.epona.server.subscription.SubscriptionsCommand;
 import io.epona.server.text.InertLineWriter;
 import io.epona.server.text.SettingText;
-import io.epona.server.transaction.TxCommand;
-import io.epona.server.user.QuotasCommand;
-import io.epona.server.user.UsersCommand;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,12 +31,25 @@ import picocli.CommandLine.ScopeType;
 /** The entry point of the {@code epona} command-line tool. */
 @Command(
         name = "epona",
-        description = "A Jakarta Messaging 3.1 provider.",
+        description = {
+            "A Jakarta Messaging 3.1 provider.",
+            "Commands connect to --url or EPONA_URL, and log in as --user or EPONA_USER."
+        },
+        footer = {
+            "  epona run                                     # a local broker, without users",
+            "  echo hello | epona send queue://orders        # send a message",
+            "  epona receive queue://orders                  # print and consume it",
+            "  epona status                                  # check the broker",
+            "  epona init broker                             # write a secured set-up",
+            "  epona run --config broker/epona.properties    # start it",
+            "  epona help messages browse                    # the options of a command"
+        },
         exitCodeList = {
             "0:success",
             "1:failed; see standard error",
             "2:usage error",
-            "3:the broker could not start; see standard error"
+            "3:the broker could not start; see standard error",
+            "4:the command ran, but its result is incomplete or needs attention"
         })
 public final class EponaCli implements StandardStreams.Owner {
     private final StandardStreams streams;
@@ -155,41 +142,6 @@ public final class EponaCli implements StandardStreams.Owner {
         return commandLine(StandardStreams.ofProcess(), arguments).execute(arguments);
     }
 
-    /** Not a constant: loading these classes would delay the signal handlers. */
-    private static Map<String, Class<?>> commands() {
-        Map<String, Class<?>> commands = new LinkedHashMap<>();
-        commands.put("init", InitCommand.class);
-        commands.put("run", RunBrokerCommand.class);
-        commands.put("reload", ReloadUsersCommand.class);
-        commands.put("send", SendCommand.class);
-        commands.put("receive", ReceiveCommand.class);
-        commands.put("demo", FailoverDemoCommand.class);
-        commands.put("status", StatusCommand.class);
-        commands.put("doctor", DoctorCommand.class);
-        commands.put("destinations", DestinationsCommand.class);
-        commands.put("messages", MessagesCommand.class);
-        commands.put("subscriptions", SubscriptionsCommand.class);
-        commands.put("routes", RoutesCommand.class);
-        commands.put("schedules", SchedulesCommand.class);
-        commands.put("definitions", DefinitionsCommand.class);
-        commands.put("connections", ConnectionsCommand.class);
-        commands.put("consumers", ConsumersCommand.class);
-        commands.put("quotas", QuotasCommand.class);
-        commands.put("users", UsersCommand.class);
-        commands.put("certificate", CertificateCommand.class);
-        commands.put("backup", BackupCommand.class);
-        commands.put("restore", RestoreCommand.class);
-        commands.put("journal", JournalCommand.class);
-        commands.put("tx", TxCommand.class);
-        commands.put("cluster", ClusterCommand.class);
-        commands.put("site", SiteCommand.class);
-        commands.put("shards", ShardsCommand.class);
-        commands.put("bridge", BridgeCommand.class);
-        commands.put("migrate", MigrateCommand.class);
-        commands.put("help", CliHelpCommand.class);
-        return commands;
-    }
-
     /** The parser for these arguments, ready to execute them. */
     static CommandLine commandLine(StandardStreams streams, String... arguments) {
         return commandLine(new EponaCli(streams, new BrokerSignals()), arguments);
@@ -198,10 +150,13 @@ public final class EponaCli implements StandardStreams.Owner {
     private static CommandLine commandLine(EponaCli cli, String... arguments) {
         CommandLine line = new CommandLine(cli);
         // Register only the named command: introspecting all of them takes a third of the startup time.
-        Class<?> named = arguments.length == 0 ? null : commands().get(arguments[0]);
+        Map<String, Class<?>> commands = CommandGroup.allCommands();
+        Class<?> named = arguments.length == 0 ? null : commands.get(arguments[0]);
         boolean needsAll = named == null || named == CliHelpCommand.class;
-        (needsAll ? commands().values() : List.of(named)).forEach(line::addSubcommand);
+        (needsAll ? commands.values() : List.of(named)).forEach(line::addSubcommand);
         applyHelpStyle(line.getCommandSpec());
+        line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroup::render);
         // Always UTF-8: scripts and configuration files reuse the output, and containers often default to ASCII.
         return line.setOut(new InertLineWriter(new OutputStreamWriter(cli.streams.out(), StandardCharsets.UTF_8), true))
                 .setErr(new InertLineWriter(line.getErr(), true))
@@ -221,8 +176,15 @@ public final class EponaCli implements StandardStreams.Owner {
         UsageMessageSpec usage =
                 command.versionProvider(new CliVersionProvider()).usageMessage();
         usage.sortOptions(false).synopsisSubcommandLabel("COMMAND");
+        if (usage.exitCodeList().isEmpty() && command.subcommands().isEmpty()) {
+            usage.exitCodeList(
+                    UsageMessageSpec.keyValuesMap("0:success", "1:failed; see standard error", "2:usage error"));
+        }
         if (!usage.exitCodeList().isEmpty()) {
             usage.exitCodeListHeading("%nExit codes:%n");
+        }
+        if (usage.footer().length > 0) {
+            usage.footerHeading("%nExamples:%n");
         }
         command.subcommands().values().forEach(subcommand -> applyHelpStyle(subcommand.getCommandSpec()));
     }

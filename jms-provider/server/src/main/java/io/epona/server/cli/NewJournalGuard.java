@@ -34,7 +34,7 @@ final class NewJournalGuard {
 
     private NewJournalGuard() {}
 
-    /** Warns if the broker is about to create a journal, and fails if that is evidently a mistake. */
+    /** Logs that the broker is about to create a journal, and fails if that is evidently a mistake. */
     static void check(ServerConfiguration configuration) throws CommandFailedException {
         if (configuration.flag(ConfigKey.MEMORY)) {
             return;
@@ -52,7 +52,8 @@ final class NewJournalGuard {
             return;
         }
         // A node that has run here before is in the middle of a resync, or waits for one.
-        boolean isIntended = Files.exists(data.resolve(JOURNAL)) || Files.exists(data.resolve("cluster.lock"));
+        boolean hasRunHere = Files.exists(data.resolve("cluster.lock"));
+        boolean isIntended = hasRunHere || Files.exists(data.resolve(JOURNAL));
         Optional<String> mistake = isIntended ? Optional.empty() : findMistake(data, configuration);
         if (mistake.isPresent()) {
             throw new CommandFailedException(
@@ -61,21 +62,20 @@ final class NewJournalGuard {
                             + ". Correct the setting data or, to start without messages, create the directory "
                             + data.resolve(JOURNAL),
                     null);
-        } else if (configuration.has(ConfigKey.CLUSTER_MEMBERS)) {
-            LOGGER.warn(
-                    "no journal found; this node copies another's, or starts a NEW, EMPTY cluster if no node has one:"
-                            + " directory={}",
-                    data);
-        } else if (configuration.has(ConfigKey.SITE_PARTNER)) {
-            LOGGER.warn(
-                    "no journal found; this site is seeded if the other one has data, and starts as a NEW, EMPTY primary if that is an empty standby: directory={}",
-                    data);
+        } else if (hasRunHere) {
+            LOGGER.warn("no journal found; {}: directory={}", consequence(configuration), data);
         } else {
-            LOGGER.warn(
-                    "no journal found, creating a NEW, EMPTY one; if this broker should have messages, stop it and check"
-                            + " the setting data and the volume: directory={}",
-                    data);
+            LOGGER.info("no journal found, as at a first start; {}: directory={}", consequence(configuration), data);
         }
+    }
+
+    private static String consequence(ServerConfiguration configuration) {
+        if (configuration.has(ConfigKey.CLUSTER_MEMBERS)) {
+            return "this node copies another's, or starts a new, empty cluster if no node has one";
+        } else if (configuration.has(ConfigKey.SITE_PARTNER)) {
+            return "this site copies the other's data, or starts as a new, empty primary if that is an empty standby";
+        }
+        return "creating an empty one. If this broker should have messages, check the setting data and the volume";
     }
 
     private static Optional<String> findMistake(Path data, ServerConfiguration configuration) {

@@ -6,6 +6,7 @@ import io.epona.protocol.text.QuantityUnit;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.config.ConfigException;
 import io.epona.server.config.ConfigKey;
+import io.epona.server.config.IgnoredConfigFiles;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -29,6 +30,11 @@ import picocli.CommandLine.TypeConversionException;
 @Command(
         name = "run",
         description = "Run a broker. SIGTERM or Ctrl-C shuts it down gracefully, with all confirmed data on disk.",
+        footer = {
+            "  epona run --config broker/epona.properties",
+            "  epona run --config broker/epona.properties --print-config",
+            "  epona run --memory --port 0"
+        },
         exitCodeList = {
             "0:stopped by SIGTERM or Ctrl-C",
             "1:the broker failed while running",
@@ -187,6 +193,7 @@ final class RunBrokerCommand implements Callable<Integer> {
         ServerConfiguration configuration = configuration();
         PrintWriter out = spec.commandLine().getOut();
         if (isPrintConfig) {
+            IgnoredConfigFiles.warnings(configuration).forEach(spec.commandLine().getErr()::println);
             configuration.warnings().forEach(spec.commandLine().getErr()::println);
             configuration.lines().forEach(out::println);
             out.flush();

@@ -54,6 +54,7 @@ final class ClusterStepDownCommand implements Callable<Integer> {
             throw new CommandFailedException(
                     CliExitCode.USAGE, "timeout must not be negative: timeout=" + timeoutMs, null);
         }
+        options.expectLeaderChange();
         String password = options.broker().password();
         ClusterView.Member former;
         try (LeaderConnection.ClientPort leader = LeaderConnection.ClientPort.open(options)) {

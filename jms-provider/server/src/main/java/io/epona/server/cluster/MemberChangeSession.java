@@ -35,6 +35,7 @@ final class MemberChangeSession implements AutoCloseable {
         isNoWait = waiting.isNoWait();
         timeoutMs = waiting.timeoutMs();
         choice = waiting.choice();
+        options.expectLeaderChange();
         leader = choice.open(options, waiting.site(), named);
     }
 

@@ -8,9 +8,11 @@ import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.journal.JournalHealth;
 import io.epona.server.monitor.HealthFinding;
+import io.epona.server.monitor.TerminalReport;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.LoggingOptions;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
@@ -155,6 +157,10 @@ public final class DoctorCommand implements Callable<Integer> {
     private void print(PrintWriter out) {
         if (isJson) {
             out.println(JsonWriter.of(report.row()));
+        } else if (StandardStreams.of(spec).isOutTerminal()) {
+            TerminalReport terminal = new TerminalReport(out);
+            terminal.printVerdict(report.findings(), report.warnings());
+            terminal.printFacts(report.facts());
         } else {
             CliTextTable table = new CliTextTable("SEEN", "");
             report.facts().forEach(table::add);

@@ -11,6 +11,7 @@ import io.epona.protocol.tls.TlsException;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.GatewayConfigurer;
+import io.epona.server.config.IgnoredConfigFiles;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.config.SiteConfigurer;
 import io.epona.server.shell.CommandErrorReporter;
@@ -40,6 +41,12 @@ final class SettingsCheck {
     }
 
     static void reportWarnings(ServerConfiguration configuration, DoctorReport report) {
+        for (Path file : IgnoredConfigFiles.find(configuration)) {
+            report.addWarning(
+                    "configuration file",
+                    "is ignored: file=" + file,
+                    "name it with --config or EPONA_CONFIG, here and for epona run");
+        }
         List<String> hiddenRules = configuration.hiddenRules();
         for (String warning : configuration.warnings()) {
             if (hiddenRules.contains(warning)) {

@@ -48,7 +48,7 @@ final class ReceiveAndPrintLoop {
     ReceiveAndPrintLoop(
             OutputStream out, boolean isTerminal, MessageProgressMeter progress, long countLimit, long timeoutMs) {
         this.isTerminal = isTerminal;
-        this.out = new BufferedOutputStream(isTerminal ? progress.sharingTerminalWith(out) : out, 1 << 16);
+        this.out = new BufferedOutputStream(out, 1 << 16);
         this.progress = progress;
         this.countLimit = countLimit;
         this.timeoutMs = timeoutMs;

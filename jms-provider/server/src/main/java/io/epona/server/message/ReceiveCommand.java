@@ -11,6 +11,7 @@ import io.epona.server.shell.InterruptHook;
 import io.epona.server.shell.LoggingOptions;
 import io.epona.server.shell.MessageProgressMeter;
 import io.epona.server.shell.StandardStreams;
+import io.epona.server.shell.Terminals;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -34,6 +35,10 @@ import picocli.CommandLine.Spec;
             "Consume messages and print one body per line: text unchanged, bytes in Base64, maps and streams as JSON.",
             "On a terminal, control characters other than line breaks and tabs are escaped.",
             "A message is acknowledged only after its line is written, so a write error leaves it on the broker."
+        },
+        footer = {
+            "  epona receive queue://orders --count 1",
+            "  epona receive topic://news --durable archive --client-id desk --follow"
         },
         exitCodeList = {
             "0:all available messages, or --count messages, received",
@@ -89,6 +94,9 @@ public final class ReceiveCommand implements Callable<Integer> {
         }
         MessageProgressMeter progress =
                 new MessageProgressMeter(spec.commandLine().getErr(), "received");
+        if (StandardStreams.of(spec).isOutTerminal() || Terminals.mayShareScreen()) {
+            progress.hideRunningCount();
+        }
         ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(
                 StandardStreams.of(spec).out(),
                 StandardStreams.of(spec).isOutTerminal(),

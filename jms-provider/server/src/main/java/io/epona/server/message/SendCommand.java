@@ -31,6 +31,10 @@ import picocli.CommandLine.Spec;
             "Send each line of standard input as a text message, and report the rate on standard error.",
             "Exits with 0 only if every message is confirmed; otherwise lists the unconfirmed lines."
         },
+        footer = {
+            "  echo hello | epona send queue://orders",
+            "  epona send topic://news --url epona://mq.example.com < headlines.txt"
+        },
         exitCodeList = {"0:all messages confirmed", "1:some messages not confirmed", "2:usage error"})
 public final class SendCommand implements Callable<Integer> {
     private static final int DEFAULT_WINDOW = 256;

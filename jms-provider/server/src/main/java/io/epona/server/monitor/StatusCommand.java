@@ -10,12 +10,14 @@ import io.epona.protocol.row.Row;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.server.shell.StandardStreams;
 import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,10 @@ import picocli.CommandLine.Spec;
 /** {@code epona status}: shows a broker's status and findings. */
 @Command(
         name = "status",
-        description = "Show a broker's status, and any problems that need attention.",
+        description = {
+            "Show a broker's status, and any problems that need attention.",
+            "A terminal gets a verdict and a summary. A pipe, a file and --json get every value, in plain numbers."
+        },
         exitCodeList = {
             "0:running, no problems found",
             "1:the broker does not respond",
@@ -69,7 +74,9 @@ public final class StatusCommand implements Callable<Integer> {
         List<Row> shards = null;
         Optional<SiteRow> site;
         List<HealthFinding> findings;
+        List<HealthFinding> warnings = new ArrayList<>();
         CliTextTable table;
+        List<Map<String, Object>> summaries = new ArrayList<>();
         try (EponaAdmin admin = options.connect()) {
             if (admin.shards().addresses().isEmpty()) {
                 BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);
@@ -79,7 +86,8 @@ public final class StatusCommand implements Callable<Integer> {
                 table = new CliTextTable("BROKER", options.broker().url());
                 columns.forEach((name, value) -> table.add(name, displayValue(name, value)));
                 addSites(table, List.of(status));
-                status.cluster().ifPresent(view -> ClusterHealthFindings.printWarnings(view, options.err()));
+                warnings.addAll(warningsIn(status));
+                summaries.add(StatusSummary.of("broker", options.broker().url().split("\\?")[0], status));
             } else {
                 DeploymentStatus status = DeploymentStatus.of(admin);
                 columns = BrokerStatusSnapshot.status(admin);
@@ -87,12 +95,25 @@ public final class StatusCommand implements Callable<Integer> {
                 findings = status.findings();
                 table = table(status, columns.keySet());
                 shards = status.shardRows();
-                status.snapshots().forEach(this::printWarnings);
+                status.snapshots().forEach((shard, one) -> {
+                    warningsIn(one).forEach(warning -> warnings.add(warning.onShard(shard)));
+                    summaries.add(StatusSummary.of("shard", shard, one));
+                });
             }
+        }
+        boolean showsVerdict = !options.isJson() && StandardStreams.of(spec).isOutTerminal();
+        if (!showsVerdict) {
+            warnings.forEach(warning -> options.err().println(warning.line()));
         }
         PrintWriter out = spec.commandLine().getOut();
         if (options.isJson()) {
             out.println(JsonWriter.of(new Result(columns, site.orElse(null), shards, findings)));
+        } else if (showsVerdict) {
+            TerminalReport report = new TerminalReport(out);
+            report.printVerdict(findings, warnings);
+            summaries.forEach(report::printFacts);
+            out.println();
+            out.println("For every value, add --json or pipe the output.");
         } else {
             table.lines().forEach(out::println);
             findings.forEach(finding -> out.println(finding.line()));
@@ -101,10 +122,8 @@ public final class StatusCommand implements Callable<Integer> {
         return findings.isEmpty() ? CliExitCode.OK : CliExitCode.INCOMPLETE;
     }
 
-    private void printWarnings(int shard, BrokerStatusSnapshot status) {
-        status.cluster().stream()
-                .flatMap(view -> ClusterHealthFindings.warningsIn(view).stream())
-                .forEach(warning -> options.err().println(warning.onShard(shard).line()));
+    private static List<HealthFinding> warningsIn(BrokerStatusSnapshot status) {
+        return status.cluster().map(ClusterHealthFindings::warningsIn).orElse(List.of());
     }
 
     /** Builds a table with a column for each reachable shard. */

@@ -28,6 +28,12 @@ import picocli.CommandLine.Spec;
             "It has TLS, an administrator and an application user with generated passwords, narrow permissions and a"
                     + " redelivery backoff. Nothing is overwritten."
         },
+        footer = {
+            "  epona init broker",
+            "  epona init broker --host mq.example.com",
+            "  epona init cluster --nodes 3",
+            "  epona init cluster --nodes mq0.example.com,mq1.example.com,mq2.example.com"
+        },
         exitCodeList = {"0:all files written", "1:the directory is not empty, or cannot be written", "2:usage error"})
 public final class InitCommand implements Callable<Integer> {
     @Spec

@@ -3,6 +3,7 @@ package io.epona.server.shell;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.row.Row;
+import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
 import jakarta.jms.JMSException;
@@ -63,6 +64,11 @@ public final class AdminCommandOptions {
 
     public BrokerLoginOptions broker() {
         return broker;
+    }
+
+    /** Hides the client's warnings by default, for a command that itself makes the leader close its connections. */
+    public void expectLeaderChange() {
+        logging.apply(LogLevel.ERROR);
     }
 
     /** Connects. The caller closes the connection. */

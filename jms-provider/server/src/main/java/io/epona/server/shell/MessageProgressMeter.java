@@ -1,8 +1,5 @@
 package io.epona.server.shell;
 
-import java.io.FilterOutputStream;
-import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.util.Locale;
 import java.util.concurrent.Executors;
@@ -25,12 +22,7 @@ public final class MessageProgressMeter {
     private volatile long startNs = System.nanoTime();
     private volatile long lastNs = startNs;
     private boolean isFinished;
-
-    /** Whether the terminal's last line has the count. */
-    private boolean isShown;
-
-    /** Whether the terminal's last line has other output, which the count must not erase. */
-    private boolean isLineOpen;
+    private boolean showsRunningCount = true;
 
     /** @param verb the first word of each line, such as {@code sent} */
     public MessageProgressMeter(PrintWriter err, String verb) {
@@ -41,6 +33,11 @@ public final class MessageProgressMeter {
         this.isTerminal = isTerminal;
         this.err = err;
         this.verb = verb;
+    }
+
+    /** Prints only the total, for a command whose other output appears on the same screen. */
+    public synchronized void hideRunningCount() {
+        showsRunningCount = false;
     }
 
     /** Starts the clock, so that setup time such as connecting is excluded from the rate. */
@@ -59,50 +56,21 @@ public final class MessageProgressMeter {
         return count.sum();
     }
 
-    /** Wraps a stream to the same terminal. Its output would otherwise follow the count on its line, and leave that on the screen. */
-    public OutputStream sharingTerminalWith(OutputStream terminal) {
-        return new FilterOutputStream(terminal) {
-            @Override
-            public void write(int value) throws IOException {
-                write(new byte[] {(byte) value}, 0, 1);
-            }
-
-            @Override
-            public void write(byte[] bytes, int offset, int length) throws IOException {
-                writeInPlaceOfCount(out, bytes, offset, length);
-            }
-        };
-    }
-
-    private synchronized void writeInPlaceOfCount(OutputStream out, byte[] bytes, int offset, int length)
-            throws IOException {
-        if (isShown) {
-            isShown = false;
-            err.print(CLEAR_LINE);
-            err.flush();
-        }
-        out.write(bytes, offset, length);
-        out.flush();
-        isLineOpen = length == 0 ? isLineOpen : bytes[offset + length - 1] != '\n';
-    }
-
     /** Shows the total and the rate, once. */
     public synchronized void finish() {
         if (!isFinished) {
             isFinished = true;
-            isShown = false;
             ticker.shutdownNow();
             // The idle time after the last message is excluded from the rate.
-            err.print(isTerminal ? CLEAR_LINE : "");
+            err.print(isTerminal && showsRunningCount ? CLEAR_LINE : "");
             err.println(line(lastNs));
             err.flush();
         }
     }
 
     synchronized void show() {
-        if (!isFinished && !isLineOpen) {
+        if (!isFinished && showsRunningCount) {
             if (isTerminal) {
-                isShown = true;
                 err.print(CLEAR_LINE + line(System.nanoTime()));
             } else {
                 err.println(line(System.nanoTime()));
@@ -114,8 +82,10 @@ public final class MessageProgressMeter {
     private String line(long nowNs) {
         long messages = count();
         double seconds = Math.max(1, nowNs - startNs) / 1e9;
+        // Scripts match the plural.
+        String noun = isTerminal && messages == 1 ? "message" : "messages";
         return String.format(
-                Locale.ROOT, "%s %,d messages in %.2f s, %,.0f/s", verb, messages, seconds, messages / seconds);
+                Locale.ROOT, "%s %,d %s in %.2f s, %,.0f/s", verb, messages, noun, seconds, messages / seconds);
     }
 
     private static Thread newThread(Runnable task) {

@@ -11,23 +11,33 @@ import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BooleanSupplier;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** A command's standard input and output, as bytes. */
-public record StandardStreams(InputStream in, OutputStream out) {
+/**
+ * A command's standard input and output, as bytes.
+ *
+ * @param terminalCheck tells whether the output is a terminal; it is called on demand, since it may load a console
+ */
+public record StandardStreams(InputStream in, OutputStream out, BooleanSupplier terminalCheck) {
     /** The top-level command, which owns the streams. */
     public interface Owner {
         StandardStreams streams();
     }
 
+    /** Streams that are no terminal. */
+    public StandardStreams(InputStream in, OutputStream out) {
+        this(in, out, () -> false);
+    }
+
     /** The process's own streams. {@code System.out} would swallow a failed write, and a received message with it. */
     public static StandardStreams ofProcess() {
-        return new StandardStreams(System.in, new FileOutputStream(FileDescriptor.out));
+        return new StandardStreams(System.in, new FileOutputStream(FileDescriptor.out), Terminals::isStandardOutput);
     }
 
     /** Whether {@link #out} is known to be a terminal. */
     public boolean isOutTerminal() {
-        return out instanceof FileOutputStream && Terminals.isStandardOutput();
+        return terminalCheck.getAsBoolean();
     }
 
     /** The streams of a running command. */

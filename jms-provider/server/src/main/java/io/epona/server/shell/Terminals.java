@@ -18,6 +18,11 @@ public final class Terminals {
         return isTerminalDevice(1) || console().isPresent();
     }
 
+    /** Whether standard error is a terminal on which the output may appear too, also through a pipe. */
+    public static boolean mayShareScreen() {
+        return isStandardError() && !Files.isRegularFile(Path.of("/proc/self/fd/1"));
+    }
+
     /** Works on Linux only. */
     private static boolean isTerminalDevice(int descriptor) {
         try {

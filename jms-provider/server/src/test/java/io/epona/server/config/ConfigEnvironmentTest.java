@@ -45,7 +45,7 @@ class ConfigEnvironmentTest {
     @ParameterizedTest
     @EnumSource
     void shouldHaveAVariableForEverySetting(ConfigKey key) throws Exception {
-        String value = Stream.of(key.defaultText(), "1", "true")
+        String value = Stream.of(key.defaultText(), directory.toString(), "1", "true")
                 .filter(key.rule().accepts())
                 .findFirst()
                 .orElseThrow();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.testing.GeneratedManual;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -40,11 +41,12 @@ class ServerConfigurationTest {
                         DestinationConfigKey.values().stream().map(DestinationConfigKey::row))
                 .toList();
 
+        GeneratedManual.updateRows(MANUAL, line -> line.startsWith("| `"), expected);
         List<String> documented = Files.readAllLines(MANUAL).stream()
                 .filter(line -> line.startsWith("| `"))
                 .toList();
 
-        assertEquals(String.join("\n", expected), String.join("\n", documented));
+        assertEquals(String.join("\n", expected), String.join("\n", documented), GeneratedManual.HINT);
     }
 
     @Test
@@ -183,5 +185,31 @@ class ServerConfigurationTest {
         assertTrue(
                 lines.get(lines.indexOf("destinations.x.maxDeliveries=3") - 1).endsWith("line=3"));
         assertEquals(lines.size(), read(lines.toArray(new String[0])).lines().size());
+    }
+
+    @Test
+    void shouldResolvePathsAgainstTheBaseDirectoryExceptThoseOfOptions() throws Exception {
+        ServerConfiguration configuration =
+                read("users=users.txt", "baseDirectory=.").override(ConfigKey.RIGHTS, "rights.txt");
+
+        assertEquals(directory.resolve("users.txt").toString(), configuration.text(ConfigKey.USERS));
+        assertEquals(directory.resolve("epona-data").toString(), configuration.text(ConfigKey.DATA));
+        assertEquals("rights.txt", configuration.text(ConfigKey.RIGHTS));
+        assertEquals("users.txt", read("users=users.txt").text(ConfigKey.USERS));
+    }
+
+    @Test
+    void shouldFindAnIgnoredFileOnlyOnceItIsEdited(@TempDir Path elsewhere) throws IOException {
+        Path file = Files.createDirectory(directory.resolve("conf")).resolve("epona.properties");
+        Files.writeString(file, "# comment\n\n#users=\n");
+        assertEquals(List.of(), IgnoredConfigFiles.find(directory, directory));
+
+        for (String edited : List.of("users=users.txt", "port=1\nport=2")) {
+            Files.writeString(file, edited);
+
+            assertEquals(List.of(file), IgnoredConfigFiles.find(directory, elsewhere));
+            assertEquals(List.of(file), IgnoredConfigFiles.find(elsewhere, directory));
+            assertEquals(List.of(file), IgnoredConfigFiles.find(directory, file.getParent()));
+        }
     }
 }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,17 +14,17 @@ class MessageProgressMeterTest {
     void shouldLeaveOnlyTheOutputAndOneSummaryOnATerminal() throws IOException {
         ByteArrayOutputStream terminal = new ByteArrayOutputStream();
         MessageProgressMeter meter = new MessageProgressMeter(new PrintWriter(terminal, true, UTF_8), "received", true);
-        OutputStream out = meter.sharingTerminalWith(terminal);
+        meter.hideRunningCount();
 
         for (String output : List.of("first\n", "sec", "ond\n")) {
             meter.show();
-            out.write(output.getBytes(UTF_8));
+            terminal.write(output.getBytes(UTF_8));
         }
         meter.add(2);
         meter.show();
         meter.finish();
 
-        String screen = terminal.toString(UTF_8).replaceAll("[^\n]*\r\u001b\\[K", "");
+        String screen = terminal.toString(UTF_8);
         assertLinesMatch(
                 List.of("first", "second", "received 2 messages in [^r]*"),
                 screen.lines().toList());

@@ -29,10 +29,19 @@ public record CliRun(int exitCode, List<String> out, List<String> err) {
 
     /** Likewise, with the paths among the arguments in another file system. */
     public static CliRun run(FileSystem files, String input, String... arguments) {
+        return run(files, false, input, arguments);
+    }
+
+    /** Runs a command without input, as if its output were a terminal. */
+    public static CliRun onTerminal(String... arguments) {
+        return run(FileSystems.getDefault(), true, "", arguments);
+    }
+
+    private static CliRun run(FileSystem files, boolean isTerminal, String input, String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringWriter err = new StringWriter();
-        StandardStreams streams =
-                new StandardStreams(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out);
+        StandardStreams streams = new StandardStreams(
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), out, () -> isTerminal);
         // A command sets the log level for the whole JVM.
         Logger logger = (Logger) LoggerFactory.getLogger("io.epona");
         Level level = logger.getLevel();

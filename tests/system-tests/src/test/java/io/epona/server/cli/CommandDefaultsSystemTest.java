@@ -57,4 +57,12 @@ class CommandDefaultsSystemTest {
         assertEquals(CliExitCode.USAGE, unknown.exitCode());
         assertTrue(unknown.err().toString().contains("did you mean backup?"), unknown::toString);
     }
+
+    @Test
+    void shouldStayAnonymousIfTheEnvironmentHasAUserButNoPassword() throws Exception {
+        try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
+                CliProcess status = CliProcess.startWithVariable("EPONA_USER", "ops", "status", "--url", broker.uri())) {
+            assertEquals(CliExitCode.OK, status.exitCode(), () -> "stderr=" + status.err());
+        }
+    }
 }

@@ -2,6 +2,7 @@ package io.epona.server.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.server.shell.CliExitCode;
@@ -125,5 +126,16 @@ class DoctorSystemTest {
         CliRun misspelt = CliRun.run("", "doctor", "--config", settings.toString());
         assertEquals(CliExitCode.INCOMPLETE, misspelt.exitCode());
         assertTrue(line(misspelt, "! settings ").contains("nearest=port"), misspelt.out()::toString);
+    }
+
+    @Test
+    void shouldLeadWithAVerdictAndUseHumanUnitsOnATerminal(@TempDir Path base) throws Exception {
+        Path settings = Files.writeString(base.resolve("settings"), "baseDirectory=.\nport=0\nusers=missing\n");
+
+        CliRun doctor = CliRun.onTerminal("doctor", "--config", settings.toString());
+
+        assertLinesMatch(
+                List.of("Needs attention: .*", ">> >>", "disk free +[\\d.]+ .iB", "fsync latency +[\\d.]+ ms", ">> >>"),
+                doctor.out());
     }
 }

@@ -1,6 +1,7 @@
 package io.epona.server.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
@@ -103,8 +104,9 @@ class StatusSystemTest {
             String taken = Integer.toString(URI.create(ready.group(1)).getPort());
             CliProcess refused = CliProcess.run("", "run", "--memory", "--port", "0", "--http-port", taken);
             assertEquals(CliExitCode.START_REFUSED, refused.exitCode());
-            assertEquals(1, refused.err().size(), refused.err()::toString);
-            assertTrue(refused.err().get(0).contains("http.port=" + taken), refused.err()::toString);
+            assertLinesMatch(
+                    List.of(".*no configuration file is in effect.*", "epona: .*http.port=" + taken + " .*"),
+                    refused.err());
         }
     }
 
@@ -113,6 +115,27 @@ class StatusSystemTest {
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0", "--http-port=-1")) {
             broker.awaitReady();
             assertTrue(broker.out().get(0).endsWith("nothing on disk"), broker.out()::toString);
+        }
+    }
+
+    @Test
+    void shouldLeadWithAVerdictAndUseHumanUnitsOnATerminal() throws Exception {
+        try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
+                EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            CliRun well = CliRun.onTerminal("status", "--url", broker.uri());
+            admin.setQueueProperties("large", true, Map.of("maxBytes", "2048"));
+            CliRun.run("x".repeat(3_000), "send", "queue://large", "--url", broker.uri());
+            CliRun full = CliRun.onTerminal("status", "--url", broker.uri());
+            CliRun json = CliRun.onTerminal("status", "--url", broker.uri(), "--json");
+
+            assertLinesMatch(
+                    List.of("Healthy: no problems found.", ">> >>", "heap budget .* of [\\d.]+ [MG]iB", ">> >>"),
+                    well.out());
+            assertLinesMatch(
+                    List.of("Needs attention: 1 problem found.", "", "! queue://large .* maxBytes=2.0 KiB", ">> >>"),
+                    full.out());
+            assertEquals(CliExitCode.INCOMPLETE, full.exitCode());
+            JsonCheck.assertObjects(1, json.out());
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.epona.server.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.server.shell.CliExitCode;
@@ -57,9 +58,11 @@ class TlsSystemTest {
         CliProcess refused = CliProcess.run("", "run", "--config", configuration.toString());
 
         assertEquals(CliExitCode.START_REFUSED, refused.exitCode());
-        assertEquals(
-                List.of("epona: file cannot be used for TLS: file=" + file
-                        + " reason=neither PEM nor a PKCS #12 store"),
+        assertLinesMatch(
+                List.of(
+                        ".*configuration file is in effect.*",
+                        "epona: file cannot be used for TLS: file=" + file
+                                + " reason=neither PEM nor a PKCS #12 store"),
                 refused.err());
     }
 
