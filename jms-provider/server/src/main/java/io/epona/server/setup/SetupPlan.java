@@ -42,9 +42,8 @@ record SetupPlan(List<Node> nodes, List<String> extraHosts) {
             return port + MEMBER_PORT_OFFSET;
         }
 
-        /** Decides by the text alone, since the machines of a new cluster may not have their names yet. */
         boolean isLoopback() {
-            return host.matches("(?i)localhost|127\\.[\\d.]+|::1");
+            return isLoopbackHost(host);
         }
 
         /** The console listens on loopback only. */
@@ -67,7 +66,9 @@ record SetupPlan(List<Node> nodes, List<String> extraHosts) {
         extraHosts.forEach(SetupPlan::checkHost);
         List<Node> planned = new ArrayList<>();
         for (String host : hosts) {
-            int earlierOnHost = Collections.frequency(hosts.subList(0, planned.size()), host);
+            // Nodes on one machine need different ports even at different addresses: the port names the shared memory.
+            List<String> earlier = hosts.subList(0, planned.size());
+            int earlierOnHost = isLoopbackHost(host) ? earlier.size() : Collections.frequency(earlier, host);
             int offset = earlierOnHost * PORT_STEP;
             if (port < 1 || port > LAST_PORT - PORT_STEP - offset) {
                 throw new IllegalArgumentException("port is out of range, or too few ports follow it: port=" + port);
@@ -89,6 +90,11 @@ record SetupPlan(List<Node> nodes, List<String> extraHosts) {
             throw new IllegalArgumentException("a cluster has 3, 5 or 7 nodes: nodes=" + String.join(",", nodes));
         }
         return hosts;
+    }
+
+    /** Decides by the text alone, since the machines of a new cluster may not have their names yet. */
+    private static boolean isLoopbackHost(String host) {
+        return host.matches("(?i)localhost|127\\.[\\d.]+|::1");
     }
 
     private static void checkHost(String host) {

@@ -48,4 +48,11 @@ class SetupPlanTest {
     void shouldRejectAPortWithoutRoomForAllNodes(int port) {
         assertThrows(IllegalArgumentException.class, () -> SetupPlan.of(List.of("3"), List.of(), port));
     }
+
+    @Test
+    void shouldTreatAllLoopbackAddressesAsOneMachine() {
+        SetupPlan plan = SetupPlan.of(List.of("localhost", "127.0.0.1", "127.0.0.2"), List.of(), 7667);
+
+        assertEquals("localhost:7670,127.0.0.1:7680,127.0.0.2:7690", plan.members());
+    }
 }
