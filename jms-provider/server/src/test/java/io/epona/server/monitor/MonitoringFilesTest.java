@@ -52,13 +52,11 @@ class MonitoringFilesTest {
     /** A new metric follows the one before it in its record. The two histograms are described in the manual itself. */
     @BeforeAll
     static void updateManual() throws IOException {
-        Predicate<String> isOfCluster = row -> row.startsWith("| `epona_cluster_");
         Predicate<String> isGenerated =
                 line -> line.matches("\\| `(epona|jvm|process)_.*") && !HISTOGRAMS.contains(line.split("`")[1]);
-        Map<Boolean, List<String>> rows = Stream.concat(metrics().map(PrometheusMetric::row), processRows().stream())
-                .collect(Collectors.partitioningBy(isOfCluster));
-        GeneratedManual.updateRows(MANUAL, isGenerated.and(isOfCluster.negate()), rows.get(false));
-        GeneratedManual.updateRows(CLUSTER_MANUAL, isOfCluster, rows.get(true));
+        List<String> rows = Stream.concat(metrics().map(PrometheusMetric::row), processRows().stream())
+                .toList();
+        GeneratedManual.updateRows(MANUAL, isGenerated, rows);
     }
 
     private static Stream<PrometheusMetric> metrics() {
