@@ -71,7 +71,7 @@ public final class AckTimeoutHandler {
             ranges.forEach(range -> consumer.fail(range.from(), range.to(), RedeliveryCause.FAILED));
             int count = (int) (before - consumer.unacknowledgedCount());
             if (count > 0) {
-                record(consumer, count, "messages are requeued");
+                record(connection, consumer, count, "messages are requeued");
             }
             connection.consumers().removeIfSettled(consumer);
         }
@@ -94,7 +94,7 @@ public final class AckTimeoutHandler {
                         describe(consumer.queue().fullName()),
                         before - consumer.unacknowledgedCount(),
                         consumer.number(),
-                        consumer.describeClient());
+                        connection.describeClient());
             }
             connection.consumers().removeIfSettled(consumer);
         }
@@ -108,7 +108,7 @@ public final class AckTimeoutHandler {
      */
     void closeConnection(
             BrokerConnection connection, BrokerConsumer overdue, long timeoutMs, RedeliveryCause ofOldest) {
-        record(overdue, 1, "connection is closed");
+        record(connection, overdue, 1, "connection is closed");
         long oldest = overdue.queueConsumer().firstInFlight(Long.MIN_VALUE);
         overdue.requeue(oldest, oldest, ofOldest);
         connection.consumers().all().forEach(consumer -> consumer.requeueAll(RedeliveryCause.INTERRUPTED));
@@ -122,7 +122,7 @@ public final class AckTimeoutHandler {
         }
     }
 
-    private void record(BrokerConsumer consumer, int count, String effect) {
+    private void record(BrokerConnection connection, BrokerConsumer consumer, int count, String effect) {
         deliveries.statistics().onTimedOut(consumer.queue(), count);
         LOGGER.warn(
                 "acknowledgement timeout, {}: {} messages={} consumer={} {}",
@@ -130,7 +130,7 @@ public final class AckTimeoutHandler {
                 describe(consumer.queue().fullName()),
                 count,
                 consumer.number(),
-                consumer.describeClient());
+                connection.describeClient());
     }
 
     /** The reason that a client is given. */

@@ -202,6 +202,18 @@ public final class BrokerConnection implements SendingClient {
         return socket.displayName();
     }
 
+    /** Describes the client with the keys of {@link ConsumerReport}, omitting empty values. */
+    String describeClient() {
+        StringBuilder text = new StringBuilder("address=").append(address());
+        String[] others = {"clientId", clientId(), "user", userName(), "name", displayName()};
+        for (int i = 0; i < others.length; i += 2) {
+            if (!others[i + 1].isEmpty()) {
+                text.append(' ').append(others[i]).append('=').append(others[i + 1]);
+            }
+        }
+        return text.append(" connection=").append(id()).toString();
+    }
+
     Collection<BrokerSession> sessions() {
         return sessions.values();
     }

@@ -14,10 +14,8 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.PrefetchRecall;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueEntryVisitor;
 import io.epona.broker.message.recall.IsolationTurn;
-import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
@@ -133,27 +131,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         this.isClosed = true;
         if (subscription != null) {
             subscription.join(consumer);
-        }
-    }
-
-    /**
-     * The queue that a consumer reads.
-     *
-     * @param subscription the non-durable subscription that owns the queue; null otherwise
-     * @param selector the selector of the consumer or of its subscription; null for all messages
-     * @param filter applies a queue consumer's selector; null otherwise, since a subscription filters on arrival
-     */
-    record ConsumerSource(
-            MessageQueue queue,
-            NonDurableSubscription subscription,
-            MessageSelector selector,
-            QueueEntryFilter filter) {
-        static ConsumerSource of(NonDurableSubscription subscription) {
-            return new ConsumerSource(
-                    subscription.queue(),
-                    subscription,
-                    subscription.definition().selector(),
-                    null);
         }
     }
 
@@ -524,7 +501,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
                 queue().fullName().destination(),
                 length,
                 Protocol.MAX_MESSAGE_LENGTH,
-                describeClient());
+                connection.describeClient());
     }
 
     @Override
@@ -547,7 +524,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         }
         if (traceEvent == null) {
             traceEvent = new DeliveryTrace.DeliveryTraceDetail(
-                    queue().fullName(), DeliveryTrace.DELIVERED, describeClient());
+                    queue().fullName(), DeliveryTrace.DELIVERED, connection.describeClient());
         }
         traceSlot = deliveries.statistics().trace().onDelivered(chunk.number(from), count, traceEvent, traceSlot);
         deliveries.onDelivered(chunk, from, count, isHistory(chunk, from));
@@ -567,20 +544,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     private boolean isHistory(QueueEntryChunk chunk, int index) {
         return subscription != null && subscription.isHistorical(chunk.number(index));
-    }
-
-    /** Describes the client with the keys of {@link ConsumerReport}, omitting empty values. */
-    String describeClient() {
-        StringBuilder text = new StringBuilder("address=").append(connection.address());
-        String[] others = {
-            "clientId", connection.clientId(), "user", connection.userName(), "name", connection.displayName(),
-        };
-        for (int i = 0; i < others.length; i += 2) {
-            if (!others[i + 1].isEmpty()) {
-                text.append(' ').append(others[i]).append('=').append(others[i + 1]);
-            }
-        }
-        return text.append(" connection=").append(connection.id()).toString();
     }
 
     void audit(ReferenceCountCheck check) {

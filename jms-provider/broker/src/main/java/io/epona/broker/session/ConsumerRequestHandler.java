@@ -290,7 +290,7 @@ public final class ConsumerRequestHandler {
             throws RequestRejectedException {
         connection.quotas().check(Quota.CONSUMERS, 1, request.isInUse());
         admitConsumer(connection, request.kind().isTopic(), request.selector());
-        BrokerConsumer.ConsumerSource source = source(connection, request);
+        ConsumerSource source = source(connection, request);
         QueueName name = source.queue().fullName();
         source.queue()
                 .setExclusive(destinations
@@ -344,8 +344,7 @@ public final class ConsumerRequestHandler {
         return selector;
     }
 
-    private BrokerConsumer.ConsumerSource source(BrokerConnection connection, OpenRequest request)
-            throws RequestRejectedException {
+    private ConsumerSource source(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
         MessageSelector selector = responses.failureGuard().get(connection, () -> validate(connection, request));
         ConsumerKind kind = request.kind();
         if (!request.destination().isEmpty()) {
@@ -357,19 +356,18 @@ public final class ConsumerRequestHandler {
             if (kind.isAutoDelete() && connection.authorizer().mayCreate(PermissionScope.queue(queue.name()))) {
                 destinations.changeOrigin(queue.number(), DestinationOrigin.AUTO_DELETE);
             }
-            return new BrokerConsumer.ConsumerSource(queue, null, selector, deliveries.filter(selector));
+            return new ConsumerSource(queue, null, selector, deliveries.filter(selector));
         }
         if (kind.isDurable()) {
-            return new BrokerConsumer.ConsumerSource(subscription(connection, request, selector), null, selector, null);
+            return new ConsumerSource(subscription(connection, request, selector), null, selector, null);
         }
         Topic topic = topic(connection, request);
         if (kind.isShared()) {
             SubscriptionKey key = connection.subscriptionKey(request.subscription());
-            return BrokerConsumer.ConsumerSource.of(volatileSubscriptions.share(key, topic, selector, kind.from()));
+            return ConsumerSource.of(volatileSubscriptions.share(key, topic, selector, kind.from()));
         }
         MessageHistoryReader history = catchUp.openHistory(topic, selector, kind.from());
-        return BrokerConsumer.ConsumerSource.of(
-                volatileSubscriptions.open(connection, topic, selector, kind.isNoLocal(), history));
+        return ConsumerSource.of(volatileSubscriptions.open(connection, topic, selector, kind.isNoLocal(), history));
     }
 
     /** A wildcard needs no permission to be created, but it is stored like a topic. */
