@@ -62,7 +62,21 @@ final class RoleChangeChecks {
         }
     }
 
-    RequestRejectedException rejection(String reason) {
+    void checkReseed(SitePhase phase, Journal journal) throws RequestRejectedException {
+        if (phase != SitePhase.PASSIVE
+                || store.role().isWritable()
+                || !diagnosis.dataProblem(phase).exists()) {
+            throw rejection("only a fenced site, or a standby that cannot follow, is reseeded");
+        } else if (!partner.is(SiteRole.PRIMARY) && partner.problem().kind() != SiteProblem.Kind.OTHER_DEPLOYMENT) {
+            throw rejection("cannot reseed without a primary");
+        } else if (journal.isReplicated()) {
+            throw rejection(
+                    "a cluster cannot be seeded; stop its nodes, and start one as a single broker with an empty data directory");
+        }
+        requireRoomForSeed(journal);
+    }
+
+    private RequestRejectedException rejection(String reason) {
         return new RequestRejectedException(
                 ErrorCode.ILLEGAL_STATE,
                 reason + " (role=" + store.role().label() + " epoch="
@@ -70,7 +84,7 @@ final class RoleChangeChecks {
     }
 
     /** The old journal stays on the disk, with its spares and the rest of its last segment. Queries the file system. */
-    void requireRoomForSeed(Journal journal) throws RequestRejectedException {
+    private void requireRoomForSeed(Journal journal) throws RequestRejectedException {
         long seedLength = dialed.logLength() > 0 ? dialed.logLength() : journal.logLength();
         long needed = seedLength + journal.reserveLength() + journal.segmentLength();
         if (!journal.hasRoomFor(needed)) {

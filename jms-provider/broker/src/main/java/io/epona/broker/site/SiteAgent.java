@@ -54,7 +54,7 @@ public final class SiteAgent {
     private final PartnerSite partner;
     private final StandbyProgress progress;
     private final MarkWriter marks;
-    private final LogShipper shipper;
+    private final FetchResponder responder;
     private final LogReceiver receiver;
     private final ShutdownSeal shutdownSeal;
     private final ShardSite shard;
@@ -105,7 +105,7 @@ public final class SiteAgent {
         progress = new StandbyProgress(journal, siteJournal, store, settings.maxLagBytes(), clock);
         marks = new MarkWriter(journal, store, effects, shards, progress, clock, nanoTime, runId);
         store.setMarkWriter(marks::write);
-        shipper = new LogShipper(journal, siteJournal, store, marks, progress, nanoTime, runId);
+        LogShipper shipper = new LogShipper(journal, siteJournal, store, marks, progress, nanoTime, runId);
         receiver = new LogReceiver(
                 journal,
                 siteJournal,
@@ -121,6 +121,7 @@ public final class SiteAgent {
         scrub = new StandbyScrub(journal, nanoTime);
         drain = new LogDrain(store, siteJournal, marks, partner, journal.isReplicated());
         diagnosis = new SiteDiagnosis(store, partner, progress, shard, startup, scrub);
+        responder = new FetchResponder(shipper, versions, diagnosis, this::status);
         checks = new RoleChangeChecks(store, partner, dialed, diagnosis);
         checkedNs = nanoTime.getAsLong();
         if (!role().isWritable()) {
@@ -373,35 +374,12 @@ public final class SiteAgent {
             drain.beforeQuorumLoss();
             seal();
         }
-        return ship(() -> {
-            if (standby.effectsVersion() < versions.active()) {
-                throw new SiteProblemException(
-                        SiteProblem.Kind.OLDER_VERSION,
-                        "primary=" + versions.active() + " standby=" + standby.effectsVersion());
-            }
-            return Optional.of(shipper.fetch(request.fetch().get(), standby, buffer));
-        });
+        return responder.respond(request.fetch().get(), standby, buffer);
     }
 
     /** A further response to the request that has got this chunk, which saves a round trip. */
     public SiteResponse nextResponse(LogChunk previous, ShippedRecords buffer) {
-        return ship(() -> isShipping() ? shipper.next(previous, buffer) : Optional.empty());
-    }
-
-    private interface ChunkSource {
-        Optional<LogChunk> read() throws SiteProblemException;
-    }
-
-    private SiteResponse ship(ChunkSource source) {
-        Optional<LogChunk> chunk = Optional.empty();
-        SiteProblem refusal = SiteProblem.NONE;
-        try {
-            chunk = source.read();
-        } catch (SiteProblemException e) {
-            refusal = e.problem();
-        }
-        diagnosis.setStreamProblem(refusal);
-        return new SiteResponse(status(), chunk, refusal);
+        return isShipping() ? responder.respondAfter(previous, buffer) : responder.respondWithoutChunk();
     }
 
     /** Handles a response of the other site. */
@@ -557,17 +535,7 @@ public final class SiteAgent {
 
     /** Sets aside the journal of a fenced site, or of a standby that cannot follow, for a new seed. */
     public void reseed() throws RequestRejectedException {
-        if (phase != SitePhase.PASSIVE
-                || role().isWritable()
-                || !diagnosis.dataProblem(phase).exists()) {
-            throw checks.rejection("only a fenced site, or a standby that cannot follow, is reseeded");
-        } else if (!partner.is(SiteRole.PRIMARY) && partner.problem().kind() != SiteProblem.Kind.OTHER_DEPLOYMENT) {
-            throw checks.rejection("cannot reseed without a primary");
-        } else if (journal.isReplicated()) {
-            throw checks.rejection(
-                    "a cluster cannot be seeded; stop its nodes, and start one as a single broker with an empty data directory");
-        }
-        checks.requireRoomForSeed(journal);
+        checks.checkReseed(phase, journal);
         transitionTo(SitePhase.RESEED);
     }
 
