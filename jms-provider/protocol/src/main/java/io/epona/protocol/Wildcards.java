@@ -52,8 +52,10 @@ public final class Wildcards {
         return matches(pattern, name, false);
     }
 
-    /** Whether a pattern matches every name that another one matches. Conservative: it may return false in hard cases, such as
-     * {@code *.#} and {@code #.*}, but never wrongly returns true. */
+    /**
+     * Whether a pattern matches every name that another one matches. Conservative: it may return false in hard cases,
+     * such as {@code *.#} and {@code #.*}, but never wrongly returns true.
+     */
     public static boolean covers(String[] pattern, String[] other) {
         return matches(pattern, other, true);
     }

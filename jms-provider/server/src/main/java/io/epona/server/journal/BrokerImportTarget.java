@@ -261,8 +261,10 @@ final class BrokerImportTarget implements MessageImportTarget {
         losses.begin(login);
     }
 
-    /** A queue may have more messages than its limit, and may be paused. Either would block the import's sends. Routes would copy
-     * the messages again. */
+    /**
+     * A queue may have more messages than its limit, and may be paused. Either would block the import's sends. Routes
+     * would copy the messages again.
+     */
     private static DestinationDefinition whileImporting(DestinationDefinition destination) {
         SortedMap<String, String> properties = new TreeMap<>(destination.properties());
         properties.keySet().removeAll(List.of("maxMessages", "maxBytes", "maxAgeMs"));

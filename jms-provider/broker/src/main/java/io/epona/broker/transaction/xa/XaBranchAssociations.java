@@ -191,8 +191,10 @@ public final class XaBranchAssociations {
         return XaBranchResult.OK;
     }
 
-    /** A resuming client replays the work from before it was disconnected, whether or not the broker has it. The
-     * replay restores only what a restart has lost, never a branch that has completed, even if its outcome is forgotten. */
+    /**
+     * A resuming client replays the work from before it was disconnected, whether or not the broker has it. The replay
+     * restores only what a restart has lost, never a branch that has completed, even if its outcome is forgotten.
+     */
     private XaBranchResult replay(XaParticipantSession session, XaStartRequest start, XaBranch known) {
         if (known == null
                 && (store.outcomes().find(start.xid()) != null || windows.isSpent(part(session, start.part())))) {
