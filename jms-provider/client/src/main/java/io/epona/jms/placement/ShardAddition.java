@@ -94,7 +94,7 @@ final class ShardAddition implements AutoCloseable {
         }
         ShardMap map = editor.resume();
         // Until a client has the map, its changes miss the definitions that were copied to the new shard.
-        waits.awaitBriefly("connections have not reached all shards", waits::behind);
+        waits.awaitBriefly("connections have not reached all shards", waits.blockers()::behind);
         new StaleDefinitions(shards, map, (name, isQueue) -> true, options.progress()).correct();
         return shard;
     }

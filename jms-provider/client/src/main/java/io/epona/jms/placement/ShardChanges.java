@@ -33,7 +33,7 @@ public final class ShardChanges {
 
     /** Lists the conditions for which the move or drain in progress waits. */
     public List<String> blockers(ShardMap map) throws JMSException {
-        return editor.blockers(map);
+        return editor.blockers().of(map);
     }
 
     /** Adds a broker or cluster without messages, and returns its number as a shard. */

@@ -28,7 +28,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Takes the shard map from one version to the next, and a move through its {@linkplain MovePhase phases}. All that it needs is in the map,
@@ -66,6 +65,7 @@ final class ShardMapEditor {
 
     private final ShardHandover handover;
     private final MoveHolds holds;
+    private final ChangeBlockers changeBlockers;
 
     /** Describes what is being waited for; empty once there is nothing. */
     interface Blockers {
@@ -83,6 +83,7 @@ final class ShardMapEditor {
         this.lock = link.lock();
         this.options = options;
         this.holds = new MoveHolds(shards);
+        this.changeBlockers = new ChangeBlockers(shards);
         this.handover = new ShardHandover(shards, lock::nowNs, options.progress());
     }
 
@@ -237,19 +238,14 @@ final class ShardMapEditor {
         offer(map);
         long startNs = lock.nowNs();
         // A shard that has just joined, or whose leader is being elected, is reachable shortly.
-        await("shards are unreachable", () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : unreachable(map));
+        await(
+                "shards are unreachable",
+                () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : changeBlockers.unreachable(map));
         for (AdminSession shard : shards.all()) {
             if (shard.shard() != 0) {
                 shard.call(BrokerRequests.setShardMap(shard.shard(), map));
             }
         }
-    }
-
-    private List<String> unreachable(ShardMap map) {
-        return map.addresses().keySet().stream()
-                .filter(shard -> !shards.isReachable(shard))
-                .map(shard -> "unreachable " + map.describe(ShardSets.of(shard)))
-                .toList();
     }
 
     /** Changes a rule on shard 0, and returns the map with which its move starts. */
@@ -260,7 +256,7 @@ final class ShardMapEditor {
             if (!options.isForced()) {
                 awaitOpenWork(rule);
                 // Their non-durable subscribers would miss what the targets accept.
-                await("connections have not reached all shards", this::behind);
+                await("connections have not reached all shards", changeBlockers::behind);
             }
             StaleDefinitions stale = new StaleDefinitions(shards, map, rule::concerns, options.progress());
             stale.correct();
@@ -333,7 +329,7 @@ final class ShardMapEditor {
                 long startNs = lock.nowNs();
                 await(
                         "connections may still be sending",
-                        () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : behind());
+                        () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : changeBlockers.behind());
                 copySubscriptions(rule);
                 handover.announce(rule);
             } else {
@@ -478,52 +474,6 @@ final class ShardMapEditor {
         return next;
     }
 
-    /** Describes the connections that have yet to apply the map. */
-    List<String> behind() throws JMSException {
-        List<String> lines = new ArrayList<>();
-        for (AdminSession shard : shards.all()) {
-            ShardState state = ShardState.read(shard);
-            if (state.behind() > 0) {
-                lines.add(
-                        "shard=" + shard.shard() + " connections=" + state.behind() + " first: " + state.firstBehind());
-            }
-        }
-        return lines;
-    }
-
-    /** Lists the conditions that would block the unfinished move if it were resumed now, or those of the drain if no move is unfinished. */
-    List<String> blockers(ShardMap map) throws JMSException {
-        ShardRule rule = map.moving();
-        if (rule == null) {
-            return drainBlockers(map);
-        }
-        List<String> lines = new ArrayList<>(unreachable(map));
-        for (int source : ShardSets.list(rule.phase() == MovePhase.ASSIGNED ? rule.sources() : 0)) {
-            if (shards.isReachable(source)) {
-                AdminSession shard = shards.on(source);
-                ShardState.backlog(shard, Long.toString(ShardState.read(shard).lastMessage()))
-                        .forEach(line -> lines.add("shard=" + source + " " + line));
-                ShardHandover.progressOf(shard).forEach(line -> lines.add("shard=" + source + " " + line));
-            }
-        }
-        return lines;
-    }
-
-    private List<String> drainBlockers(ShardMap map) throws JMSException {
-        ShardTask task = shards.isReachable(0) ? ShardState.read(shards.on(0)).task() : null;
-        if (!(task instanceof ShardTask.Drain drain) || !map.addresses().containsKey(drain.shard())) {
-            return List.of();
-        } else if (!unreachable(map).isEmpty()) {
-            return unreachable(map);
-        } else if (ShardSets.contains(map.shardsWithSlots(), drain.shard())) {
-            return behind();
-        }
-        AdminSession shard = shards.on(drain.shard());
-        return Stream.concat(ShardState.backlog(shard, "").stream(), ShardHandover.progressOf(shard).stream())
-                .map(line -> "shard=" + drain.shard() + " " + line)
-                .toList();
-    }
-
     /** Like {@link #await}, but goes on after the time that a link needs to reconnect. */
     void awaitBriefly(String what, Blockers blockers) throws JMSException {
         long startNs = lock.nowNs();
@@ -553,6 +503,10 @@ final class ShardMapEditor {
             pause(pollMs);
             pollMs = Math.min(MAX_POLL_MS, 2 * pollMs);
         }
+    }
+
+    ChangeBlockers blockers() {
+        return changeBlockers;
     }
 
     long nowNs() {
