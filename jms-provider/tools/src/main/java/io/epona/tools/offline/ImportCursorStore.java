@@ -115,7 +115,7 @@ public final class ImportCursorStore {
     private void createQueue() throws InvalidImportException {
         int queue = new ImportedDefinitionsWriter(state).destinationNumber(uri);
         effects.propertiesSet(queue, new TreeMap<>(ImportCursor.QUEUE_PROPERTIES));
-        ids.add(queue, DuplicateFilter.hashOf(ImportCursor.START_ID), 1, effects);
+        ids.add(queue, DuplicateFilter.hashOf(ImportCursor.START_ID), true, 1, effects);
         ids.record(queue, effects);
         queues.addInt(queue);
     }

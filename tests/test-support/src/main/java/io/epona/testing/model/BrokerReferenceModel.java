@@ -194,6 +194,7 @@ public final class BrokerReferenceModel {
             replaceClient(client);
         }
         topology.sources().forEach(consumers::updateExclusivity);
+        topology.destinations().forEach(ModelDestination::loseVolatileIds);
         transactions.onRestart();
         schedules.onRestart();
         // It may be sent before or after the clients have opened their subscriptions again.
@@ -228,6 +229,11 @@ public final class BrokerReferenceModel {
         return topology.destinations.keySet().stream()
                 .anyMatch(modelDestinationName ->
                         topology.policy(modelDestinationName).number("maxAgeMs") > 0);
+    }
+
+    /** Whether a restart makes a destination accept a message that it would now drop as a duplicate. */
+    public boolean hasVolatileIds() {
+        return topology.destinations().stream().anyMatch(destination -> !destination.volatileIds.isEmpty());
     }
 
     /** Whether a restart loses anything. */

@@ -29,6 +29,9 @@ final class DuplicateIdsModel {
             return false;
         }
         destination.duplicateIds.add(scoped);
+        if (!message.isPersistent()) {
+            destination.volatileIds.add(scoped);
+        }
         destination.trimDuplicateIds(policy.number("duplicateWindow"));
         if (total() > limit) {
             cutLongest();

@@ -3,8 +3,10 @@ package io.epona.testing.model;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelRoute;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -30,8 +32,10 @@ public final class ModelDestination {
     final ModelQueue queue;
     /** The persistent messages that have arrived. */
     final List<ModelMessageArrival> history = new ArrayList<>();
-    /** Oldest first. */
+    /** Oldest first. An id that a restart has lost is null, and keeps its place in the window. */
     final List<String> duplicateIds = new ArrayList<>();
+    /** The ids in the window that came with non-persistent messages. */
+    final Set<String> volatileIds = new HashSet<>();
 
     /** The client that a temporary destination belongs to. */
     int owner = -1;
@@ -50,6 +54,11 @@ public final class ModelDestination {
 
     void trimDuplicateIds(long window) {
         duplicateIds.subList(0, (int) Math.max(0, duplicateIds.size() - window)).clear();
+        volatileIds.retainAll(duplicateIds);
+    }
+
+    void loseVolatileIds() {
+        duplicateIds.replaceAll(id -> volatileIds.remove(id) ? null : id);
     }
 
     /** Notes which messages need not be retained any more under a size limit, which is 0 for none. */

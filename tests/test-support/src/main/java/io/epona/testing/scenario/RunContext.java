@@ -165,6 +165,7 @@ final class RunContext {
         needsSecondRestart = isVolatile || model.hasVolatileState();
         // If the call creates a destination, the crash decides whether a resent transaction finds it.
         boolean isAmbiguous = needsSecondRestart && model.hasInterference()
+                || model.hasVolatileIds()
                 || model.transactions().awaitsDestination();
         // A restart also ends what is superseded in flight.
         needsSecondRestart |= has(ModelTestFeature.LAST_VALUES);

@@ -259,7 +259,7 @@ final class DuplicateIdHandover {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, HandoverTarget.DISK_FULL);
         }
         try (RecordGroup group = effects.openGroup()) {
-            added.forEach(id -> ids.add(destination, id, detection.window(), effects));
+            added.forEach(id -> ids.add(destination, id, true, detection.window(), effects));
             ids.record(destination, effects);
             ids.setUndecided(destination, fragment.source(), batch.undecidedIds(), effects);
             shards.incoming().decide(fragment, true, 0, effects);

@@ -144,8 +144,8 @@ public final class DuplicateFilter {
      * @return false if the message is a duplicate, which the caller drops
      */
     public boolean add(SendDestination destination, String id, StoredMessage message) {
-        boolean isNew = store.add(
-                destination.number(), hash(id), destination.duplicateDetection().window(), effects);
+        int window = destination.duplicateDetection().window();
+        boolean isNew = store.add(destination.number(), hash(id), message.isPersistent(), window, effects);
         boolean isKept = isNew || isImported(message);
         if (!isKept) {
             droppedCount++;

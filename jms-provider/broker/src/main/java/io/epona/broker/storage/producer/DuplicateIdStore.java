@@ -67,14 +67,15 @@ public final class DuplicateIdStore implements JournaledState {
     /**
      * Adds an id to the window of a queue or topic. {@link #record} must follow in the same record group.
      *
+     * @param isPersistent whether the id survives a restart
      * @param capacity the destination's setting
      * @return false for a duplicate
      */
-    public boolean add(int destination, UUID id, int capacity, JournalEffectWriter effects) {
+    public boolean add(int destination, UUID id, boolean isPersistent, int capacity, JournalEffectWriter effects) {
         effects.requireGroup();
         DuplicateWindow window = window(destination);
         int before = window.size();
-        boolean isNew = window.add(id, capacity);
+        boolean isNew = window.add(id, isPersistent, capacity);
         idCount += window.size() - before;
         if (idCount > limit) {
             cutLongest().forEach(each -> each.record(effects));
@@ -177,7 +178,7 @@ public final class DuplicateIdStore implements JournaledState {
         int number = undecidedWindow(destination, source);
         resize(number, 0, effects);
         if (!ids.isEmpty()) {
-            ids.forEach(id -> add(number, id, ids.size(), effects));
+            ids.forEach(id -> add(number, id, true, ids.size(), effects));
             record(number, effects);
         }
     }

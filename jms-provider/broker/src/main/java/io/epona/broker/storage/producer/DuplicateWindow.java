@@ -6,7 +6,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.effect.RewriteBudget;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +17,9 @@ import java.util.function.Consumer;
 /**
  * The latest duplicate ids of one destination, and their journal records. Each id has an <em>ordinal</em>, which counts
  * the ids that the destination has accepted. Records name ordinals, so recovery may apply them in any order, and twice.
+ *
+ * <p>A restart loses a non-persistent message, so its repeat must then be accepted. The journal has a placeholder for
+ * the id of such a message, so that recovery and followers still arrive at windows of the same length.
  */
 final class DuplicateWindow {
     /** The heap that an id takes: its hash, a set entry, and two references. */
@@ -26,6 +29,9 @@ final class DuplicateWindow {
     private static final int BLOCK_SIZE = 256;
 
     private static final int BLOCK_BYTES = 4 * BLOCK_SIZE + 256;
+
+    /** The high half of a placeholder, whose low half is its ordinal. */
+    private static final long PLACEHOLDER = Long.MIN_VALUE;
 
     private final int destination;
     private Set<UUID> ids = new HashSet<>();
@@ -43,6 +49,7 @@ final class DuplicateWindow {
 
     private static final class Block {
         private final UUID[] ids = new UUID[BLOCK_SIZE];
+        private final BitSet nonPersistent = new BitSet(BLOCK_SIZE);
         /** The position of the oldest record that the block needs. */
         private long position = Long.MAX_VALUE;
     }
@@ -56,12 +63,13 @@ final class DuplicateWindow {
      *
      * @return false for a duplicate
      */
-    boolean add(UUID id, int capacity) {
+    boolean add(UUID id, boolean isPersistent, int capacity) {
         trim(capacity);
         if (ids.contains(id)) {
             return false;
         }
-        put(end, id);
+        int index = (int) (end % BLOCK_SIZE);
+        put(end, id).nonPersistent.set(index, !isPersistent);
         trim(capacity);
         return true;
     }
@@ -122,7 +130,7 @@ final class DuplicateWindow {
         for (long ordinal = Math.max(start, end - limit); ordinal < end; ordinal++) {
             Block block = blocks.get(blockOf(ordinal));
             UUID id = block == null ? null : block.ids[(int) (ordinal % BLOCK_SIZE)];
-            if (id != null) {
+            if (id != null && id.getMostSignificantBits() != PLACEHOLDER) {
                 latest.add(id);
             }
         }
@@ -157,8 +165,10 @@ final class DuplicateWindow {
     /** Writes a block's ids from an ordinal on, and returns the record's position. */
     private long write(JournalEffectWriter effects, Block block, long from) {
         long first = blockOf(from);
-        List<UUID> written =
-                Arrays.asList(block.ids).subList((int) (from - first), (int) Math.min(BLOCK_SIZE, end - first));
+        List<UUID> written = new ArrayList<>();
+        for (int i = (int) (from - first); i < Math.min(BLOCK_SIZE, end - first); i++) {
+            written.add(block.nonPersistent.get(i) ? new UUID(PLACEHOLDER, first + i) : block.ids[i]);
+        }
         return DuplicateIdRecordEncoder.write(effects, destination, start, from, written);
     }
 
