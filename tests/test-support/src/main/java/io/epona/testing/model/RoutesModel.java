@@ -5,7 +5,10 @@ import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelRoute;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -126,7 +129,7 @@ public final class RoutesModel {
             return List.of(message);
         }
         List<ModelDestinationName> found = new ArrayList<>(List.of(message.destination()));
-        List<ModelMessage> copies = new ArrayList<>();
+        Map<ModelDestinationName, List<ModelRoute>> taken = new LinkedHashMap<>();
         for (int i = 0; i < found.size(); i++) {
             onReached.accept(found.get(i));
             List<ModelRoute> taking = routesOf(found.get(i)).stream()
@@ -134,11 +137,27 @@ public final class RoutesModel {
                             && !targetsOf(route).isEmpty())
                     .toList();
             taking.forEach(route -> addMissing(route, found));
-            if (taking.stream().noneMatch(ModelRoute::isDivert)) {
-                copies.add(i == 0 ? message : message.routedTo(found.get(i)));
-            }
+            taken.put(found.get(i), taking);
         }
-        return copies;
+        Set<ModelDestinationName> ordered = new LinkedHashSet<>();
+        found.forEach(each -> addAfterSources(each, taken, ordered));
+        return ordered.stream()
+                .filter(each -> taken.get(each).stream().noneMatch(ModelRoute::isDivert))
+                .map(each -> each.equals(message.destination()) ? message : message.routedTo(each))
+                .toList();
+    }
+
+    /** A target gets its copy only after each destination that leads to it has checked the duplicate id. */
+    private void addAfterSources(
+            ModelDestinationName target,
+            Map<ModelDestinationName, List<ModelRoute>> taken,
+            Set<ModelDestinationName> ordered) {
+        taken.forEach((source, routes) -> {
+            if (routes.stream().anyMatch(route -> targetsOf(route).contains(target))) {
+                addAfterSources(source, taken, ordered);
+            }
+        });
+        ordered.add(target);
     }
 
     /** Whether every way of a sent message to a target leads through one of these destinations. */

@@ -19,6 +19,7 @@ import io.epona.protocol.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,31 @@ public final class RouteResolver {
     private final RouteTable table;
     private final EncodedMessageCopier copier = new EncodedMessageCopier();
 
+    /** A destination that a message reaches. */
+    private static final class Hop {
+        private final SendDestination destination;
+        private final List<Hop> predecessors = new ArrayList<>(1);
+        private boolean isDiverted;
+        private boolean isVisited;
+
+        private Hop(SendDestination destination) {
+            this.destination = destination;
+        }
+
+        private void addAfterPredecessors(List<SendDestination> storing) {
+            if (isVisited) {
+                return;
+            }
+            isVisited = true;
+            for (Hop predecessor : predecessors) {
+                predecessor.addAfterPredecessors(storing);
+            }
+            if (!isDiverted) {
+                storing.add(destination);
+            }
+        }
+    }
+
     RouteResolver(DestinationRegistry destinations) {
         this.destinations = destinations;
         this.table = destinations.policies().routes();
@@ -54,35 +80,37 @@ public final class RouteResolver {
     /**
      * The destinations that store a message, each once. Missing targets are created, so no record group may be open.
      *
-     * @return the source first, unless the message is diverted
+     * @return the source first, unless the message is diverted. A destination follows all that lead to it, because it
+     *     gets no copy of a duplicate that all of those have dropped
      */
     public List<SendDestination> resolve(SendDestination source, StoredMessage message, HeapBudget heap)
             throws RequestRejectedException {
         if (!hasRoutes(source) || ImportTargets.areNamedBy(message)) {
             return source.alone();
         }
-        Set<QueueName> seen = new HashSet<>();
-        seen.add(source.isQueue() ? QueueName.ofQueue(source.nameText()) : QueueName.ofTopic(source.nameText()));
-        List<SendDestination> storing = new ArrayList<>();
-        Deque<SendDestination> open = new ArrayDeque<>(List.of(source));
-        while (!open.isEmpty()) {
-            SendDestination destination = open.poll();
-            boolean isDiverted = false;
-            for (ExpandedRoute route : routesOf(destination)) {
+        QueueName name = source.isQueue() ? QueueName.ofQueue(source.nameText()) : QueueName.ofTopic(source.nameText());
+        List<Hop> hops = new ArrayList<>(List.of(new Hop(source)));
+        Map<QueueName, Hop> seen = new HashMap<>(Map.of(name, hops.get(0)));
+        for (int i = 0; i < hops.size(); i++) {
+            Hop hop = hops.get(i);
+            for (ExpandedRoute route : routesOf(hop.destination)) {
                 if (takes(route, message)) {
-                    isDiverted |= route.isDivert();
+                    hop.isDiverted |= route.isDivert();
                     for (QueueName target : route.targets()) {
-                        if (seen.add(target)) {
-                            checkCount(source, seen.size() - 1);
-                            open.add(findOrCreate(target, heap));
+                        if (!seen.containsKey(target)) {
+                            checkCount(source, seen.size());
+                            seen.put(target, new Hop(findOrCreate(target, heap)));
+                            hops.add(seen.get(target));
                         }
+                        seen.get(target).predecessors.add(hop);
                     }
                 }
             }
-            if (!isDiverted) {
-                storing.add(destination);
-            }
         }
+        // The source stays first even in a cycle.
+        hops.get(0).predecessors.clear();
+        List<SendDestination> storing = new ArrayList<>();
+        hops.forEach(hop -> hop.addAfterPredecessors(storing));
         checkLength(source, storing.size() - 1, message.length());
         // An edited export can bring in a cycle of diverts, which must not lose the message.
         return storing.isEmpty() || storing.equals(source.alone()) ? source.alone() : storing;

@@ -347,6 +347,27 @@ class RouteTest extends JmsTest {
         assertQueued("both", 1, 2);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {JMSContext.AUTO_ACKNOWLEDGE, JMSContext.SESSION_TRANSACTED})
+    void shouldKeepARepeatFromATargetOfRoutesOfUnequalLength(int mode) throws Exception {
+        checkIdsOnlyAt("near", "orders", "between", "both");
+        set("one", "queue://orders", "--to", "queue://near", "--to", "queue://between");
+        set("two", "queue://near", "--to", "queue://both");
+        set("three", "queue://between", "--to", "queue://far");
+        set("four", "queue://far", "--to", "queue://both");
+
+        try (JMSContext context = context(mode)) {
+            sendEachIdTwice(context.createProducer(), 2);
+            if (context.getTransacted()) {
+                context.commit();
+            }
+        }
+
+        assertQueued("between", 1, 2);
+        assertQueued("far", 1);
+        assertQueued("both", 1);
+    }
+
     @Test
     void shouldStoreAnEqualIdFromAnotherSourceThatFollowsARepeat() throws Exception {
         checkIdsOnlyAt("billing", "orders");
