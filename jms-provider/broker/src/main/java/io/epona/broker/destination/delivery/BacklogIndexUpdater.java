@@ -115,8 +115,8 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
         isInFlightRemoved = false;
         int scanned = index.catchUp(limit, onReplaced);
         if (!removed.isEmpty()) {
-            // If the record is lost, the messages are replaced again after the restart. For an in-flight message,
-            // however, it also stands in for the acknowledgement, which writes no record of its own.
+            // If the record is lost, the messages are replaced again after the restart. An in-flight one, however,
+            // would first be reclaimed by its consumer.
             effects.require(isInFlightRemoved ? effects.defaultLevel() : Durability.OS)
                     .run(() -> deliveries.removal().record(index.queue(), removed));
         }
@@ -130,8 +130,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     private void replace(QueueEntryChunk chunk, int index) {
         MessageQueue queue = MessageQueue.of(chunk);
         if (chunk.isInFlight(index)) {
-            isInFlightRemoved |=
-                    deliveries.removal().moveToMemory(queue, chunk, index, deliveries.stored(chunk, index), removed);
+            isInFlightRemoved |= deliveries.removal().removeAtRestart(queue, chunk, index, removed);
         } else {
             deliveries.statistics().trace().onLeft(queue, chunk.number(index), "replaced by a newer value");
             deliveries.remove(queue, chunk, index, removed);

@@ -1,6 +1,7 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.batch.BatchTargets;
 import io.epona.broker.storage.batch.MessageBatchRecordBuilder;
@@ -36,8 +37,8 @@ public final class MessageRelocator {
     private final EpochClock clock;
     private final EncodedMessage encoded = new EncodedMessage();
 
-    // The result of the last find: all its entries, and for those in durable queues the queue numbers, delivery counts
-    // and due times.
+    // The result of the last find: all its entries, and for those that survive a restart the queue numbers, delivery
+    // counts and due times.
     private final List<Entry> found = new ArrayList<>();
     private final IntArrayList targets = new IntArrayList();
     private final IntArrayList histories = new IntArrayList();
@@ -85,7 +86,7 @@ public final class MessageRelocator {
 
     private void addFound(MessageQueue queue, QueueEntryChunk chunk, int index) {
         found.add(new Entry(chunk, index));
-        if (queue.isDurable()) {
+        if (queue.isDurable() && !QueueEntryAttributes.isSpilled(chunk.traits(index))) {
             targets.addInt(queue.number());
             histories.addInt(chunk.history(index));
             duesMs.addLong(chunk.dueMs(index));
@@ -94,7 +95,7 @@ public final class MessageRelocator {
 
     /** Relocates the message whose entries {@link #find} has just found. */
     public void relocateFound(long number, StoredMessage message, boolean wasSpilled) {
-        // A message that only non-durable subscriptions still hold must not survive a restart.
+        // A message that is left only in non-durable subscriptions, or as a replaced value, must not survive a restart.
         boolean isSpilled = wasSpilled || targets.isEmpty();
         long copy = effects.versions().allows(EffectsSchemaVersions.SHORT_RELOCATIONS)
                         && isCopiedAsSent(message, -ORIGIN_LENGTH)

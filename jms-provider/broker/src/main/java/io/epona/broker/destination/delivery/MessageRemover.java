@@ -4,7 +4,6 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.effect.JournalEffectWriter;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.buffer.NioBuffer;
@@ -35,7 +34,6 @@ public final class MessageRemover {
     /** Whether a message was sent as non-persistent and is only in memory, so that no restart can restore it. */
     public boolean isNonPersistent(QueueEntryChunk chunk, int index) {
         long position = chunk.position(index);
-        // A persistent one may have been moved to memory by a record that is not durable yet.
         return position < 0 && !memory.message(~position, view).isPersistent();
     }
 
@@ -63,23 +61,15 @@ public final class MessageRemover {
     }
 
     /**
-     * Makes an entry non-persistent, so that a restart does not restore it, and adds its number to {@code numbers}.
+     * Keeps a restart from restoring an entry that stays in its queue, and adds its number to {@code numbers}.
      *
-     * @return false if it would not be restored anyway, memory has no room, or the message is corrupt
+     * @return false if it would not be restored anyway
      */
-    boolean moveToMemory(
-            MessageQueue queue, QueueEntryChunk chunk, int index, StoredMessage message, LongArrayList numbers) {
-        // Non-persistent messages routinely fill memory to its limit. At twice the limit, requests are rejected.
-        boolean hasRoom = memory.used() < memory.limit() + memory.limit() / 2;
-        if (!isRecorded(queue, chunk, index)
-                || QueueEntryAttributes.isSpilled(chunk.traits(index))
-                || !hasRoom
-                || !message.isIntact()) {
+    boolean removeAtRestart(MessageQueue queue, QueueEntryChunk chunk, int index, LongArrayList numbers) {
+        if (!isRecorded(queue, chunk, index) || QueueEntryAttributes.isSpilled(chunk.traits(index))) {
             return false;
         }
-        long slot = memory.store(message);
-        references.release(chunk, index);
-        chunk.relocate(index, ~slot, 1);
+        chunk.setSpilled(index);
         numbers.addLong(chunk.number(index));
         return true;
     }

@@ -62,6 +62,10 @@ public final class QueueEntryAttributes {
         return of(shares(traits), isSpilled(traits), deliveryCount);
     }
 
+    static int asSpilled(int traits) {
+        return traits | SPILLED;
+    }
+
     static int withoutState(int traits) {
         return traits & ~STATE_MASK;
     }

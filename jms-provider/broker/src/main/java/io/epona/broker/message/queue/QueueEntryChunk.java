@@ -464,6 +464,11 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         columns.setFirstUncounted(index, DeliveryHistory.isFirstUncounted(history));
     }
 
+    /** Leaves an entry out of checkpoints and relocation records. Its message stays readable in the journal. */
+    public void setSpilled(int index) {
+        setTraits(index, QueueEntryAttributes.asSpilled(traitsWithState(index)));
+    }
+
     /** Updates an entry whose message was moved, and may now be shared by fewer queues. */
     public void relocate(int index, long position, int shares) {
         modify();
