@@ -98,7 +98,8 @@ public record BrokerState(
                 new MessageAppender(effects, memory, bodies, references, gaps, numbers, settings.isDurable());
         SentMessageRouter router = new SentMessageRouter(destinations, effects, appender, references, gaps, numbers);
         MessageHistoryMetadata history = new MessageHistoryMetadata(effects, gaps, numbers::last, settings.isDurable());
-        LargeTransactionStore large = new LargeTransactionStore(effects, references, bodies, history);
+        LargeTransactionStore large =
+                new LargeTransactionStore(effects, references, bodies, history, destinations.queueMemory());
         return new BrokerState(
                 effects,
                 references,

@@ -58,7 +58,7 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
     private LargeTransaction transaction(long number) {
         numbers.resumeAfter(number);
         LargeTransaction known = large.find(number);
-        return known == null ? large.begin(number) : known;
+        return known == null ? large.beginRecovered(number) : known;
     }
 
     @Override

@@ -37,7 +37,6 @@ public final class OfflineBrokerState implements AutoCloseable {
                 new DeadlineHeap<>(),
                 queue -> {},
                 () -> 0);
-        state.large().pageWith(state.destinations().queueMemory());
     }
 
     /** The queue cache that a broker with this heap has by default. */

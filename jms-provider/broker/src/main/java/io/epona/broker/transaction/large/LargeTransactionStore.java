@@ -64,14 +64,15 @@ public final class LargeTransactionStore implements JournaledState {
     /** The positions of those transactions' commit records. */
     private final Long2LongHashMap positions = new Long2LongHashMap(NONE);
 
-    /** Null unless the entries are paged. */
-    private QueueMemory pagedMemory;
+    private final QueueMemory queueMemory;
 
     public LargeTransactionStore(
             JournalEffectWriter effects,
             JournalReferenceCounts references,
             ExternalBodyStore bodies,
-            MessageHistoryMetadata history) {
+            MessageHistoryMetadata history,
+            QueueMemory queueMemory) {
+        this.queueMemory = queueMemory;
         this.bodies = bodies;
         this.history = history;
         this.effects = effects;
@@ -80,16 +81,19 @@ public final class LargeTransactionStore implements JournaledState {
     }
 
     /**
-     * Pages the entries of transactions. A tool needs that, since it replays the whole log, and holds every transaction in it that
-     * was rolled back until the end.
+     * Like {@link #begin}, during recovery. The entries are paged: a rollback has no record, so recovery holds every
+     * transaction that was rolled back until the end of the log.
      */
-    public void pageWith(QueueMemory memory) {
-        pagedMemory = memory;
+    public LargeTransaction beginRecovered(long number) {
+        return begin(number, queueMemory);
     }
 
     /** @param number must not be used by any message or other transaction */
     public LargeTransaction begin(long number) {
-        QueueMemory memory = pagedMemory == null ? new QueueMemory(QueueMemorySettings.UNPAGED) : pagedMemory;
+        return begin(number, new QueueMemory(QueueMemorySettings.UNPAGED));
+    }
+
+    private LargeTransaction begin(long number, QueueMemory memory) {
         LargeTransaction transaction = new LargeTransaction(number, memory);
         LargeTransaction former = byNumber.put(number, transaction);
         assert former == null : "duplicate transaction number";
@@ -178,6 +182,12 @@ public final class LargeTransactionStore implements JournaledState {
         history.onCommitted(transaction.number(), shift + transaction.lastOrdinal(), destinations);
         byNumber.remove(transaction.number());
         noteCommitted(transaction.number(), shift, position);
+        for (DestinationSends sends : transaction.parts()) {
+            // The sends of a recovered branch have pages, and a share of the queue cache.
+            if (sends.messages().isPaged()) {
+                sends.messages().retire();
+            }
+        }
     }
 
     /**
