@@ -16,15 +16,12 @@ public final class DataDirectoryRestore {
     private DataDirectoryRestore() {}
 
     /**
-     * Restores into a directory that is missing, empty, or left by an unfinished restore. Blocks. After a failure the
-     * directory stays marked as unfinished, so that a script or a service cannot go on to start an empty broker there.
+     * Restores into a directory that is missing, empty, or left by an unfinished restore. Blocks. A path without a
+     * readable manifest leaves the directory untouched. After any later failure the directory stays marked as
+     * unfinished, so that a script or a service cannot go on to start an empty broker there.
      */
     public static BackupSummary run(Path backup, Path data, BackupProgress progress) throws IOException {
-        return run(() -> BackupReader.open(existing(backup), progress), data, journal -> {});
-    }
-
-    interface ReaderSource {
-        BackupReader open() throws IOException;
+        return run(BackupReader.open(existing(backup), progress), data, journal -> {});
     }
 
     /** Changes the restored journal in this directory, before a broker can use it. */
@@ -32,9 +29,8 @@ public final class DataDirectoryRestore {
         void applyTo(Path journal) throws IOException;
     }
 
-    static BackupSummary run(ReaderSource backup, Path data, Amendment amendment) throws IOException {
+    static BackupSummary run(BackupReader reader, Path data, Amendment amendment) throws IOException {
         return create(data, journal -> {
-            BackupReader reader = backup.open();
             requireSpace(journal, reader.length());
             BackupReader.Recovered restored = reader.copyTo(FileSystemDirectory.withPrivateFiles(journal));
             CopiedSite.leaveDeployment(journal, restored.site());

@@ -137,7 +137,7 @@ public final class ShardedBackup {
     public BackupSummary restore(int shard, Path data, boolean isWithAll, BackupProgress progress) throws IOException {
         byte[] digest = BackupRange.newDigest().digest(text().getBytes(StandardCharsets.ISO_8859_1));
         long id = ByteBuffer.wrap(digest).getLong() | 1;
-        return DataDirectoryRestore.run(() -> reader(shard, progress), data, journal -> {
+        return DataDirectoryRestore.run(reader(shard, progress), data, journal -> {
             long timeMs = manifest(shard).time().toEpochMilli();
             if (isWithAll) {
                 RestoredShardAmender.run(journal, id, rollbacksOf(shard), timeMs);

@@ -49,15 +49,19 @@ public final class PointInTimeRestore {
      */
     public static BackupSummary run(Path journal, Instant until, boolean isAlone, Path data, BackupProgress progress)
             throws IOException {
-        return DataDirectoryRestore.create(data, target -> {
-            try (SiteLog log = new SiteLog(journal)) {
-                PointInTimeRestore restore = new PointInTimeRestore(log, until, progress);
-                restore.findMark(isAlone);
-                return restore.copyTo(target);
-            } catch (JournalOpenException | JournalFailedException | IllegalStateException e) {
-                throw new IOException(e.getMessage(), e);
-            }
-        });
+        try (SiteLog log = new SiteLog(journal)) {
+            PointInTimeRestore restore = new PointInTimeRestore(log, until, progress);
+            restore.findMark(isAlone);
+            return DataDirectoryRestore.create(data, target -> {
+                try {
+                    return restore.copyTo(target);
+                } catch (JournalOpenException e) {
+                    throw new IOException(e.getMessage(), e);
+                }
+            });
+        } catch (JournalOpenException | JournalFailedException | IllegalStateException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     private void findMark(boolean isAlone) throws IOException {

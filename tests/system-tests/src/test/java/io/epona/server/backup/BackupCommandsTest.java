@@ -326,6 +326,18 @@ class BackupCommandsTest {
     }
 
     @Test
+    void shouldLeaveTheTargetAloneIfThePathHasNoBackup() throws Exception {
+        Path data = directory.resolve("data");
+        on(data).start().close();
+
+        fail("no backup here", "restore", directory.resolve("missing"), "--data", restored);
+        fail(".manifest", "restore", Files.createDirectories(backup), "--data", restored);
+        fail("site", "restore", data, "--until", "latest", "--data", restored);
+
+        assertFalse(Files.exists(restored));
+    }
+
+    @Test
     void shouldStartNoBrokerOnTheBackupItself() throws Exception {
         takeBackup();
 
