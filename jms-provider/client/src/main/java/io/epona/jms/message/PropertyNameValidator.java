@@ -13,6 +13,9 @@ final class PropertyNameValidator {
     /** Set by the broker on the copy that a replay makes. */
     static final String REPLAYED = "JMS_Epona_Replayed";
 
+    /** Set by the broker on the first message that a subscription gets after a gap in its topic's history. */
+    static final String HISTORY_GAP = "JMS_Epona_HistoryGap";
+
     /** Names the destination from which a route has copied a message. */
     static final String ROUTED_FROM = "JMS_Epona_RoutedFrom";
 

@@ -25,8 +25,12 @@ public final class GatewayMessage {
     public static final String CONTENT_ENCODING = "JMS_AMQP_CONTENT_ENCODING";
 
     /** The properties that belong to one delivery. As in the JMS client, no sender can set them. */
-    public static final Set<String> DELIVERY_PROPERTIES =
-            Set.of("JMSXDeliveryCount", "JMS_Epona_FirstInGroup", "JMS_Epona_Replayed", "JMS_Epona_RoutedFrom");
+    public static final Set<String> DELIVERY_PROPERTIES = Set.of(
+            "JMSXDeliveryCount",
+            "JMS_Epona_FirstInGroup",
+            "JMS_Epona_Replayed",
+            "JMS_Epona_HistoryGap",
+            "JMS_Epona_RoutedFrom");
 
     /** The priority of a message that states none. */
     public static final int DEFAULT_PRIORITY = 4;

@@ -81,6 +81,10 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
 
     private int taskLength = TASK_LENGTH;
     private int count;
+    /** Whether history was lost since the last message. The next one then reports that to the subscriber. */
+    private boolean isAfterGap;
+    /** The progress to journal. It stays before a gap until that is reported, so that a restart finds the gap again. */
+    private long resumeAfter;
 
     /** @param onEnd called when the subscription has caught up or was deleted */
     CatchUpSubscription(
@@ -108,6 +112,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         this.queue = queue;
         this.topic = topic;
         this.history = history;
+        this.resumeAfter = history.number();
         history.keepPinned();
         this.filter = topic.withhold(queue);
         this.keepsNumbers = !hasAgeLimit && !hasLaterMessage(queue, history.number());
@@ -124,6 +129,12 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         boolean[] isAny = {false};
         queue.forEachChunk(chunk -> isAny[0] |= chunk.size() > 0 && chunk.lastNumber() > number);
         return isAny[0];
+    }
+
+    /** Notes that the reader starts beyond the journaled progress, because the history in between was dropped. */
+    void startAfterGap(long journaled) {
+        isAfterGap = true;
+        resumeAfter = journaled;
     }
 
     void schedule() {
@@ -171,6 +182,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             isCaughtUp = reachesEnd && history.isAtEnd();
         } catch (JournalFailedException e) {
             SubscriptionProgressStore.logLoss(queue, e.getMessage());
+            isAfterGap = true;
             isCaughtUp = !e.isDamage() && !history.skipGap();
         }
         if (isCaughtUp) {
@@ -240,7 +252,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             } finally {
                 // Journal the progress even if nothing was copied or a corrupt record ended the copying, because the
                 // reader's pin on the log has advanced.
-                progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, queue, history.number());
+                progress.record(SubscriptionCatchUpProgress.CAUGHT_UP, queue, resumeAfter);
                 group.end();
             }
         }
@@ -249,7 +261,12 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     private void copyAll() {
         while (history.next(Long.MAX_VALUE)) {
             store(history.message(), history.dueMs(clock.time()));
+            isAfterGap = false;
+            resumeAfter = history.number();
             count++;
+        }
+        if (!isAfterGap) {
+            resumeAfter = history.number();
         }
     }
 
@@ -258,11 +275,13 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
      * still copied, because compaction may have passed them and be about to drop the segment.
      */
     private void store(StoredMessage found, long dueMs) {
-        if (isReferring && history.position() >= journal.oldestEndPosition()) {
+        if (isReferring && !isAfterGap && history.position() >= journal.oldestEndPosition()) {
             inserter.addByReference(queue, found, history.number(), history.position(), dueMs);
         } else {
             long number = keepsNumbers ? history.number() : inserter.takeNumber();
-            inserter.addCopy(queue, copier.replayToOriginal(found, dueMs), number);
+            StoredMessage copy =
+                    isAfterGap ? copier.replayAfterGap(found, dueMs) : copier.replayToOriginal(found, dueMs);
+            inserter.addCopy(queue, copy, number);
         }
     }
 }

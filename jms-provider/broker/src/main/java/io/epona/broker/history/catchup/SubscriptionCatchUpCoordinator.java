@@ -97,6 +97,9 @@ public final class SubscriptionCatchUpCoordinator {
                 startSeek(queue, reopen(subscription, merged));
             } else if (caughtUp != 0) {
                 startCatchUp(queue, subscription.definition(), reopen(subscription, caughtUp));
+                if (caughtUp < metadata.completeAfter(subscription.topic().number())) {
+                    catchUps.get(queue).startAfterGap(caughtUp);
+                }
             }
         }
     }

@@ -22,6 +22,8 @@ import java.util.Map;
 public final class EncodedMessageCopier {
     private static final List<TypedValue> REPLAYED = List.of(TypedValue.of("JMS_Epona_Replayed", true));
 
+    private static final List<TypedValue> REPLAYED_AFTER_GAP =
+            List.of(REPLAYED.get(0), TypedValue.of("JMS_Epona_HistoryGap", true));
     private static final int INITIAL_LENGTH = 4096;
 
     /** A buffer that grew beyond this is not kept: there is a copier for every subscription that reads history. */
@@ -73,6 +75,12 @@ public final class EncodedMessageCopier {
     public StoredMessage replayToOriginal(StoredMessage source, long dueMs) {
         begin(source);
         return finishUnexpired(REPLAYED, dueMs);
+    }
+
+    /** Like {@link #replayToOriginal}, with a flag that says that earlier messages may be missing. */
+    public StoredMessage replayAfterGap(StoredMessage source, long dueMs) {
+        begin(source);
+        return finishUnexpired(REPLAYED_AFTER_GAP, dueMs);
     }
 
     /** Copies a message with another expiration. */

@@ -199,6 +199,21 @@ class QuarantineTest extends DamagedJournalTest {
         awaitStatus("damagedRecords", 1);
     }
 
+    @Test
+    void shouldFlagTheMessageThatFollowsAGapInTheHistory() throws Exception {
+        admin.setTopicProperties("t", true, Map.of("retentionMs", "3600000"));
+        sendAll(context, context.createTopic("t"));
+        damage(DiskDamage.BODY);
+        Topic history = context.createTopic("t?from=start");
+
+        for (JMSConsumer consumer :
+                List.of(context.createSharedDurableConsumer(history, "s"), context.createConsumer(history))) {
+            for (int i = 0; i < SURVIVORS.size(); i++) {
+                assertEquals(i == 1, consumer.receive(TIMEOUT_MS).getBooleanProperty("JMS_Epona_HistoryGap"));
+            }
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void shouldCompactADamagedSegmentAndQuarantineForEachSubscription(DiskDamage damage) throws Exception {
