@@ -1,7 +1,6 @@
 package io.epona.broker.core;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
@@ -23,7 +22,6 @@ final class ClientResumeGracePeriod {
     private final CoreSettings settings;
     private final BrokerEventLoop loop;
     private final JournalEffectWriter effects;
-    private final MessageNumberSequence numbers;
     private final DestinationRegistry destinations;
     private final ConnectionRegistry connections;
     private final boolean followsForcedPromotion;
@@ -34,13 +32,11 @@ final class ClientResumeGracePeriod {
             BrokerEventLoop loop,
             DestinationRegistry destinations,
             JournalEffectWriter effects,
-            MessageNumberSequence numbers,
             SiteStore site,
             ConnectionRegistry connections) {
         this.settings = settings;
         this.loop = loop;
         this.effects = effects;
-        this.numbers = numbers;
         this.destinations = destinations;
         this.connections = connections;
         this.followsForcedPromotion = site.isNewlyForced();
@@ -48,7 +44,7 @@ final class ClientResumeGracePeriod {
 
     /** Starts the grace period. */
     void start() {
-        connections.redeliveryMarks().recover(destinations.durableQueues(), numbers);
+        connections.redeliveryMarks().recover(destinations.durableQueues());
         for (MessageQueue queue : destinations.durableQueues()) {
             if (followsForcedPromotion) {
                 connections.redeliveryMarks().onForcedPromotion(queue);

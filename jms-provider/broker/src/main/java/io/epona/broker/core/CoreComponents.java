@@ -180,7 +180,7 @@ final class CoreComponents {
         ArrivingKeyHold hold = new ArrivingKeyHold(policies, reader, clock);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects, hold);
         RedeliveryHandler redelivery =
-                new RedeliveryHandler(deadLetters, policies, expiry, removal, effects, clock, loop);
+                new RedeliveryHandler(deadLetters, policies, expiry, removal, state.marks(), effects, clock, loop);
         this.deliveries = new DeliveryScheduler(
                 indexedJournal,
                 loop,
@@ -205,7 +205,7 @@ final class CoreComponents {
 
         this.resolver = resolver();
         this.gracePeriod =
-                new ClientResumeGracePeriod(settings, loop, destinations, effects, numbers, state.site(), connections);
+                new ClientResumeGracePeriod(settings, loop, destinations, effects, state.site(), connections);
         this.scheduler = scheduler();
         this.handover = handoverSource();
         this.sweeper = sweeper(throttle.heap());
@@ -573,6 +573,7 @@ final class CoreComponents {
                 destinations,
                 temporaryRequests,
                 sessions,
+                state.marks(),
                 new PromotionGuard(state.site(), state.duplicateDetector(), effects));
     }
 

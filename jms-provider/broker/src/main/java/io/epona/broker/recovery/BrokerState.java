@@ -5,6 +5,7 @@ import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.destination.delivery.MessageAppender;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.destination.delivery.RedeliveryMarks;
 import io.epona.broker.destination.delivery.RelocationOrigins;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
@@ -48,6 +49,7 @@ public record BrokerState(
         ExternalBodyStore bodies,
         PendingCorruptionReports corruption,
         RelocationOrigins origins,
+        RedeliveryMarks marks,
         MessageNumberSequence numbers,
         MessageAges ages,
         DuplicateSendDetector duplicateDetector,
@@ -107,6 +109,7 @@ public record BrokerState(
                 bodies,
                 new PendingCorruptionReports(),
                 new RelocationOrigins(),
+                new RedeliveryMarks(effects, numbers),
                 numbers,
                 sendDestinations.ages(),
                 duplicateDetector,

@@ -2,6 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.delivery.RedeliveryMarks;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
@@ -83,6 +84,7 @@ public final class ConnectionRegistry implements JournaledState {
             DestinationRegistry destinations,
             TemporaryDestinationHandler temporaryRequests,
             BrokerSessionFactory sessionFactory,
+            RedeliveryMarks marks,
             PromotionGuard promotions) {
         this.promotions = promotions;
         this.settings = settings;
@@ -96,7 +98,7 @@ public final class ConnectionRegistry implements JournaledState {
         this.temporaryRequests = temporaryRequests;
         this.sessionFactory = sessionFactory;
         this.totals = new AllConnectionsTotals(this::slowestAt, heap, loop::nanoTime);
-        this.marks = new RedeliveryMarks(effects);
+        this.marks = marks;
         this.quotaAccounts =
                 new QuotaAccounts(access, loop, destinations.creators().counts());
     }

@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.delivery.RedeliveryMarks;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.effect.ConnectionId;

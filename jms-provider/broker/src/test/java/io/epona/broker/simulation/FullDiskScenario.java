@@ -205,6 +205,13 @@ final class FullDiskScenario {
         clients.close(consumer, List.of());
     }
 
+    /** Returns how many messages of a queue arrive without the redelivered flag. */
+    long countFirstDeliveries(ModelDestinationName queue) {
+        List<ObservedDelivery> all = receive(open(PLAIN, queue), ledgerOf(queue).size());
+        assertEquals(ledgerOf(queue).size(), all.size());
+        return all.stream().filter(delivery -> delivery.count() == 1).count();
+    }
+
     /** Commits transactions that send. Each rejection is journaled. */
     void commitSends(int count) {
         for (int i = 0; i < count; i++) {

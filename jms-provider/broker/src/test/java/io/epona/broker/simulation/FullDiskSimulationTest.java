@@ -72,6 +72,20 @@ class FullDiskSimulationTest {
     }
 
     @Test
+    void shouldFlagARedeliveryWhoseCountTheFullDiskHadNoRoomFor() {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 14);
+        disk.send(List.of(KEPT), 600, 8);
+        disk.fill(List.of(FORGOTTEN), 5_000);
+        disk.rollBack(FORGOTTEN, 14);
+        disk.rollBack(KEPT, 1);
+        disk.settle();
+
+        disk.kill();
+
+        assertEquals(0, disk.countFirstDeliveries(KEPT));
+    }
+
+    @Test
     @Extended
     void shouldAcceptEverySendOnAHalfFullDisk() {
         flowBesideBacklog(false, 5_000, 20, 4);

@@ -284,9 +284,6 @@ final class FaultInjector {
         if (isFailover) {
             workload.observer.count("failover", "");
         }
-        if (broker.hasOmittedDeliveryCounts()) {
-            workload.history.onDeliveryCountsLost();
-        }
         boolean isStandby = broker.isStandby();
         broker.stop(how);
         if (isStandby) {

@@ -123,9 +123,6 @@ final class Simulation implements AutoCloseable {
 
     /** A switchover may cost no more than a graceful restart. */
     private void beforeSwitchover(SimulatedBroker broker) {
-        if (broker.hasOmittedDeliveryCounts()) {
-            workload.history.onDeliveryCountsLost();
-        }
         // What arrives while the core stops is at risk too.
         scheduler.after(0, () -> workload.history.onBrokerFailure(Failure.RESTART));
         // Another fault may hit any of its steps.
@@ -313,9 +310,6 @@ final class Simulation implements AutoCloseable {
             drainAtOtherSite();
         }
         if (!scenario.isHealthy() && scenario.durability() == Durability.FSYNC && random.nextBoolean()) {
-            if (brokers.stream().anyMatch(SimulatedBroker::hasOmittedDeliveryCounts)) {
-                workload.history.onDeliveryCountsLost();
-            }
             brokers.forEach(broker -> broker.stop(SimulatedBroker.Stop.POWER_LOSS));
             workload.history.onBrokerFailure(Failure.POWER_LOSS);
             scheduler.run(VirtualScheduler.ms(5));

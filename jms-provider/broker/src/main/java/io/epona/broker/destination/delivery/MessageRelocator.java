@@ -34,6 +34,7 @@ public final class MessageRelocator {
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
     private final RelocationOrigins origins;
+    private final RedeliveryMarks marks;
     private final EpochClock clock;
     private final EncodedMessage encoded = new EncodedMessage();
 
@@ -43,6 +44,10 @@ public final class MessageRelocator {
     private final IntArrayList targets = new IntArrayList();
     private final IntArrayList histories = new IntArrayList();
     private final LongArrayList duesMs = new LongArrayList();
+    /** The queues among those in which the message has been delivered before. */
+    private final List<MessageQueue> redelivering = new ArrayList<>();
+
+    private long foundNumber;
 
     // The run of a batch's messages that has not been written yet
     private final MessageBatchRecordBuilder messageBatchRecordBuilder = new MessageBatchRecordBuilder();
@@ -59,12 +64,14 @@ public final class MessageRelocator {
             JournalEffectWriter effects,
             JournalReferenceCounts references,
             RelocationOrigins origins,
+            RedeliveryMarks marks,
             EpochClock clock) {
         this.clock = clock;
         this.lookup = lookup;
         this.effects = effects;
         this.references = references;
         this.origins = origins;
+        this.marks = marks;
     }
 
     /** Finds the queue entries that refer to a message at a position, and returns whether there are any. */
@@ -73,6 +80,8 @@ public final class MessageRelocator {
         targets.clear();
         histories.clear();
         duesMs.clear();
+        redelivering.clear();
+        foundNumber = number;
         int priority = lookup.priorityOf(message);
         for (MessageQueue queue : lookup.queuesOf(message)) {
             queue.visit(number, priority, (chunk, index) -> {
@@ -90,6 +99,9 @@ public final class MessageRelocator {
             targets.addInt(queue.number());
             histories.addInt(chunk.history(index));
             duesMs.addLong(chunk.dueMs(index));
+            if (chunk.history(index) != 0) {
+                redelivering.add(queue);
+            }
         }
     }
 
@@ -128,7 +140,11 @@ public final class MessageRelocator {
 
     /** At most what the message that {@link #find} has just found takes with its queues, together with the pending run. */
     public long lengthToCopy(StoredMessage message) {
-        return message.length() + (long) (Integer.BYTES + QUEUE_LENGTH) * targets.size() + runLength();
+        long length = message.length() + (long) (Integer.BYTES + QUEUE_LENGTH) * targets.size() + runLength();
+        for (int i = 0; i < redelivering.size(); i++) {
+            length += marks.lengthToMark(redelivering.get(i), foundNumber);
+        }
+        return length;
     }
 
     /** The size of the messages that wait for {@link #endRun}. */
@@ -178,24 +194,30 @@ public final class MessageRelocator {
     /**
      * Whether the copy can do without the delivery counts and due times of the found entries. On a full disk, copies must
      * not be larger than their originals, so counts and redelivery delays are given up if the reserve has no room for them.
+     * This method then journals the {@link RedeliveryMarks} that replace them.
      *
      * @param extraLength by how much a copy with them exceeds the original, besides their own size
      */
     private boolean isCopiedAsSent(StoredMessage message, int extraLength) {
         encoded.wrap(message.buffer(), message.offset(), message.length());
-        boolean isRedelivered = false;
         for (int i = 0; i < targets.size(); i++) {
             // A message that was delivered before its own due time has been rescheduled, which must not be lost.
             if (histories.getInt(i) != 0 && encoded.dueMs() > clock.time()) {
                 return false;
-            } else if (histories.getInt(i) != 0) {
-                isRedelivered = true;
-            } else if (duesMs.getLong(i) != encoded.dueMs() && !(duesMs.getLong(i) == 0 && isDueOnFullDisk())) {
+            } else if (histories.getInt(i) == 0
+                    && duesMs.getLong(i) != encoded.dueMs()
+                    && !(duesMs.getLong(i) == 0 && isDueOnFullDisk())) {
                 return false;
             }
         }
         long growth = extraLength + (long) QUEUE_LENGTH * targets.size();
-        return !isRedelivered || growth > 0 && !effects.reserve().admitDeliveryCounts(growth);
+        if (redelivering.isEmpty()) {
+            return true;
+        } else if (growth <= 0 || effects.reserve().admitDeliveryCounts(growth)) {
+            return false;
+        }
+        redelivering.forEach(queue -> marks.onCountOmitted(queue, foundNumber));
+        return true;
     }
 
     /** A due time that has passed means the same as none, unless the clock is set back. */

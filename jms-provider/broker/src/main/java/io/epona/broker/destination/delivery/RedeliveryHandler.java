@@ -33,6 +33,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private final DestinationPolicyResolver policies;
     private final ExpiredMessageHandler expiry;
     private final MessageRemover removal;
+    private final RedeliveryMarks marks;
     private final RequeueRecordEncoder encoder;
     private final EpochClock clock;
     private final RedeliveryDelays delays;
@@ -51,6 +52,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             DestinationPolicyResolver policies,
             ExpiredMessageHandler expiry,
             MessageRemover removal,
+            RedeliveryMarks marks,
             JournalEffectWriter effects,
             EpochClock clock,
             BrokerEventLoop loop) {
@@ -59,6 +61,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         this.policies = policies;
         this.expiry = expiry;
         this.removal = removal;
+        this.marks = marks;
         this.encoder = new RequeueRecordEncoder(effects);
         this.clock = clock;
     }
@@ -175,7 +178,9 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private void endBatch() {
         expiry.end(queue);
         removal.record(queue, dropped);
-        encoder.messagesReturned(queue.number(), requeued);
+        if (!encoder.messagesReturned(queue.number(), requeued)) {
+            marks.onCountOmitted(queue, requeued.highestNumber());
+        }
     }
 
     @Override

@@ -157,7 +157,8 @@ public final class JournalCompactor {
         site = state.site();
         reserve = effects.reserve();
         pass = new FullDiskPass(journal, reserve, retention);
-        relocator = new MessageRelocator(router.lookup(), state.effects(), state.references(), state.origins(), clock);
+        relocator = new MessageRelocator(
+                router.lookup(), effects, state.references(), state.origins(), state.marks(), clock);
         bodies = state.bodies();
         bodyCompactor = new ExternalBodyCompactor(journal, state, retention, clock);
         seenAppended = journal.appendPosition();

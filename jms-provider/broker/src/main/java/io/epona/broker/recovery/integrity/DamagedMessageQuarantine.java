@@ -80,7 +80,8 @@ public final class DamagedMessageQuarantine {
         this.clock = clock;
         this.reports = state.corruption();
         this.ranges = new DamagedJournalRanges(journal, reports, requestCheckpoint);
-        this.relocator = new MessageRelocator(router.lookup(), effects, state.references(), state.origins(), clock);
+        this.relocator = new MessageRelocator(
+                router.lookup(), effects, state.references(), state.origins(), state.marks(), clock);
         indexedJournal.onDamage(reports::report);
     }
 

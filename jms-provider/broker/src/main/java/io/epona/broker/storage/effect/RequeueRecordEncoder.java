@@ -18,11 +18,20 @@ public final class RequeueRecordEncoder {
         this.effects = effects;
     }
 
-    /** Records requeued messages of a queue, in as many records as it takes, unless a full disk has no room for that. */
-    public void messagesReturned(int queue, RequeuedMessages messages) {
-        if (messages.size() > 0 && effects.reserve().admitDeliveryCounts(lengthOf(messages.size()))) {
+    /**
+     * Records requeued messages of a queue, in as many records as it takes.
+     *
+     * @return false if a full disk has no room for that
+     */
+    public boolean messagesReturned(int queue, RequeuedMessages messages) {
+        if (messages.size() == 0) {
+            return true;
+        }
+        boolean isAdmitted = effects.reserve().admitDeliveryCounts(lengthOf(messages.size()));
+        if (isAdmitted) {
             effects.require(Durability.OS).run(() -> messagesRescheduled(queue, messages));
         }
+        return isAdmitted;
     }
 
     /** Records new due times for messages of a queue. A client may be waiting for that to be durable. */

@@ -25,6 +25,15 @@ public final class RequeuedMessages {
         duesMs.addLong(dueMs);
     }
 
+    /** Returns 0 if there is no message. */
+    public long highestNumber() {
+        long highest = 0;
+        for (int i = 0; i < size(); i++) {
+            highest = Math.max(highest, number(i));
+        }
+        return highest;
+    }
+
     int size() {
         return numbers.size();
     }

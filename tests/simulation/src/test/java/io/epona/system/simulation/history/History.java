@@ -9,7 +9,6 @@ public final class History {
     private final List<SentMessage> messages = new ArrayList<>();
     private final List<Receipt> receipts = new ArrayList<>();
     private final List<Long> failureSteps = new ArrayList<>();
-    private final List<Long> lostCountSteps = new ArrayList<>();
     private final RequeueSpans requeues = new RequeueSpans();
     private int sessionCount;
     private long step;
@@ -94,13 +93,8 @@ public final class History {
         messages.forEach(message -> message.isAtRisk |= message.survives.compareTo(failure) < 0);
     }
 
-    /** A broker has stopped that had left delivery counts out of its journal, because its disk was full. */
-    public void onDeliveryCountsLost() {
-        lostCountSteps.add(++step);
-    }
-
     /** Returns the violations of the guarantees. Call once, when all sources have been drained. */
     public List<String> violations() {
-        return new HistoryChecker(works, messages, receipts, failureSteps, lostCountSteps, requeues).run();
+        return new HistoryChecker(works, messages, receipts, failureSteps, requeues).run();
     }
 }

@@ -12,7 +12,6 @@ final class HistoryChecker {
     private final List<SentMessage> messages;
     private final List<Receipt> receipts;
     private final List<Long> failureSteps;
-    private final List<Long> lostCountSteps;
     private final RequeueSpans requeues;
     /** What has really happened to each work, as far as the history shows. */
     private final Map<Work, Outcome> effects = new HashMap<>();
@@ -24,13 +23,11 @@ final class HistoryChecker {
             List<SentMessage> messages,
             List<Receipt> receipts,
             List<Long> failureSteps,
-            List<Long> lostCountSteps,
             RequeueSpans requeues) {
         this.works = works;
         this.messages = messages;
         this.receipts = receipts;
         this.failureSteps = failureSteps;
-        this.lostCountSteps = lostCountSteps;
         this.requeues = requeues;
     }
 
@@ -127,12 +124,12 @@ final class HistoryChecker {
     }
 
     /**
-     * The count of a JMS client's rollback has no fsync of its own, and that client resumes without the message. That of a
-     * gateway's client is lost only if a full disk had no room for it.
+     * The count of a JMS client's rollback has no fsync of its own, and that client resumes without the message. A
+     * gateway's client never resumes, so its messages are always marked.
      */
     private boolean mayHaveLostCount(Receipt first, Receipt second) {
-        List<Long> steps = first.reader().isOfGateway() ? lostCountSteps : failureSteps;
-        return steps.stream().anyMatch(step -> first.step() < step && step < second.step());
+        return !first.reader().isOfGateway()
+                && failureSteps.stream().anyMatch(step -> first.step() < step && step < second.step());
     }
 
     /** A consumer that is cut off does not know that its prefetched messages have gone to others. */

@@ -391,11 +391,6 @@ public final class SimulatedBroker {
         }
     }
 
-    /** Whether a restart may clear redelivered flags, as the manual allows after a full disk. */
-    public boolean hasOmittedDeliveryCounts() {
-        return isServing() && core.diskReserve().hasOmittedDeliveryCounts();
-    }
-
     public void changeUsers(Users newUsers) {
         users = newUsers;
         if (isServing() && newUsers.isConfigured()) {
