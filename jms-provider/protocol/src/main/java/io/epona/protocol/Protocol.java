@@ -171,6 +171,8 @@ public final class Protocol {
     public static final int MAX_GROUP_COUNT = 65_534;
     /** The maximum number of in-flight messages of a consumer: prefetched, or received and unacknowledged. */
     public static final int MAX_IN_FLIGHT = 16_000_000;
+    /** Stands for all deliveries in {@code ConsumerOpened.refused}. Clients before version 28 ignore it. */
+    public static final long ALL_DELIVERIES = 0;
     /** The maximum length of a user name, in bytes of UTF-8. */
     public static final int MAX_USER_LENGTH = 255;
     /** How long a connection may take from being accepted to its {@code Hello}. */

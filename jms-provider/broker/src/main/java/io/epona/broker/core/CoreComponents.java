@@ -196,7 +196,7 @@ final class CoreComponents {
         this.awaitingDurability = new ResponsesAwaitingDurability(deliveries.stages());
         this.flow = new FlowControl(loop, throttle, settings.limits().producerWindow());
         recovered.onWork(this::onWork);
-        this.largeCommitter = largeCommitter(reader);
+        this.largeCommitter = new LargeTransactionCommitter(state.large(), router, reader, effects, state.references());
         this.catchUp = catchUp(throttle);
         this.temporaryRequests = new TemporaryDestinationHandler(destinations, deliveries);
         this.branches = branchAssociations();
@@ -511,10 +511,6 @@ final class CoreComponents {
         return new UndecidedIds(destinations, router, deliveries.reader());
     }
 
-    private LargeTransactionCommitter largeCommitter(QueuedMessageReader reader) {
-        return new LargeTransactionCommitter(state.large(), router, reader, effects, state.references());
-    }
-
     private XaVerbDispatcher xaDispatcher() {
         XaBranchDeadLetterSender deadLetters =
                 new XaBranchDeadLetterSender(destinations, router, deliveries.reader(), state.corruption());
@@ -574,6 +570,7 @@ final class CoreComponents {
                 temporaryRequests,
                 sessions,
                 state.marks(),
+                state.duplicateDetector(),
                 new PromotionGuard(state.site(), state.duplicateDetector(), effects));
     }
 

@@ -33,6 +33,7 @@ import java.util.function.Predicate;
 public final class BrokerConnection implements SendingClient {
     private final SessionFactory sessionFactory;
     private final PromotionGuard promotions;
+    private final AbandonedSubscribers abandoned;
     private final AllConnectionsTotals totals;
     private final ConnectionAuthorizer authorizer;
     private final SendingConnectionIdentity sender;
@@ -66,7 +67,9 @@ public final class BrokerConnection implements SendingClient {
             ConsumedQueueRecorder consumedQueues,
             AllConnectionsTotals totals,
             SessionFactory sessionFactory,
+            AbandonedSubscribers abandoned,
             PromotionGuard promotions) {
+        this.abandoned = abandoned;
         this.promotions = promotions;
         this.number = number;
         this.sinceMs = sinceMs;
@@ -448,6 +451,7 @@ public final class BrokerConnection implements SendingClient {
     public void finishResume(boolean hadShortLived) {
         isResuming = false;
         promotions.admit(id(), protocolVersion());
+        abandoned.remove(id());
         consumers.finishResume();
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
             if (session.generation() != generation()) {
@@ -467,6 +471,9 @@ public final class BrokerConnection implements SendingClient {
         socket.detach();
         promotions.onClosed(id(), isOrderly);
         consumedQueues.onConnectionClosing(isOrderly);
+        if (!isOrderly && !isGateway() && !consumers.sharedNonDurable().isEmpty()) {
+            abandoned.add(id(), consumers.sharedNonDurable());
+        }
         consumers.onEnding();
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
             releaseSession(session, !isOrderly || isGateway());
@@ -475,6 +482,11 @@ public final class BrokerConnection implements SendingClient {
             }
         }
         consumedQueues.recordDetachments();
+    }
+
+    /** Whether others may have got the deliveries of its shared non-durable subscriptions, even before a restart. */
+    boolean hasLostSharedDeliveries() {
+        return abandoned.contains(id());
     }
 
     /** Returns the temporary destinations that this connection created. */

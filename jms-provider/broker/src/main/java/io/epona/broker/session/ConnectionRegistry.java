@@ -18,6 +18,7 @@ import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.users.Quota;
 import io.epona.broker.users.User;
@@ -62,6 +63,7 @@ public final class ConnectionRegistry implements JournaledState {
     private final Map<ConnectionId, BrokerConnection> byId = new HashMap<>();
     private final AllConnectionsTotals totals;
     private final RedeliveryMarks marks;
+    private final AbandonedSubscribers abandoned;
     private final PromotionGuard promotions;
     private final QuotaAccounts quotaAccounts;
     private final Map<String, BrokerConnection> byClientId = new HashMap<>();
@@ -85,7 +87,9 @@ public final class ConnectionRegistry implements JournaledState {
             TemporaryDestinationHandler temporaryRequests,
             BrokerSessionFactory sessionFactory,
             RedeliveryMarks marks,
+            DuplicateSendDetector producers,
             PromotionGuard promotions) {
+        this.abandoned = new AbandonedSubscribers(producers, effects);
         this.promotions = promotions;
         this.settings = settings;
         this.access = access;
@@ -239,6 +243,7 @@ public final class ConnectionRegistry implements JournaledState {
                 new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, marks, effects, destinations, loop),
                 totals,
                 sessionFactory,
+                abandoned,
                 promotions);
     }
 

@@ -11,6 +11,8 @@ import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** The consumers of one connection, by number. A closed consumer stays until its deliveries are settled. Event loop only. */
@@ -28,6 +30,9 @@ public final class ConsumerRegistry {
     private final Int2IntCounterMap consumersByQueue = new Int2IntCounterMap(0);
 
     private final IsolationTurn isolationTurn = new IsolationTurn(this::requestIsolation);
+    /** The shared non-durable subscriptions that it has joined. An XA branch may hold messages of one that it has left. */
+    private final Set<MessageQueue> sharedNonDurable = new LinkedHashSet<>();
+
     private long rolledBackMs;
     private boolean hadSeveralWithSuspects;
 
@@ -101,7 +106,15 @@ public final class ConsumerRegistry {
         if (queue.isDurable()) {
             consumersByQueue.incrementAndGet(queue.number());
             consumedQueues.attach(queue, isResumed);
+        } else if (consumer.isSharing()) {
+            sharedNonDurable().add(queue);
         }
+    }
+
+    /** The shared non-durable subscriptions that still exist, and of which the connection may hold messages. */
+    Set<MessageQueue> sharedNonDurable() {
+        sharedNonDurable.removeIf(MessageQueue::isDiscarded);
+        return sharedNonDurable;
     }
 
     private void register(BrokerConsumer consumer) {

@@ -184,6 +184,12 @@ public final class ConsumerRequestHandler {
         }
         if (consumer.claims().remaining() == 0) {
             consumer.claims().end();
+            // After a restart the client claims no deliveries of a non-durable subscription, but it keeps them.
+            if (consumer.claims().isLateAndEmpty()
+                    && !consumer.queue().isDurable()
+                    && connection.hasLostSharedDeliveries()) {
+                rejected.addLong(Protocol.ALL_DELIVERIES);
+            }
             respond(connection, consumer, rejected);
         } else if (!rejected.isEmpty()) {
             responses.frames().heldRefused(connection.clientSocket(), consumer.number(), rejected);

@@ -56,6 +56,11 @@ final class ResumedDeliveryClaims {
         return hasReservationEnded;
     }
 
+    /** Whether the reservation has ended, and the client has claimed nothing. */
+    boolean isLateAndEmpty() {
+        return hasReservationEnded && lastClaimedId == 0;
+    }
+
     /**
      * Notes that the client knows which claims were accepted. From now on, a missing message is one that it
      * acknowledged.

@@ -5,6 +5,7 @@ import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.Protocol;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -162,6 +163,9 @@ public final class ConsumerOpener {
 
     /** Marks deliveries as possibly lost to other consumers. Call this before the open request completes. */
     void onRefused(ClientConsumer consumer, Set<Long> deliveryIds) {
+        if (deliveryIds.contains(Protocol.ALL_DELIVERIES)) {
+            loseAll(consumer);
+        }
         consumer.deliveries()
                 .markLost(deliveryIds, (id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
     }
@@ -175,7 +179,7 @@ public final class ConsumerOpener {
      */
     void onHoldEnded(ClientConsumer consumer) {
         // A restart always ends the reservation of a non-durable subscription's messages. That must not roll back all
-        // its transactions.
+        // its transactions, so the broker rejects all deliveries if the reservation had ended earlier.
         if (consumer.spec().survivesRestart()) {
             onRefused(consumer, consumer.deliveries().lostNonPersistentIds());
         }
