@@ -274,6 +274,7 @@ public final class BrokerCore {
         indexedJournal.close();
         boolean isOrderly = code == ErrorCode.BROKER_CLOSING;
         if (isOrderly && isDurable) {
+            // Without a checkpoint, the restart would flag all messages of the queues that gateways consume from.
             if (connections.redeliveryMarks().needsCheckpoint()) {
                 checkpoints.request();
             }

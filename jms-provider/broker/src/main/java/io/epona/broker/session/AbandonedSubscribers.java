@@ -10,8 +10,8 @@ import java.util.Collection;
  * Remembers across restarts which connections were abandoned while they shared a non-durable subscription. Such a
  * subscription has no other trace in the journal. Event loop only.
  *
- * <p>Otherwise: 1. The grace period ends, and another consumer commits the connection's message. 2. The broker restarts.
- * 3. The client resumes, and commits the message too.
+ * <p>Otherwise: 1. The grace period ends, and another consumer commits the connection's message. 2. The broker
+ * restarts. 3. The client resumes, and commits the message too.
  *
  * <p>Each connection is journaled as an internal producer, and so is remembered as long as the outcomes of its commits.
  */

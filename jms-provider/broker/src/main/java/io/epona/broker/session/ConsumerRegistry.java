@@ -30,7 +30,7 @@ public final class ConsumerRegistry {
     private final Int2IntCounterMap consumersByQueue = new Int2IntCounterMap(0);
 
     private final IsolationTurn isolationTurn = new IsolationTurn(this::requestIsolation);
-    /** The shared non-durable subscriptions that it has joined. An XA branch may hold messages of one that it has left. */
+    /** A subscription stays here after its consumer has closed, since an XA branch may still hold its messages. */
     private final Set<MessageQueue> sharedNonDurable = new LinkedHashSet<>();
 
     private long rolledBackMs;

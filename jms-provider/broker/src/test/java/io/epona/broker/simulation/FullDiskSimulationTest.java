@@ -86,6 +86,20 @@ class FullDiskSimulationTest {
     }
 
     @Test
+    void shouldFlagARedeliveryThatCompactionHasCopiedWithoutItsCount() {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 14);
+        disk.send(List.of(KEPT), 2_000, 8);
+        disk.rollBack(KEPT, 1);
+        disk.fill(List.of(FORGOTTEN), 5_000);
+        disk.purge(FORGOTTEN);
+        disk.settle();
+
+        disk.kill();
+
+        assertEquals(0, disk.countFirstDeliveries(KEPT));
+    }
+
+    @Test
     @Extended
     void shouldAcceptEverySendOnAHalfFullDisk() {
         flowBesideBacklog(false, 5_000, 20, 4);

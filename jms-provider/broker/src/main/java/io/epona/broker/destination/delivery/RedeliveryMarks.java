@@ -81,8 +81,8 @@ public final class RedeliveryMarks {
     }
 
     /**
-     * Makes a restart mark a message whose delivery count is not journaled. The mark covers all present messages, so that
-     * it takes one record per queue while the disk is full.
+     * Makes a restart mark a message whose delivery count is not journaled. The mark covers all present messages, so
+     * that it takes one record per queue while the disk is full.
      */
     void onCountOmitted(MessageQueue queue, long number) {
         if (number > journaledUpTo(queue) && !queue.isDiscarded()) {
