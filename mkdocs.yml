@@ -153,6 +153,7 @@ nav:
           - operations/site-shards.md
   - Reference:
       - General:
+          - reference/commands.md
           - reference/configuration.md
           - reference/errors.md
           - reference/metrics.md
