@@ -344,6 +344,8 @@
             <field name="shard" id="3" type="uint8" />
             <field name="stored" id="4" type="uint8" />
         </group>
+        <!-- A line for each move whose delay is spared from expiry and eviction: Unix time of its fence, destinations -->
+        <data name="sparedMoves" id="7" type="shortText" sinceVersion="22" />
     </sbe:message>
     <!-- A destination's duplicate window has these ids, with consecutive ordinals from first, and none below start. -->
     <sbe:message name="DuplicateIdsAdded" id="49" sinceVersion="13">

@@ -1034,6 +1034,15 @@
         <data name="name" id="4" type="shortText" />
         <data name="creator" id="5" type="shortText" />
     </sbe:message>
+    <!-- The target of a move asks a source about an overdue hold, or the source responds. A client passes it on. -->
+    <sbe:message name="ResolveHold" id="291" sinceVersion="28">
+        <field name="to" id="1" type="uint8" />
+        <field name="from" id="2" type="uint8" />
+        <field name="mapVersion" id="3" type="int64" />
+        <field name="generation" id="4" type="int64" />
+        <field name="sessions" id="5" type="int64" />
+        <data name="keys" id="6" type="data" />
+    </sbe:message>
     <!-- Begins or ends the reconciliation of a shard that was restored alone. -->
     <sbe:message name="ReconcileShard" id="225" sinceVersion="24">
         <field name="request" id="1" type="uint32" />

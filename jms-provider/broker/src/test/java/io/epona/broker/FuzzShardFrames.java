@@ -20,6 +20,7 @@ import io.epona.protocol.wire.PutBacklogEncoder;
 import io.epona.protocol.wire.ReconcileShardEncoder;
 import io.epona.protocol.wire.ResolutionStep;
 import io.epona.protocol.wire.ResolveBranchEncoder;
+import io.epona.protocol.wire.ResolveHoldEncoder;
 import io.epona.protocol.wire.SetShardMapEncoder;
 import io.epona.protocol.wire.SetShardTaskEncoder;
 import io.epona.protocol.wire.ShardMapAppliedEncoder;
@@ -54,7 +55,7 @@ final class FuzzShardFrames {
     }
 
     private int encode(byte[] branchId) {
-        return switch (values.random().nextInt(21)) {
+        return switch (values.random().nextInt(22)) {
             // Only a broker may send this one.
             case 0 ->
                 new ShardMapChangedEncoder()
@@ -79,7 +80,7 @@ final class FuzzShardFrames {
                         .encodedLength();
             case 9, 10 -> takeBacklog();
             case 11, 12 -> putBacklog();
-            case 18 -> shareUse();
+            case 18, 21 -> values.oneIn(2) ? shareUse() : resolveHold();
             case 19 ->
                 new CutTokenEncoder()
                         .wrapAndApplyHeader(buffer, 0, header)
@@ -112,6 +113,20 @@ final class FuzzShardFrames {
                         .text(map())
                         .encodedLength();
         };
+    }
+
+    private int resolveHold() {
+        byte[] keys = new byte[values.random().nextInt(40)];
+        values.random().nextBytes(keys);
+        return new ResolveHoldEncoder()
+                .wrapAndApplyHeader(buffer, 0, header)
+                .to(shard())
+                .from((short) values.near(1))
+                .mapVersion(values.number(VERSIONS))
+                .generation(values.number(9))
+                .sessions(values.number(9))
+                .putKeys(keys, 0, keys.length)
+                .encodedLength();
     }
 
     private int shareUse() {

@@ -157,7 +157,7 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackages("io.epona.broker.recovery..", TOOLS)
                 .and()
-                .haveNameNotMatching(".*\\.(CoreRecovery|CoreComponents|ReportComponents)")
+                .haveNameNotMatching(".*\\.(CoreRecovery|CoreComponents|HandoverComponents|ReportComponents)")
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(BrokerState.class)

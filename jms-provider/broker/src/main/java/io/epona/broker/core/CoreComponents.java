@@ -14,15 +14,8 @@ import io.epona.broker.admin.SharedUseHandler;
 import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
-import io.epona.broker.admin.handover.BatchStore;
-import io.epona.broker.admin.handover.HandoverProgress;
 import io.epona.broker.admin.handover.HandoverSource;
-import io.epona.broker.admin.handover.HandoverTarget;
-import io.epona.broker.admin.handover.HoldRelease;
-import io.epona.broker.admin.handover.HoldSurvey;
 import io.epona.broker.admin.handover.MoveCheckReport;
-import io.epona.broker.admin.handover.OpenWork;
-import io.epona.broker.admin.handover.ScheduleHandover;
 import io.epona.broker.admin.metrics.MetricsHistoryReport;
 import io.epona.broker.admin.metrics.MetricsHistorySampler;
 import io.epona.broker.admin.report.ReportComponents;
@@ -146,6 +139,7 @@ final class CoreComponents {
     private final SubscriptionCatchUpCoordinator catchUp;
     private final TemporaryDestinationHandler temporaryRequests;
     private final CrossShardResolver resolver;
+    private final HandoverComponents moves;
     private final DamagedMessageQuarantine quarantine;
     private final CronScheduler scheduler;
     private final FlowControl flow;
@@ -207,7 +201,8 @@ final class CoreComponents {
         this.gracePeriod =
                 new ClientResumeGracePeriod(settings, loop, destinations, effects, state.site(), connections);
         this.scheduler = scheduler();
-        this.handover = handoverSource();
+        this.moves = moves();
+        this.handover = moves.source;
         this.sweeper = sweeper(throttle.heap());
         this.metrics = new MetricsHistorySampler(destinations, router, deliveries, journal, loop, clock);
         this.acceptor = acceptor(requests());
@@ -226,6 +221,7 @@ final class CoreComponents {
                 scheduler::begin,
                 () -> transactionChecks().begin(),
                 resolver::watch,
+                moves.deadline::begin,
                 sweeper::begin,
                 this::beginAckTimeouts,
                 destinations.temporaries()::awaitOwners,
@@ -394,7 +390,7 @@ final class CoreComponents {
                 backups(),
                 shardMaps,
                 new SharedUseHandler(destinations, access),
-                new HandoverRequestDecoder(handover, handoverTarget()));
+                new HandoverRequestDecoder(handover, moves.target, moves.deadline));
     }
 
     private ReportRequestHandler reports(ShardMapHandler shardMaps) {
@@ -402,7 +398,7 @@ final class CoreComponents {
                 new ReportComponents(state, deliveries, connections, indexedJournal, catchUp, settings, access, clock);
         reports.addBrokerReports(flow, leadership, new SiteReport(site));
         reports.addDestinationReports(scheduler);
-        reports.addShardReports(shardMaps, shardConnections(), handoverProgress()::rows);
+        reports.addShardReports(shardMaps, shardConnections(), moves.progress::rows);
         return reports.handler()
                 .with(ReportType.SHARD_MOVE_CHECK, new MoveCheckReport(destinations, shardMaps, deliveries))
                 .with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics));
@@ -427,49 +423,20 @@ final class CoreComponents {
                 indexedJournal, state.shards(), effects, fence, cuts, settings.isDurable(), loop, clock);
     }
 
-    private HandoverSource handoverSource() {
-        return new HandoverSource(
-                destinations,
-                effects,
-                numbers,
-                state.bodies(),
+    private HandoverComponents moves() {
+        return new HandoverComponents(
+                state,
                 deliveries,
                 catchUp,
-                scheduleHandover(),
-                openWork()::undecidedIds,
+                scheduler,
+                flow.throttle(),
+                branches,
+                shardConnections(),
                 new DeliveryRecall(connections, deliveries, frames, loop),
-                new HoldSurvey(destinations.policies(), openWork(), deliveries, catchUp, loop),
+                task -> awaitingDurability.addTask(effects.lastPosition(), task),
                 loop,
+                clock,
                 settings.wholeFrameLimit());
-    }
-
-    private OpenWork openWork() {
-        SendKeyReader keys = new SendKeyReader(destinations, router.parser());
-        return new OpenWork(destinations, shardConnections(), state.branches(), keys, undecidedIds());
-    }
-
-    private HandoverProgress handoverProgress() {
-        return new HandoverProgress(handover, openWork(), state.shards(), shardConnections(), state.branches(), loop);
-    }
-
-    private HandoverTarget handoverTarget() {
-        BatchStore store = new BatchStore(
-                destinations,
-                effects,
-                numbers,
-                state.bodies(),
-                state.references(),
-                router,
-                flow.throttle().heap(),
-                catchUp);
-        HoldRelease release = new HoldRelease(state.shards(), openWork(), deliveries);
-        return new HandoverTarget(
-                destinations, effects, state.bodies(), flow.throttle(), store, release, scheduleHandover());
-    }
-
-    private ScheduleHandover scheduleHandover() {
-        return new ScheduleHandover(
-                state.shards(), effects, numbers, scheduler, flow.throttle().heap());
     }
 
     private TransactionStatusCheckSender transactionChecks() {

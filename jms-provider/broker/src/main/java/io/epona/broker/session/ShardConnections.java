@@ -5,8 +5,11 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.transaction.TransactionSendBuffer;
+import io.epona.broker.users.Permission;
+import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.HoldResolution;
 import io.epona.protocol.shard.ShardMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -86,6 +89,31 @@ public final class ShardConnections {
                 });
     }
 
+    /** Sends a message about a hold to another shard, through a client that {@link #mayRelay} it. */
+    public void relay(BrokerConnection client, HoldResolution resolution) {
+        client.write(socket -> frames.resolveHold(socket, resolution));
+    }
+
+    /** Whether a client is trusted with the order of a queue, and knows the messages about its hold. */
+    public static boolean mayRelay(BrokerConnection client, MessageQueue queue) {
+        ConnectionAuthorizer authorizer = client.authorizer();
+        return client.isUp()
+                && authorizer.shards().isCurrentRouter()
+                && (authorizer.has(Permission.RECEIVE, ConnectionAuthorizer.scopeOf(queue))
+                        || authorizer.has(Permission.ADMINISTER, PermissionScope.BROKER));
+    }
+
+    /** The clients that {@link #mayRelay} for a queue: those of its active consumers, or else any. */
+    public List<BrokerConnection> relaysFor(MessageQueue queue, List<Receiver> receivers) {
+        Predicate<BrokerConnection> isFit = client -> mayRelay(client, queue);
+        List<BrokerConnection> own = receivers.stream()
+                .filter(Receiver::isActive)
+                .map(Receiver::client)
+                .filter(isFit)
+                .toList();
+        return own.isEmpty() ? connections.from(0).stream().filter(isFit).toList() : own;
+    }
+
     /** Describes the connections that have yet to apply the current map. */
     public List<String> behind() {
         return describe(
@@ -116,10 +144,22 @@ public final class ShardConnections {
      * A consumer as a move sees it.
      *
      * @param isOpen false if it only has messages left to settle
-     * @param connection describes its connection
      */
-    public record Receiver(
-            QueueConsumer consumer, long producerId, boolean isOpen, boolean isRouting, String connection) {}
+    public record Receiver(QueueConsumer consumer, long producerId, boolean isOpen, BrokerConnection client) {
+        public boolean isRouting() {
+            return client.authorizer().shards().isRouting();
+        }
+
+        /** Whether the queue may deliver to it. */
+        public boolean isActive() {
+            return isOpen && !consumer.isStandby();
+        }
+
+        /** Describes its connection. */
+        public String connection() {
+            return nameOf(client);
+        }
+    }
 
     /** The consumers of the queues that match. */
     public Map<MessageQueue, List<Receiver>> receivers(Predicate<MessageQueue> isMeant) {
@@ -132,8 +172,7 @@ public final class ShardConnections {
                                     consumer.queueConsumer(),
                                     consumer.session().producerId(),
                                     !consumer.isClosed() && !consumer.isLoaded(),
-                                    connection.authorizer().shards().isRouting(),
-                                    nameOf(connection)));
+                                    connection));
                 }
             }
         }

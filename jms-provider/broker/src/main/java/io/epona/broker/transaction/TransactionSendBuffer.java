@@ -211,7 +211,8 @@ public final class TransactionSendBuffer {
         fail(code, text);
     }
 
-    private void fail(ErrorCode code, String text) {
+    /** Discards the sends, and marks the transaction rollback-only. */
+    public void fail(ErrorCode code, String text) {
         releaseAll();
         failure = code;
         failureText = text;

@@ -88,6 +88,7 @@ class CoreSimulationTest {
             "ShardsPromoted",
             "ResolveBranch",
             "ShareUse",
+            "ResolveHold",
             "TakeBacklog",
             "BacklogTaken",
             "PutBacklog",

@@ -16,6 +16,7 @@ import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.shard.CutProgress;
+import io.epona.protocol.shard.HoldResolution;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.SharedUse;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
@@ -43,6 +44,7 @@ import io.epona.protocol.wire.ProducerCreditDecoder;
 import io.epona.protocol.wire.RecallDecoder;
 import io.epona.protocol.wire.RequestIsolationDecoder;
 import io.epona.protocol.wire.ResolveBranchDecoder;
+import io.epona.protocol.wire.ResolveHoldDecoder;
 import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SendRateLimitDecoder;
@@ -186,6 +188,9 @@ final class InboundFrameRouter {
             onIsolation(new RequestIsolationDecoder().wrapAndApplyHeader(buffer, offset, header));
         } else if (header.templateId() == ShareUseDecoder.TEMPLATE_ID) {
             shards.onSharedUse(SharedUse.decode(new ShareUseDecoder().wrapAndApplyHeader(buffer, offset, header)));
+        } else if (header.templateId() == ResolveHoldDecoder.TEMPLATE_ID) {
+            shards.onResolution(
+                    HoldResolution.decode(new ResolveHoldDecoder().wrapAndApplyHeader(buffer, offset, header)));
         } else if (header.templateId() == ResolveBranchDecoder.TEMPLATE_ID) {
             shards.onResolution(
                     BranchResolution.decode(new ResolveBranchDecoder().wrapAndApplyHeader(buffer, offset, header)));

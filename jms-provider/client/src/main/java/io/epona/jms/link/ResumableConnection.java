@@ -21,6 +21,7 @@ import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.loop.FailureScope;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.HoldResolution;
 import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.SharedUse;
@@ -278,6 +279,13 @@ public final class ResumableConnection implements XaSessionTransport {
     public void relay(SharedUse use) {
         if (protocolVersion() >= Protocol.ACROSS_SHARDS_VERSION) {
             writer.write(new OutgoingFrame(use.maxLength(), use::encode));
+        }
+    }
+
+    /** Passes on another shard's message about a hold, unless the broker is too old for it. */
+    public void relay(HoldResolution resolution) {
+        if (protocolVersion() >= Protocol.REMAINING_KEYS_VERSION) {
+            writer.write(new OutgoingFrame(resolution.maxLength(), resolution::encode));
         }
     }
 

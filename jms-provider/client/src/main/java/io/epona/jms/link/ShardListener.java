@@ -2,6 +2,7 @@ package io.epona.jms.link;
 
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.HoldResolution;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.shard.SharedUse;
@@ -26,6 +27,9 @@ public interface ShardListener {
     default void onResolution(BranchResolution resolution) {}
 
     default void onSharedUse(SharedUse use) {}
+
+    /** Called with a message about a move's hold, which is for another shard. */
+    default void onResolution(HoldResolution resolution) {}
 
     /** The link is established with all sessions open, or an attempt has failed. */
     default void onAttemptEnded(boolean isConnected) {}

@@ -14,6 +14,9 @@ import io.epona.jms.xa.SessionXaBranches;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.XidFormat;
+import io.epona.protocol.shard.MovePhase;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -407,7 +410,8 @@ public final class CommitCoordinator {
     }
 
     /** All shards begin before any is awaited: after a timeout, a commit must not find a part of the work. */
-    private void rollBack(List<ClientSession> sessions) throws JMSException {
+    private void rollBack(List<ClientSession> working) throws JMSException {
+        List<ClientSession> sessions = withTargetsOfMove(working);
         markIfUncounted(sessions);
         List<RequestsAwaitingResponse.Request> requests = sessions.stream()
                 .map(session -> session.transactions().beginRecovery())
@@ -415,5 +419,19 @@ public final class CommitCoordinator {
         for (int i = 0; i < sessions.size(); i++) {
             sessions.get(i).transactions().awaitRecovery(requests.get(i));
         }
+    }
+
+    /** A move's target may have let this session pass its own unacknowledged messages, which now come first again. */
+    private List<ClientSession> withTargetsOfMove(List<ClientSession> working) {
+        ShardRule rule = shards.map() == null ? null : shards.map().moving();
+        if (rule == null
+                || rule.phase() != MovePhase.ASSIGNED
+                || working.stream().noneMatch(session -> ShardSets.contains(rule.sources(), session.shard()))) {
+            return working;
+        }
+        return shards.opened().stream()
+                .filter(session -> working.contains(session)
+                        || ShardSets.contains(rule.targets(), session.shard()) && shards.isConnected(session.shard()))
+                .toList();
     }
 }

@@ -14,6 +14,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.HoldResolution;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.shard.SharedUse;
@@ -117,6 +118,14 @@ public final class ShardedConnection {
         public void onResolution(BranchResolution resolution) {
             ResumableConnection to = topology.links().get(resolution.to());
             if (to != null) {
+                to.relay(resolution);
+            }
+        }
+
+        @Override
+        public void onResolution(HoldResolution resolution) {
+            ResumableConnection to = topology.links().get(resolution.to());
+            if (to != null && to.isConnected()) {
                 to.relay(resolution);
             }
         }

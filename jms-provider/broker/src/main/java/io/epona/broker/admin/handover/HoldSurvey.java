@@ -7,13 +7,10 @@ import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
-import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
-import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueEntryVisitor;
-import io.epona.broker.message.queue.QueueIterator;
-import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.session.ShardConnections.Receiver;
@@ -29,6 +26,7 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Works out on a move's source which keys the targets must still hold. A queue is held whole while the source
@@ -37,9 +35,6 @@ import java.util.function.Predicate;
  */
 public final class HoldSurvey {
     private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(2);
-
-    /** A message that is due later than this cannot become ready before the next survey. */
-    private static final long DUE_MARGIN_MS = 10_000;
 
     private final ShardMembership shards;
     private final DestinationPolicyResolver policies;
@@ -87,13 +82,7 @@ public final class HoldSurvey {
             queues.values().forEach(receivers -> receivers.forEach(this::recall));
             return new byte[0];
         }
-        Set<XaBranch> prepared = Set.copyOf(work.prepared());
-        preparedNs.keySet().retainAll(prepared);
-        prepared.forEach(branch -> preparedNs.putIfAbsent(branch, loop.nanoTime()));
-        Map<MessageQueue, Set<Long>> uncommitted = new HashMap<>();
-        for (OpenWork.Sends sends : work.sendsTo(rule)) {
-            uncommitted.computeIfAbsent(sends.queue(), queue -> new HashSet<>()).addAll(sends.keys());
-        }
+        Map<MessageQueue, Set<Long>> uncommitted = uncommitted();
         List<MessageQueue> remaining = queues.keySet().stream()
                 .filter(queue -> queue.messageCount() > 0 && !isSwept.test(queue)
                         || uncommitted.containsKey(queue)
@@ -103,47 +92,82 @@ public final class HoldSurvey {
         Map<Long, RemainingKeys> reports = new HashMap<>();
         budget.refill(1);
         for (MessageQueue queue : remaining) {
-            RemainingKeys report = reportOf(queue, queues.get(queue), uncommitted.getOrDefault(queue, Set.of()));
+            RemainingKeys report = survey(queue, queues.get(queue), uncommitted.getOrDefault(queue, Set.of()));
             reports.merge(OpenWork.idOf(queue, queues.get(queue)), report, RemainingKeys::and);
         }
         return RemainingKeys.encode(reports, maxLength);
     }
 
+    /** The keys that open transactions keep held, by queue. It also notes since when branches are prepared. */
+    Map<MessageQueue, Set<Long>> uncommitted() {
+        Set<XaBranch> prepared = Set.copyOf(work.prepared());
+        preparedNs.keySet().retainAll(prepared);
+        prepared.forEach(branch -> preparedNs.putIfAbsent(branch, loop.nanoTime()));
+        Map<MessageQueue, Set<Long>> uncommitted = new HashMap<>();
+        for (OpenWork.Sends sends : work.sendsTo(shards.map().moving())) {
+            uncommitted.computeIfAbsent(sends.queue(), queue -> new HashSet<>()).addAll(heldBy(sends));
+        }
+        return uncommitted;
+    }
+
+    /** Two shards must not deliver an exclusive queue at once, and a transaction may have any last value. */
+    Set<Long> heldBy(OpenWork.Sends sends) {
+        boolean isOrderedAcrossKeys = sends.queue().isExclusive()
+                || !movingKeys().lastValueKey(sends.queue()).isEmpty();
+        return isOrderedAcrossKeys ? RemainingKeys.ALL : sends.keys();
+    }
+
+    MovingKeys movingKeys() {
+        return new MovingKeys(shards.map().moving(), policies, deliveries.reader());
+    }
+
     /** The backlog of a non-durable subscription is not handed over, so it might as well stay with its consumer. */
-    private void recall(Receiver receiver) {
+    void recall(Receiver receiver) {
         QueueConsumer consumer = receiver.consumer();
         if (consumer.queue().isDurable() || consumer.queue().hasCompetingConsumers()) {
             deliveries.recallForMove(consumer, consumer.lastDeliveryId());
         }
     }
 
-    private RemainingKeys reportOf(MessageQueue queue, List<Receiver> receivers, Set<Long> uncommitted) {
-        List<QueueConsumer> open = receivers.stream()
-                .filter(receiver -> receiver.isOpen() && !receiver.consumer().isStandby())
-                .map(Receiver::consumer)
-                .toList();
-        open.forEach(consumer -> consumer.demand().ask());
-        boolean hasDemand = open.stream().anyMatch(consumer -> consumer.demand().hasDemand());
-        boolean isBusy =
-                !hasDemand && !open.isEmpty() && open.stream().allMatch(consumer -> consumer.inFlightCount() > 0);
-        boolean hasNoneReady = queue.messageCount() == queue.lockedCount() + queue.delayedCount();
-        Set<Long> keys = new HashSet<>(uncommitted);
-        boolean isNarrowed = loop.nanoTime() - assignedNs >= DEADLINE_NS
-                && (hasDemand || hasNoneReady && !isBusy)
-                && !catchUp.isReadingHistory(queue)
-                && !isOrderedAcrossKeys(queue)
-                && addStoredKeys(queue, overtakable(queue, receivers), keys);
-        long lagMs = deliveries.hold().lagMs(queue);
-        return new RemainingKeys(isNarrowed ? keys : RemainingKeys.ALL, isBusy, lagMs);
+    private RemainingKeys survey(MessageQueue queue, List<Receiver> receivers, Set<Long> uncommitted) {
+        Set<Long> keys = RemainingKeys.ALL;
+        if (isStarving(queue, receivers) && loop.nanoTime() - assignedNs >= DEADLINE_NS) {
+            KeyScan scan = scan(queue, receivers, uncommitted, (chunk, index) -> false);
+            scan.step(budget, deliveries.nowMs());
+            keys = scan.keys();
+        }
+        return reportOf(queue, keys, receivers);
     }
 
-    /** Two shards must not deliver an exclusive queue at once, nor an older last value after a newer one. */
-    private boolean isOrderedAcrossKeys(MessageQueue queue) {
-        QueueName name = queue.fullName();
-        return queue.isExclusive()
-                || !policies.properties(name.destination(), name.isTopic())
-                        .lastValueKey()
-                        .isEmpty();
+    RemainingKeys reportOf(MessageQueue queue, Set<Long> keys, List<Receiver> receivers) {
+        return new RemainingKeys(keys, isBusy(receivers), deliveries.hold().lagMs(queue));
+    }
+
+    /** Whether this shard may have nothing for a consumer that wants a message. It asks them for their demand. */
+    boolean isStarving(MessageQueue queue, List<Receiver> receivers) {
+        active(receivers).forEach(consumer -> consumer.demand().ask());
+        boolean hasNoneReady = queue.messageCount() == queue.lockedCount() + queue.delayedCount();
+        return active(receivers).anyMatch(consumer -> consumer.demand().hasDemand())
+                || hasNoneReady && !isBusy(receivers);
+    }
+
+    private static boolean isBusy(List<Receiver> receivers) {
+        return active(receivers).findAny().isPresent()
+                && active(receivers).allMatch(each -> !each.demand().hasDemand() && each.inFlightCount() > 0);
+    }
+
+    private static Stream<QueueConsumer> active(List<Receiver> receivers) {
+        return receivers.stream().filter(Receiver::isActive).map(Receiver::consumer);
+    }
+
+    /** @param passable accepts the messages that only the present consumers may pass */
+    KeyScan scan(MessageQueue queue, List<Receiver> receivers, Set<Long> uncommitted, QueueEntryFilter passable) {
+        return new KeyScan(
+                queue,
+                movingKeys(),
+                catchUp.isReadingHistory(queue) ? RemainingKeys.ALL : uncommitted,
+                queue.isExclusive() ? Set.of() : overtakable(queue, receivers),
+                passable);
     }
 
     /**
@@ -173,25 +197,5 @@ public final class HoldSurvey {
             }
         });
         return numbers;
-    }
-
-    /** Returns false if the queue is too long for that. */
-    private boolean addStoredKeys(MessageQueue queue, Set<Long> overtakable, Set<Long> keys) {
-        MovingKeys moving = new MovingKeys(surveyed, policies, deliveries.reader());
-        QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, MessageQueue.PRIORITIES - 1, 0);
-        while (iterator.next(budget)) {
-            QueueEntryChunk chunk = iterator.chunk();
-            int index = iterator.index();
-            boolean isDueLater = chunk.dueMs(index) > deliveries.nowMs() + DUE_MARGIN_MS;
-            boolean mayBeOvertaken = chunk.group(index) == MessageGroupKey.NONE
-                    ? isDueLater || overtakable.contains(chunk.number(index))
-                    : isDueLater && chunk.deliveryCount(index) == 0;
-            if (!mayBeOvertaken) {
-                budget.chargeMessage(chunk.length(index), 0);
-                keys.add(moving.keyOf(chunk, index));
-            }
-        }
-        keys.remove(MovingKeys.NO_KEY);
-        return iterator.isAtEnd();
     }
 }

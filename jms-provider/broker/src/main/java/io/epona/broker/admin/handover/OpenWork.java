@@ -24,6 +24,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** Finds the transactions and consumers that are at work on the destinations of a rule. Event loop only. */
 public final class OpenWork {
@@ -33,8 +34,14 @@ public final class OpenWork {
     private final SendKeyReader keys;
     private final UndecidedIds ids;
 
-    /** The {@linkplain MovingKeys#keyOf keys} that a transaction will add to a queue if it commits. */
-    record Sends(String transaction, MessageQueue queue, Set<Long> keys) {}
+    /**
+     * The {@linkplain MovingKeys#keyOf keys} that a transaction will add to a queue if it commits.
+     *
+     * @param buffer null if a branch has the sends
+     * @param branch null if their session still has them
+     */
+    record Sends(
+            String transaction, TransactionSendBuffer buffer, XaBranch branch, MessageQueue queue, Set<Long> keys) {}
 
     public OpenWork(
             DestinationRegistry destinations,
@@ -72,28 +79,41 @@ public final class OpenWork {
         return id;
     }
 
+    /** See {@link HoldResolution#sessions}. */
+    static long sessionsOf(List<Receiver> receivers) {
+        return receivers.stream()
+                .filter(Receiver::isActive)
+                .mapToLong(receiver -> GroupHash.of(Long.toString(MovingKeys.keyOfSender(receiver.producerId()))))
+                .sum();
+    }
+
+    List<Receiver> receiversOf(MessageQueue queue) {
+        return connections.receivers(other -> other == queue).getOrDefault(queue, List.of());
+    }
+
     List<Sends> sendsTo(ShardRule rule) {
         List<Sends> found = new ArrayList<>();
         connections.forEachSending((session, connection) -> {
             TransactionSendBuffer sends = session.transaction();
             String transaction = connection + " afterMessage=" + sends.sendingAfter();
-            add(found, rule, transaction, keys.keysOf(sends, MovingKeys.keyOfSender(session.producerId())));
+            SendKeys sent = keys.keysOf(sends, MovingKeys.keyOfSender(session.producerId()));
+            forEachQueue(rule, sent, (queue, all) -> found.add(new Sends(transaction, sends, null, queue, all)));
         });
         for (XaBranch branch : branches.all()) {
             LongArrayList senders = new LongArrayList();
             branch.producers().forEachLong(id -> senders.addLong(MovingKeys.keyOfSender(id)));
-            add(found, rule, "xid=" + branch.xid(), keys.keysOf(branch.work(), senders));
+            String transaction = "xid=" + branch.xid();
+            SendKeys sent = keys.keysOf(branch.work(), senders);
+            forEachQueue(rule, sent, (queue, all) -> found.add(new Sends(transaction, null, branch, queue, all)));
         }
         return found;
     }
 
-    private void add(List<Sends> found, ShardRule rule, String transaction, SendKeys sent) {
+    private void forEachQueue(ShardRule rule, SendKeys sent, BiConsumer<MessageQueue, Set<Long>> visitor) {
         sent.forEach(rule.isForQueues(), (name, sentKeys) -> {
             if (rule.concerns(name, rule.isForQueues())) {
                 Set<Long> all = MovingKeys.withIdKey(rule, sentKeys);
-                destinations
-                        .queuesOf(name, rule.isForQueues())
-                        .forEach(queue -> found.add(new Sends(transaction, queue, all)));
+                destinations.queuesOf(name, rule.isForQueues()).forEach(queue -> visitor.accept(queue, all));
             }
         });
     }

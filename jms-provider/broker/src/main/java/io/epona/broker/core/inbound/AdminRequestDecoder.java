@@ -54,6 +54,7 @@ import io.epona.protocol.wire.ReconcileShardDecoder;
 import io.epona.protocol.wire.ReloadDecoder;
 import io.epona.protocol.wire.ReplayMessagesDecoder;
 import io.epona.protocol.wire.RescheduleMessagesDecoder;
+import io.epona.protocol.wire.ResolveHoldDecoder;
 import io.epona.protocol.wire.SeekSubscriptionDecoder;
 import io.epona.protocol.wire.SetPropertiesDecoder;
 import io.epona.protocol.wire.SetShardMapDecoder;
@@ -185,6 +186,8 @@ public final class AdminRequestDecoder {
                 PutBacklogDecoder frame = new PutBacklogDecoder().wrapAndApplyHeader(buffer, offset, header);
                 run(connection, frame.request(), request -> handover.put(request, frame));
             }
+            case ResolveHoldDecoder.TEMPLATE_ID ->
+                handover.resolve(connection, new ResolveHoldDecoder().wrapAndApplyHeader(buffer, offset, header));
             case ShareUseDecoder.TEMPLATE_ID ->
                 sharedUses.apply(
                         connection.authorizer(),

@@ -3,17 +3,21 @@ package io.epona.broker.core.inbound;
 import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.admin.handover.HandoverSource;
 import io.epona.broker.admin.handover.HandoverTarget;
+import io.epona.broker.admin.handover.HoldDeadline;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.BrokerConnection;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.HoldResolution;
 import io.epona.protocol.wire.BatchOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.PutBacklogDecoder;
+import io.epona.protocol.wire.ResolveHoldDecoder;
 import io.epona.protocol.wire.TakeBacklogDecoder;
 
 /** Decodes the requests by which a client carries stored messages from one shard to another. Event loop only. */
-public record HandoverRequestDecoder(HandoverSource source, HandoverTarget target) {
+public record HandoverRequestDecoder(HandoverSource source, HandoverTarget target, HoldDeadline deadline) {
     void take(AdminRequest request, TakeBacklogDecoder frame) throws RequestRejectedException {
         HandoverScope scope = EnumFieldDecoder.of(frame::scope, HandoverScope.NULL_VAL);
         BatchOutcome outcome = EnumFieldDecoder.of(frame::outcome, BatchOutcome.NULL_VAL);
@@ -29,5 +33,9 @@ public record HandoverRequestDecoder(HandoverSource source, HandoverTarget targe
                 request,
                 frame.expected(),
                 BatchFragment.decode(frame.fragment(), frame.buffer(), offset, frame.contentLength()));
+    }
+
+    void resolve(BrokerConnection connection, ResolveHoldDecoder frame) {
+        deadline.onMessage(connection, HoldResolution.decode(frame));
     }
 }

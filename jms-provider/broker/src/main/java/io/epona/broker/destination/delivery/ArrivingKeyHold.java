@@ -6,6 +6,8 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.storage.handover.IncomingHandover.SparedMove;
+import io.epona.protocol.shard.HoldResolution;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -20,11 +22,15 @@ import java.util.WeakHashMap;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Keeps a move's target from delivering the keys that it gains, until the sources {@linkplain RemainingKeys report} that they have none of
- * their messages left. It also keeps that delay from costing messages: it spares them from expiry and eviction while they are held, and
- * while the consumers catch up. None of this is journaled, so all keys are held again after a restart. Event loop only.
+ * Keeps a move's target from delivering the keys that it gains, until the sources {@linkplain RemainingKeys report}
+ * that they have none of their messages left. It also keeps that delay from costing messages: it spares them from
+ * expiry and eviction while they are held, and while the consumers catch up. Only the {@link #sparedMoves} are
+ * journaled, so all keys are held again after a restart. Event loop only.
  */
 public final class ArrivingKeyHold {
+    /** For how long after a restart a queue without consumers may be one whose consumers have yet to reconnect. */
+    private static final long RECONNECT_MS = 60_000;
+
     private final ShardMembership shards;
     private final DestinationPolicyResolver policies;
     private final QueuedMessageReader reader;
@@ -38,16 +44,24 @@ public final class ArrivingKeyHold {
     private Move current;
 
     private ShardMap followed;
+    private Runnable onMoveStarted = () -> {};
+
+    /** 0 unless a restart has interrupted the sparing. */
+    private long reconnectedMs;
 
     private final class Move {
         private final ShardRule rule;
         private final MovingKeys keys;
-        private final long startedMs = clock.time();
+        private final long startedMs;
         private final Map<MessageQueue, Optional<QueueHold>> queues = new WeakHashMap<>();
         private final Map<Integer, Map<Long, RemainingKeys>> bySource = new HashMap<>();
         private long endedMs = Long.MAX_VALUE;
 
-        Move(ShardRule rule) {
+        /** A move from before the restart holds nothing, but each queue loses time until it has a consumer again. */
+        private boolean isRecovered;
+
+        Move(ShardRule rule, long startedMs) {
+            this.startedMs = startedMs;
             this.rule = rule;
             this.keys = new MovingKeys(rule, policies, reader);
         }
@@ -57,10 +71,29 @@ public final class ArrivingKeyHold {
             Optional<QueueHold> hold = queues.get(queue);
             if (hold == null) {
                 hold = concerns(rule, queue) ? Optional.of(new QueueHold(startedMs)) : Optional.empty();
-                hold.filter(unused -> this != current).ifPresent(this::release);
+                hold.filter(unused -> this != current && !isRecovered).ifPresent(this::release);
                 queues.put(queue, hold);
             }
             return hold.orElse(null);
+        }
+
+        long lagMs(MessageQueue queue) {
+            QueueHold hold = holdOf(queue);
+            long nowMs = clock.time();
+            if (hold != null && isRecovered && !hold.isReleased()) {
+                if (queue.attachedCount() == 0) {
+                    return Math.max(1, nowMs - startedMs);
+                }
+                hold.update(RemainingKeys.NONE, Math.min(nowMs, endedMs));
+            }
+            return hold == null ? 0 : hold.lagMs(nowMs);
+        }
+
+        boolean isCaughtUp() {
+            long nowMs = clock.time();
+            return this != current
+                    && nowMs >= (isRecovered ? endedMs : QueueHold.caughtUpMs(endedMs - startedMs, endedMs))
+                    && queues.values().stream().flatMap(Optional::stream).allMatch(hold -> hold.lagMs(nowMs) == 0);
         }
 
         void end() {
@@ -79,6 +112,30 @@ public final class ArrivingKeyHold {
         this.shards = policies.shards();
         this.reader = reader;
         this.clock = clock;
+        shards.incoming().sparedMoves().forEach(this::recover);
+    }
+
+    private void recover(SparedMove recorded) {
+        reconnectedMs = clock.time() + RECONNECT_MS;
+        Move move = new Move(ShardRule.onFirstShard(recorded.destinations()), recorded.startedMs());
+        move.isRecovered = true;
+        move.endedMs = reconnectedMs;
+        moves.add(move);
+    }
+
+    /** Sets the listener for the start of a move. */
+    public void onMoveStarted(Runnable listener) {
+        onMoveStarted = listener;
+    }
+
+    /** Forgets the moves whose consumers have caught up, and returns the others. */
+    public List<SparedMove> sparedMoves() {
+        follow();
+        moves.removeIf(Move::isCaughtUp);
+        return moves.stream()
+                .map(move -> new SparedMove(move.startedMs, move.rule.destinations()))
+                .distinct()
+                .toList();
     }
 
     /** Whether a rule places any of a queue's messages. */
@@ -87,12 +144,9 @@ public final class ArrivingKeyHold {
         return rule.concerns(name.destination(), !name.isTopic());
     }
 
-    /** Notices the start and the end of a move, and forgets old ones. */
+    /** Notices the start and the end of a move. */
     void onDutyCycle() {
         follow();
-        if (!moves.isEmpty() && clock.time() - moves.get(0).endedMs > QueueHold.MAX_CATCH_UP_MS) {
-            moves.remove(0);
-        }
     }
 
     /** A move counts from its fence, since a message's time to live runs while its sender waits there. */
@@ -100,6 +154,7 @@ public final class ArrivingKeyHold {
         if (shards.map() == followed) {
             return;
         }
+        Move interrupted = followed == null && !moves.isEmpty() ? moves.get(moves.size() - 1) : null;
         followed = shards.map();
         ShardRule rule = followed.moving();
         if (current != null && (rule == null || !rule.isSameMove(current.rule))) {
@@ -110,8 +165,11 @@ public final class ArrivingKeyHold {
             moves.remove(current);
             current = null;
         } else if (rule != null && current == null) {
-            current = new Move(rule);
+            boolean isResumed =
+                    interrupted != null && interrupted.rule.destinations().equals(rule.destinations());
+            current = new Move(rule, isResumed ? interrupted.startedMs : clock.time());
             moves.add(current);
+            onMoveStarted.run();
         }
     }
 
@@ -142,6 +200,39 @@ public final class ArrivingKeyHold {
         });
     }
 
+    /** Whether the sources have yet to report that they have nothing left of a queue. */
+    public boolean awaitsRelease(MessageQueue queue) {
+        QueueHold hold = holdOf(queue);
+        return hold != null && !hold.isReleased();
+    }
+
+    /** The {@link HoldResolution#generation} of a queue that {@link #awaitsRelease}. */
+    public long generation(MessageQueue queue) {
+        return holdOf(queue).generation(queue);
+    }
+
+    /** Takes a source's response about a queue that {@link #awaitsRelease}. It applies from the next turn. */
+    public void onResponse(MessageQueue queue, HoldResolution response, RemainingKeys remaining) {
+        holdOf(queue).onResponse(response.from(), remaining, response.generation(), clock.time());
+    }
+
+    /** Called when a consumer or a transaction returns its messages of a queue, even if it has none here. */
+    void onRequeued(MessageQueue queue) {
+        QueueHold hold = holdOf(queue);
+        if (hold != null) {
+            hold.onRequeued();
+        }
+    }
+
+    /** Settles which keys a queue holds during its next turn, and returns whether it must deliver nothing. */
+    boolean skipsTurn(MessageQueue queue) {
+        QueueHold hold = holdOf(queue);
+        if (hold != null) {
+            hold.followResponses(queue, Integer.bitCount(current.rule.sources()), clock.time());
+        }
+        return hold != null && holdsAll(queue);
+    }
+
     /** Called when a batch was added to a queue. */
     public void onStored(MessageQueue queue) {
         QueueHold hold = holdOf(queue);
@@ -151,7 +242,7 @@ public final class ArrivingKeyHold {
     }
 
     /** Whether a queue must deliver nothing: all its keys are arriving, or the shard was too old to tell them apart when that began. */
-    boolean holdsAll(MessageQueue queue) {
+    private boolean holdsAll(MessageQueue queue) {
         QueueHold hold = holdOf(queue);
         return hold != null
                 && (shards.incoming().mapVersion() == 0
@@ -166,7 +257,8 @@ public final class ArrivingKeyHold {
         return hold == null ? null : hold.filter(current.keys, shards.incoming());
     }
 
-    private boolean holds(MessageQueue queue, QueueEntryChunk chunk, int index) {
+    /** Whether a message must not be delivered now. */
+    public boolean holds(MessageQueue queue, QueueEntryChunk chunk, int index) {
         return holdOf(queue) != null && (holdsAll(queue) || !filterFor(queue).matches(chunk, index));
     }
 
@@ -175,15 +267,14 @@ public final class ArrivingKeyHold {
         follow();
         long lagMs = 0;
         for (int i = 0; i < moves.size() && isConsumed(queue); i++) {
-            QueueHold hold = moves.get(i).holdOf(queue);
-            lagMs = Math.max(lagMs, hold == null ? 0 : hold.lagMs(clock.time()));
+            lagMs = Math.max(lagMs, moves.get(i).lagMs(queue));
         }
         return lagMs;
     }
 
     /** An application that opens a consumer for each message has none for much of the time. */
-    private static boolean isConsumed(MessageQueue queue) {
-        return queue.attachedCount() > 0;
+    private boolean isConsumed(MessageQueue queue) {
+        return queue.attachedCount() > 0 || reconnectedMs != 0 && clock.time() < reconnectedMs;
     }
 
     /** The filter for {@link #sparesFromExpiry}; null if that is false for all messages. */

@@ -278,7 +278,7 @@ public final class DeliveryScheduler {
                 prefetch.beforeTurns(scheduled, Math.min(turns, CpuCachePrefetcher.LIMIT));
             }
             MessageQueue queue = scheduled.poll();
-            if (policies.isDeliveryPaused(queue.fullName()) || hold.holdsAll(queue)) {
+            if (policies.isDeliveryPaused(queue.fullName()) || hold.skipsTurn(queue)) {
                 queue.setScheduled(false);
                 rates.endTurn(queue, 0, false);
                 endTurn(queue, Long.MAX_VALUE);

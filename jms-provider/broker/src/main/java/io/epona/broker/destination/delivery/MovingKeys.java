@@ -4,8 +4,11 @@ import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.protocol.GroupHash;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.shard.DuplicateIdSlot;
@@ -30,8 +33,11 @@ public final class MovingKeys {
     /** The result of {@link #targetOf} for a message that may have any key, since it has neither a group nor an id, or is corrupt. */
     public static final int UNKNOWN = -2;
 
-    /** The result of {@link #keyOf} for a message that may have any key. */
+    /** Stands for all keys of a queue. */
     public static final long ANY_KEY = Long.MAX_VALUE;
+
+    /** The result of {@link #keyOf} for a message without a group that may be from any session. */
+    static final long ANY_SENDER = keyOfSlot(UNKNOWN);
 
     /** The result of {@link #keyOf} for a message whose order the move need not keep. */
     public static final long NO_KEY = MessageGroupKey.NONE;
@@ -95,15 +101,27 @@ public final class MovingKeys {
         return slot >= 0 ? rule.sourceOf(slot) != shard : slot == UNKNOWN || slot == FOREIGN;
     }
 
-    /** A message's group, or else its {@linkplain #keyOfSender sender}; {@link #ANY_KEY} or {@link #NO_KEY}. */
+    /** A message's group, or else its {@linkplain #keyOfSender sender}; or {@link #NO_KEY}. */
     public long keyOf(QueueEntryChunk chunk, int index) {
         int slot = slotOf(chunk, index);
         if (slot == OTHER_RULE || slot == UNORDERED) {
             return NO_KEY;
-        } else if (slot == UNKNOWN) {
-            return ANY_KEY;
         }
         return chunk.group(index) == MessageGroupKey.NONE ? keyOfSlot(slot) : MessageGroupKey.key(chunk.group(index));
+    }
+
+    /** The second key of a message that may replace a last value, or be replaced; otherwise {@link #NO_KEY}. */
+    public long valueKeyOf(QueueEntryChunk chunk, int index) {
+        String property = lastValueKey(MessageQueue.of(chunk));
+        StoredMessage stored = property.isEmpty() ? null : reader.intact(chunk, index);
+        String value = stored == null ? null : new MessagePropertyReader(property).valueOf(stored.decode());
+        return value == null ? NO_KEY : MessageGroupKey.of(GroupHash.of(property + "=" + value), false);
+    }
+
+    /** Empty unless the queue keeps only last values. */
+    public String lastValueKey(MessageQueue queue) {
+        QueueName name = queue.fullName();
+        return policies.properties(name.destination(), name.isTopic()).lastValueKey();
     }
 
     /** The key of a session's messages without a group. Its producer id may differ between shards, but not its slot. */
@@ -114,10 +132,14 @@ public final class MovingKeys {
     /** Adds the key of duplicate ids to those of a transaction, if any of its messages has no group and so may have that key. */
     public static Set<Long> withIdKey(ShardRule rule, Set<Long> keys) {
         Set<Long> all = new HashSet<>(keys);
-        if (rule.hasPartitions() && keys.stream().anyMatch(key -> key % 2 != 0)) {
+        if (rule.hasPartitions() && keys.stream().anyMatch(MovingKeys::isOfSender)) {
             all.add(keyOfSlot(DuplicateIdSlot.SLOT));
         }
         return all;
+    }
+
+    static boolean isOfSender(long key) {
+        return key % 2 != 0;
     }
 
     /** The keys of groups are even. */

@@ -1,10 +1,16 @@
 package io.epona.broker.destination.delivery;
 
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.storage.handover.IncomingHandover;
+import io.epona.protocol.shard.HoldResolution;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 
 /**
  * The hold of one queue on a move's target, and the <em>lag</em> that it has caused: the time that its consumers have lost. Event loop only.
@@ -16,8 +22,19 @@ final class QueueHold {
     /** Covers the sends that have waited at the fence, and are still in transit at the release. */
     static final long MIN_CATCH_UP_MS = 1_000;
 
-    static final long MAX_CATCH_UP_MS = 60_000;
+    private static final long MAX_CATCH_UP_MS = 60_000;
 
+    /** For how long a response applies. The target asks again several times meanwhile. */
+    private static final long RESPONSE_MS = 2_000;
+
+    private static final RemainingKeys UNREPORTED = new RemainingKeys(RemainingKeys.ALL, false, 0);
+
+    /** The sources' responses about an overdue hold. While each has one that applies, they replace the report. */
+    private final Map<Integer, Response> responses = new HashMap<>();
+
+    private RemainingKeys reported = UNREPORTED;
+    private boolean followsResponses;
+    private long requeueCount;
     private Set<Long> keys = RemainingKeys.ALL;
 
     /** Null until it is needed for the current keys. */
@@ -27,18 +44,75 @@ final class QueueHold {
     private long lagMs;
     private long caughtUpMs;
 
+    private record Response(RemainingKeys remaining, long generation, long arrivedMs) {}
+
     QueueHold(long sinceMs) {
         waitingSinceMs = sinceMs;
     }
 
+    /** Takes the combined report of all sources. */
     void update(RemainingKeys remaining, long nowMs) {
+        reported = remaining;
+        if (isReleased()) {
+            responses.clear();
+            followsResponses = false;
+        }
+        if (!followsResponses) {
+            hold(remaining, nowMs);
+        }
+    }
+
+    /** Whether the sources have reported that they have nothing left. */
+    boolean isReleased() {
+        return reported.keys().isEmpty();
+    }
+
+    void onRequeued() {
+        requeueCount++;
+    }
+
+    /** Rises whenever a consumer attaches, detaches or returns its messages. */
+    long generation(MessageQueue queue) {
+        return 2 * queue.attachedCount() - queue.consumerCount() + requeueCount;
+    }
+
+    /** {@link #followResponses} must follow. */
+    void onResponse(int source, RemainingKeys remaining, long generation, long nowMs) {
+        if (!isReleased()) {
+            responses.put(source, new Response(remaining, generation, nowMs));
+        }
+    }
+
+    /** Holds the keys of the responses if all still apply, and otherwise those of the report. */
+    void followResponses(MessageQueue queue, int sourceCount, long nowMs) {
+        if (responses.isEmpty()) {
+            return;
+        }
+        responses.values().removeIf(response -> !applies(response, queue, nowMs));
+        followsResponses = responses.size() == sourceCount;
+        Stream<RemainingKeys> responded = responses.values().stream().map(Response::remaining);
+        hold(followsResponses ? responded.reduce(RemainingKeys::and).orElseThrow() : reported, nowMs);
+    }
+
+    private boolean applies(Response response, MessageQueue queue, long nowMs) {
+        long generation = response.generation();
+        return Math.abs(nowMs - response.arrivedMs()) < RESPONSE_MS
+                && (generation == HoldResolution.ANY_GENERATION || generation == generation(queue));
+    }
+
+    /** The time until which the consumers may be making up for a lag that has just ended. */
+    static long caughtUpMs(long lagMs, long nowMs) {
+        return nowMs + Math.min(MAX_CATCH_UP_MS, MIN_CATCH_UP_MS + CATCH_UP_FACTOR * lagMs);
+    }
+
+    private void hold(RemainingKeys remaining, long nowMs) {
         if (remaining.isBusy() || keys.isEmpty()) {
             waitingSinceMs = nowMs;
         }
         waitingSinceMs = Math.min(waitingSinceMs, nowMs - remaining.lagMs());
         if (!remaining.keys().equals(RemainingKeys.ALL) && !remaining.keys().containsAll(keys)) {
             lagMs = Math.max(lagMs(nowMs), Math.max(1, nowMs - waitingSinceMs));
-            caughtUpMs = nowMs + Math.min(MAX_CATCH_UP_MS, MIN_CATCH_UP_MS + CATCH_UP_FACTOR * lagMs);
+            caughtUpMs = caughtUpMs(lagMs, nowMs);
         }
         if (!remaining.keys().equals(keys)) {
             keys = remaining.keys();
@@ -68,13 +142,19 @@ final class QueueHold {
     /** Accepts what the queue may deliver now. It is the same object while the keys are. */
     QueueEntryFilter filter(MovingKeys moving, IncomingHandover incoming) {
         if (filter == null) {
-            filter = new OtherKeys(moving, keys, holdsAllKeys(), incoming.after(), incoming.last());
+            LongPredicate held = keys.isEmpty() ? null : RemainingKeys.orderedWith(keys);
+            filter = new OtherKeys(moving, held, holdsAllKeys(), incoming.after(), incoming.last());
         }
         return filter;
     }
 
-    /** Accepts the messages from before the reserved numbers {@code (after, last]}, and those whose keys are released or were here before. */
-    private record OtherKeys(MovingKeys moving, Set<Long> held, boolean holdsAll, long after, long last)
+    /**
+     * Accepts the messages from before the reserved numbers {@code (after, last]}, and those whose keys are released or
+     * were here before.
+     *
+     * @param held null for no key
+     */
+    private record OtherKeys(MovingKeys moving, LongPredicate held, boolean holdsAll, long after, long last)
             implements QueueEntryFilter {
         @Override
         public boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
@@ -83,14 +163,14 @@ final class QueueHold {
 
         @Override
         public boolean matches(QueueEntryChunk chunk, int index) {
-            return held.isEmpty()
+            return held == null
                     || chunk.number(index) <= after
-                    || !holdsAll && isReleased(moving.keyOf(chunk, index))
+                    || !holdsAll && isReleased(chunk, index)
                     || chunk.number(index) > last && !moving.mayBeArriving(chunk, index);
         }
 
-        private boolean isReleased(long key) {
-            return key != MovingKeys.ANY_KEY && !held.contains(key);
+        private boolean isReleased(QueueEntryChunk chunk, int index) {
+            return !held.test(moving.keyOf(chunk, index)) && !held.test(moving.valueKeyOf(chunk, index));
         }
     }
 }

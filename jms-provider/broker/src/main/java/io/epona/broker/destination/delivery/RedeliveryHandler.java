@@ -156,6 +156,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     }
 
     private void begin(MessageQueue newQueue, RedeliveryCause newCause) {
+        expiry.hold().onRequeued(newQueue);
         queue = newQueue;
         cause = newCause;
         policy = deadLetters.policy(queue);

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongPredicate;
 
 /**
  * A source's report on one queue or subscription of a move. Queues without a report have nothing left there.
@@ -24,7 +25,7 @@ public record RemainingKeys(Set<Long> keys, boolean isBusy, long lagMs) {
     static final RemainingKeys NONE = new RemainingKeys(Set.of(), false, 0);
 
     /** More keys than these count as all. */
-    private static final int MAX_KEYS = 1_000;
+    public static final int MAX_KEYS = 8_000;
 
     private static final int FIXED_LENGTH = 2 * Long.BYTES + Byte.BYTES + Short.BYTES;
 
@@ -32,11 +33,27 @@ public record RemainingKeys(Set<Long> keys, boolean isBusy, long lagMs) {
         keys = keys.size() > MAX_KEYS || keys.contains(MovingKeys.ANY_KEY) ? ALL : keys;
     }
 
+    /** Accepts each key whose messages may have to stay in order with those of the given keys. */
+    public static LongPredicate orderedWith(Set<Long> keys) {
+        boolean hasSender = keys.stream().anyMatch(MovingKeys::isOfSender);
+        return key -> key == MovingKeys.ANY_KEY
+                ? !keys.isEmpty()
+                : keys.contains(key)
+                        || keys.contains(MovingKeys.ANY_KEY)
+                        || key == MovingKeys.ANY_SENDER && hasSender
+                        || MovingKeys.isOfSender(key) && keys.contains(MovingKeys.ANY_SENDER);
+    }
+
     /** Combines the reports of two sources, or of two queues with the same id. */
     public RemainingKeys and(RemainingKeys other) {
         Set<Long> both = new HashSet<>(keys);
         both.addAll(other.keys);
         return new RemainingKeys(both, isBusy && other.isBusy, Math.max(lagMs, other.lagMs));
+    }
+
+    /** Encodes this report alone. */
+    public byte[] encode(long queueId) {
+        return encode(Map.of(queueId, this), Integer.MAX_VALUE);
     }
 
     /** Encodes reports by the ids of their queues. The result is empty, which releases nothing, if it would be too long. */

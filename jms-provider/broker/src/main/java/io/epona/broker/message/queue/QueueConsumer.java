@@ -118,7 +118,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     }
 
     /** Null if the consumer accepts all messages. */
-    QueueEntryFilter filter() {
+    public QueueEntryFilter filter() {
         return filter;
     }
 

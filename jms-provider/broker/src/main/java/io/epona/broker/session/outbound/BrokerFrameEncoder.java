@@ -10,6 +10,7 @@ import io.epona.broker.transaction.xa.XaBranchResult;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.shard.HoldResolution;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.shard.SharedUse;
@@ -147,6 +148,12 @@ public final class BrokerFrameEncoder {
     public void shareUse(ClientSocket socket, SharedUse use) {
         MutableDirectBuffer buffer = socket.begin(use.maxLength());
         socket.end(use.encode(buffer, socket.offset(), header));
+    }
+
+    /** Sends a message about a hold, for the client to pass on. */
+    public void resolveHold(ClientSocket socket, HoldResolution resolution) {
+        MutableDirectBuffer buffer = socket.begin(resolution.maxLength());
+        socket.end(resolution.encode(buffer, socket.offset(), header));
     }
 
     /** Sends the SCRAM challenge. */

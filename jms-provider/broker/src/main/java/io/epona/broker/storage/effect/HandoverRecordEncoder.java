@@ -23,11 +23,13 @@ public final class HandoverRecordEncoder {
     }
 
     public static long received(
-            JournalEffectWriter effects, int sourceCount, Consumer<HandoverReceivedEncoder> fields) {
+            JournalEffectWriter effects, int sourceCount, int textLength, Consumer<HandoverReceivedEncoder> fields) {
         MutableDirectBuffer buffer = effects.claim(
                 EffectType.HANDOVER_RECEIVED,
                 MessageHeaderEncoder.ENCODED_LENGTH
                         + HandoverReceivedEncoder.BLOCK_LENGTH
+                        + HandoverReceivedEncoder.sparedMovesHeaderLength()
+                        + textLength
                         + HandoverReceivedEncoder.SourcesEncoder.HEADER_SIZE
                         + sourceCount * HandoverReceivedEncoder.SourcesEncoder.sbeBlockLength());
         fields.accept(new HandoverReceivedEncoder()

@@ -8,10 +8,12 @@ import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.wire.BatchOutcome;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The message numbers that this shard has reserved for the backlog of a move, and the outcome of each source's last batch. A source has
@@ -19,6 +21,7 @@ import java.util.function.Consumer;
  */
 public final class IncomingHandover implements JournaledState {
     private static final long UNRECORDED = Long.MAX_VALUE;
+    private static final int MAX_SPARED_MOVES = 16;
 
     private final Map<Integer, LastBatch> bySource = new TreeMap<>();
     private long expected;
@@ -28,9 +31,28 @@ public final class IncomingHandover implements JournaledState {
 
     private long lastFree;
     private long last;
+    private List<SparedMove> sparedMoves = List.of();
     private long recordedAt = UNRECORDED;
 
     private record LastBatch(long mapVersion, long number, boolean isStored) {}
+
+    /** A move whose delay counts neither for expiry nor for eviction, with the time of its fence. */
+    public record SparedMove(long startedMs, String destinations) {}
+
+    /** Oldest first. */
+    public List<SparedMove> sparedMoves() {
+        return sparedMoves;
+    }
+
+    /** Journals the latest of these moves, unless they are unchanged or a node is too old for that. */
+    public void setSparedMoves(List<SparedMove> moves, JournalEffectWriter effects) {
+        List<SparedMove> latest = moves.subList(Math.max(0, moves.size() - MAX_SPARED_MOVES), moves.size());
+        if (!latest.equals(sparedMoves)
+                && effects.versions().allows(HandoverReceivedDecoder.sparedMovesSinceVersion())) {
+            sparedMoves = latest;
+            recordedAt = write(effects);
+        }
+    }
 
     /** How many messages the next move may bring. */
     public long expected() {
@@ -95,7 +117,11 @@ public final class IncomingHandover implements JournaledState {
     }
 
     private long write(JournalEffectWriter effects) {
-        return HandoverRecordEncoder.received(effects, bySource.size(), effect -> {
+        byte[] spared = sparedMoves.stream()
+                .map(move -> move.startedMs() + " " + move.destinations())
+                .collect(Collectors.joining("\n"))
+                .getBytes(StandardCharsets.UTF_8);
+        return HandoverRecordEncoder.received(effects, bySource.size(), spared.length, effect -> {
             HandoverReceivedEncoder.SourcesEncoder group = effect.expected(expected)
                     .mapVersion(mapVersion)
                     .after(after)
@@ -107,6 +133,7 @@ public final class IncomingHandover implements JournaledState {
                     .batch(batch.number())
                     .shard(shard.shortValue())
                     .stored((short) (batch.isStored() ? 1 : 0)));
+            effect.putSparedMoves(spared, 0, spared.length);
         });
     }
 
@@ -120,6 +147,11 @@ public final class IncomingHandover implements JournaledState {
         for (HandoverReceivedDecoder.SourcesDecoder each : effect.sources()) {
             bySource.put((int) each.shard(), new LastBatch(each.mapVersion(), each.batch(), each.stored() != 0));
         }
+        sparedMoves = effect.sparedMoves()
+                .lines()
+                .map(line -> line.split(" ", 2))
+                .map(fields -> new SparedMove(Long.parseLong(fields[0]), fields[1]))
+                .toList();
         recordedAt = position;
     }
 

@@ -365,7 +365,8 @@ public final class XaBranchAssociations {
         return XaBranchResult.OK;
     }
 
-    private XaBranchResult reject(XaBranch branch, ErrorCode code, String text) {
+    /** Rolls back an unprepared branch for the reason of an error. */
+    public XaBranchResult reject(XaBranch branch, ErrorCode code, String text) {
         if (code.isBackpressure(text)) {
             branch.work().markUncounted();
         }

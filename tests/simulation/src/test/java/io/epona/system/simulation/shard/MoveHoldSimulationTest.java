@@ -9,114 +9,34 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.EponaJms;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.HandoverSteps;
-import io.epona.jms.admin.MoveOptions;
-import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.GroupHash;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.system.simulation.DeliveryFixture;
-import io.epona.system.simulation.SimulatedShards;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
-import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.Extended;
-import jakarta.jms.DeliveryMode;
-import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
-import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import jakarta.jms.XASession;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The applications beside a move that has to wait, and beside a drain. */
 @Extended
-class MoveHoldSimulationTest {
-    private static final String RULE = "queue://billing.#";
-    private static final String NAME = "billing.orders";
-    private static final Queue ORDERS = new EponaQueue(NAME);
-    private static final Queue REPORTS = new EponaQueue("billing.reports");
-    private static final MoveOptions BOUNDED = new MoveOptions(Duration.ofMinutes(1), false, line -> {});
-    private static final long SOON_MS = 500;
-    private static final long PAST_DEADLINE_MS = 3_000;
-
-    private final SimulatedShards shards = new SimulatedShards(false);
-    private Session sender;
-
-    @BeforeEach
-    void connect() {
-        shards.run(admin -> sender = shards.connect().createSession());
-    }
-
-    @AfterEach
-    void close() {
-        shards.close();
-    }
-
-    /** A text with a colon has the group before it. */
-    private static Message messageOf(Session session, String text) throws JMSException {
-        Message message = session.createTextMessage(text);
-        message.setStringProperty("JMSXGroupID", text.contains(":") ? text.split(":")[0] : null);
-        return message;
-    }
-
-    private static void send(Session session, Destination to, String... texts) throws JMSException {
-        for (String text : texts) {
-            session.createProducer(to).send(messageOf(session, text));
-        }
-    }
-
-    private void sendExpiring(String text) throws JMSException {
-        sender.createProducer(ORDERS).send(messageOf(sender, text), DeliveryMode.PERSISTENT, 4, 1_000);
-    }
-
-    private List<String> listen(Destination from) throws JMSException {
-        return listen(shards.connect().createSession().createConsumer(from), 0);
-    }
-
-    private static List<String> listen(MessageConsumer consumer, long workMs) throws JMSException {
-        List<String> texts = new ArrayList<>();
-        consumer.setMessageListener(message -> {
-            texts.add(assertDoesNotThrow(() -> message.getBody(String.class)));
-            pass(workMs);
-        });
-        return texts;
-    }
-
-    /** Sends a message, and returns the session that has received it without committing. */
-    private Session startJob(Queue queue, String text) throws JMSException {
-        send(sender, queue, text);
-        Session worker = shards.connect().createSession(Session.SESSION_TRANSACTED);
-        worker.createConsumer(queue).receive();
-        return worker;
-    }
-
-    private Coroutine startMove(String rule) {
-        Coroutine move = shards.start(admin -> admin.shards().move(rule, List.of(1), false, BOUNDED));
-        pass(SOON_MS);
-        return move;
-    }
-
-    private static void pass(long ms) {
-        Coroutine.delay(VirtualScheduler.ms(ms));
-    }
-
+class MoveHoldSimulationTest extends MoveScenario {
     @Test
     void shouldNotWaitForAnIdleCachedConsumer() {
         shards.run(admin -> {

@@ -1,0 +1,168 @@
+package io.epona.broker.admin.handover;
+
+import io.epona.broker.admin.report.ShardBacklogReport;
+import io.epona.broker.destination.delivery.RemainingKeys;
+import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
+import io.epona.broker.message.queue.QueueEntryFilter;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.broker.session.BrokerConnection;
+import io.epona.broker.session.ShardConnections;
+import io.epona.broker.session.ShardConnections.Receiver;
+import io.epona.broker.transaction.xa.XaBranchAssociations;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.shard.HoldResolution;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
+import org.agrona.concurrent.EpochClock;
+
+/**
+ * Gives way on a move's source to the consumers of a queue whose hold has passed its {@link HoldDeadline}. They pass
+ * what a single broker would let them pass: a sole consumer's own unacknowledged messages, and those that no selector
+ * matches. Uncommitted sends cannot be passed, since their commit would then put one key on two shards that both
+ * deliver it. So their transaction is rolled back. Event loop only.
+ */
+public final class HoldConcession {
+    private static final AsyncLogger LOGGER = AsyncLogger.of(HoldConcession.class);
+    private static final String ROLLED_BACK = "transaction has kept consumers waiting during a move between shards";
+
+    private final ShardMembership shards;
+    private final OpenWork work;
+    private final ShardConnections connections;
+    private final HoldSurvey survey;
+    private final XaBranchAssociations branches;
+    private final Executor whenDurable;
+    private final BrokerEventLoop loop;
+    private final EpochClock clock;
+    private final QueueScanBudget budget = new QueueScanBudget();
+    private final Set<Subject> unanswered = new HashSet<>();
+
+    private record Subject(int target, long queueId) {}
+
+    /** @param whenDurable runs a task once everything appended so far is durable */
+    public HoldConcession(
+            ShardMembership shards,
+            OpenWork work,
+            ShardConnections connections,
+            HoldSurvey survey,
+            XaBranchAssociations branches,
+            Executor whenDurable,
+            BrokerEventLoop loop,
+            EpochClock clock) {
+        this.shards = shards;
+        this.work = work;
+        this.connections = connections;
+        this.survey = survey;
+        this.branches = branches;
+        this.whenDurable = whenDurable;
+        this.loop = loop;
+        this.clock = clock;
+    }
+
+    /**
+     * @param queues those with the id: several only for the unnamed subscriptions of one session
+     * @param wanted the keys of the messages that the target holds
+     */
+    void onQuery(BrokerConnection client, HoldResolution query, long id, List<MessageQueue> queues, Set<Long> wanted) {
+        Subject subject = new Subject(query.from(), id);
+        if (!unanswered.add(subject)) {
+            return;
+        }
+        Response response = new Response(client, query, subject);
+        for (MessageQueue queue : queues) {
+            List<Receiver> receivers = work.receiversOf(queue);
+            if (survey.isStarving(queue, receivers)) {
+                response.isUrgent = true;
+                rollBack(queue, RemainingKeys.orderedWith(wanted));
+            }
+            boolean areSame = OpenWork.sessionsOf(receivers) == query.sessions();
+            QueueEntryFilter passable = areSame ? passableBy(receivers, client) : (chunk, index) -> false;
+            Set<Long> uncommitted = survey.uncommitted().getOrDefault(queue, Set.of());
+            response.scans.put(queue, survey.scan(queue, receivers, uncommitted, passable));
+        }
+        response.step();
+    }
+
+    /** The code is one of backpressure, so the rollback is no failed delivery of what the transaction has received. */
+    private void rollBack(MessageQueue queue, LongPredicate isWanted) {
+        String reason = ROLLED_BACK + ": " + ShardBacklogReport.name(queue) + " timeoutMs=" + HoldDeadline.DEADLINE_MS;
+        for (OpenWork.Sends sends : work.sendsTo(shards.map().moving())) {
+            if (sends.queue() != queue || survey.heldBy(sends).stream().noneMatch(isWanted::test)) {
+                continue;
+            }
+            if (sends.buffer() != null) {
+                LOGGER.warn("transaction rolled back: {} reason={}", sends.transaction(), reason);
+                sends.buffer().fail(ErrorCode.SEND_TIMED_OUT, reason);
+            } else if (sends.branch().isActive()) {
+                branches.reject(sends.branch(), ErrorCode.SEND_TIMED_OUT, reason);
+            }
+        }
+    }
+
+    private QueueEntryFilter passableBy(List<Receiver> receivers, BrokerConnection client) {
+        List<Receiver> active = receivers.stream().filter(Receiver::isActive).toList();
+        Set<Long> own = new HashSet<>();
+        // On the consumer's own connection, a query cannot overtake a rollback that the target has already counted.
+        if (active.size() == 1 && active.get(0).client() == client) {
+            QueueConsumer sole = active.get(0).consumer();
+            if (sole.prefetched().areAllReceived()) {
+                sole.forEachInFlight((chunk, index) -> own.add(chunk.number(index)));
+            } else {
+                survey.recall(active.get(0));
+            }
+        }
+        return (chunk, index) -> chunk.isInFlight(index)
+                ? own.contains(chunk.number(index))
+                : active.stream()
+                        .map(receiver -> receiver.consumer().filter())
+                        .noneMatch(filter -> filter == null || filter.matches(chunk, index));
+    }
+
+    /** A response whose scans take as many steps as they need, if a consumer is waiting. */
+    private final class Response {
+        private final BrokerConnection client;
+        private final HoldResolution query;
+        private final Subject subject;
+        private final Map<MessageQueue, KeyScan> scans = new LinkedHashMap<>();
+        private boolean isUrgent;
+
+        Response(BrokerConnection client, HoldResolution query, Subject subject) {
+            this.client = client;
+            this.query = query;
+            this.subject = subject;
+        }
+
+        void step() {
+            budget.refill(unanswered.size());
+            if (shards.map().version() != query.mapVersion()
+                    || scans.keySet().stream().anyMatch(MessageQueue::isDiscarded)) {
+                unanswered.remove(subject);
+            } else if (scans.values().stream().allMatch(scan -> scan.step(budget, clock.time())) || !isUrgent) {
+                unanswered.remove(subject);
+                send();
+            } else {
+                loop.schedule(1, this::step);
+            }
+        }
+
+        /** A crash could otherwise bring back a message that the response takes for acknowledged. */
+        private void send() {
+            byte[] keys = scans.keySet().stream()
+                    .map(queue -> survey.reportOf(queue, scans.get(queue).keys(), work.receiversOf(queue)))
+                    .reduce(RemainingKeys::and)
+                    .orElseThrow()
+                    .encode(subject.queueId());
+            HoldResolution response = query.respond(scans.values().stream().noneMatch(KeyScan::hasPassed), keys);
+            whenDurable.execute(() -> connections.relay(client, response));
+            loop.requestCycle();
+        }
+    }
+}
