@@ -100,6 +100,7 @@ class ClientBrokerSimulationTest {
             "shard added",
             "slots moved",
             "bystanders moved",
+            "bystanders moved under faults",
             "shard replaced",
             "shard readdressed",
             "shard drained",

@@ -119,10 +119,11 @@ final class ConsumerWorker implements Worker {
      */
     private boolean isBatchOverdue(RecordingSession session) {
         boolean mayBlockMove = workload.scenario.has(Feature.SHARD_MOVES) && mode == Mode.INDIVIDUAL;
+        long timeoutMs = workload.scenario.hasAckTimeout(source) ? RECEIVE_TIMEOUT_MS : Scenario.OVERDUE_HOLD_MS;
         return (mayBlockMove || workload.scenario.hasAckTimeout(source))
                 && !workload.isDraining()
                 && session.hasUnsettled()
-                && workload.scheduler.nowNs() - activeNs > VirtualScheduler.ms(RECEIVE_TIMEOUT_MS);
+                && workload.scheduler.nowNs() - activeNs > VirtualScheduler.ms(timeoutMs);
     }
 
     /** Returns false if the listener is to throw. */

@@ -22,5 +22,13 @@ enum Fault {
     FULL_DISK,
     SLOW_DISK,
     REVOKE_PERMISSION,
-    INTERRUPT
+    INTERRUPT;
+
+    /** Whether it delays all clients of a broker. */
+    boolean isOutage() {
+        return switch (this) {
+            case PAUSE_BROKER, RESTART, KILL_BROKER, POWER_LOSS, FULL_DISK, SLOW_DISK -> true;
+            default -> false;
+        };
+    }
 }

@@ -130,6 +130,9 @@ final class FaultInjector {
     private long begin(Fault fault, long durationNs) {
         workload.observer.count(fault.name(), "durationMs=" + TimeUnit.NANOSECONDS.toMillis(durationNs));
         endNs = Math.max(endNs, scheduler.nowNs() + durationNs);
+        if (fault.isOutage()) {
+            workload.outages.add(scheduler.nowMs(), TimeUnit.NANOSECONDS.toMillis(durationNs));
+        }
         // Blocked applications make no calls, so a second fault during this one needs a trigger of its own.
         scheduler.after(random.nextLong(durationNs + 1), () -> injectSoon(3));
         return durationNs;

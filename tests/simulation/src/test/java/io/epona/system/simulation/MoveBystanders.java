@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.SimulatedAdmins;
 import io.epona.jms.destination.EponaQueue;
+import io.epona.system.simulation.history.Outcome;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.production.Login;
@@ -20,11 +21,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
 
 /**
  * Ordinary applications on the queues of one rule: an idle cached consumer, a slow listener, a worker with a long job, and listeners whose
  * messages have a time to live or a limit that evicts. No move may cost them a message, or keep a listener waiting for long.
+ * Only an outage of a broker or a lack of room excuses a pause, an expiry or an eviction.
  */
 final class MoveBystanders {
     static final String DESTINATIONS = "queue://side.#";
@@ -36,6 +37,7 @@ final class MoveBystanders {
     private static final long INTERVAL_MS = 500;
     private static final long TIME_TO_LIVE_MS = 1_000;
     private static final int MAX_ROUNDS = 80;
+    private static final int LONG_JOB = -1;
     private static final String CACHED = "side.cached";
     private static final String SLOW = "side.slow";
     private static final String JOBS = "side.jobs";
@@ -46,6 +48,9 @@ final class MoveBystanders {
     private final Scenario scenario;
     private final ClientMachine machine;
     private final Map<String, List<Integer>> received = new TreeMap<>();
+    private final List<Sent> sent = new ArrayList<>();
+    private Session sender;
+    private Session job;
     private Connection producing;
     private Connection consuming;
     private MessageConsumer cached;
@@ -54,14 +59,16 @@ final class MoveBystanders {
     private int rounds;
     private boolean isEnding;
 
+    private record Sent(String queue, int round, long timeMs, Outcome outcome) {}
+
     MoveBystanders(Workload workload, ClientMachine machine) {
         this.workload = workload;
         this.scenario = workload.scenario;
         this.machine = machine;
     }
 
-    /** Runs in a coroutine, in a scenario without faults. */
-    void start() throws JMSException {
+    /** Runs in a coroutine, before the faults. */
+    void connect() throws JMSException {
         EponaAdmin admin = SimulatedAdmins.connect(
                 scenario.uri(0, ""), scenario.accounts().credentials(Login.OPERATOR), machine.newPlatform());
         admin.setQueueProperties(LIMITED, true, Map.of("maxMessages", "2", "atLimit", "dropOldest"));
@@ -69,13 +76,16 @@ final class MoveBystanders {
         // An administrator is exempt from the send rate that the other applications use up.
         producing = connect(Login.OPERATOR, "");
         consuming = connect(Login.CONSUMER, "&prefetchMessages=" + Scenario.oneOf(workload.random, List.of(1, 1_000)));
-        Session session = producing.createSession();
-        send(session, CACHED, 0);
-        send(session, CACHED, 1);
+        sender = producing.createSession();
+        send(CACHED, 0);
+        send(CACHED, 1);
         cached = consuming.createSession().createConsumer(new EponaQueue(CACHED));
         cached.receive();
-        send(session, JOBS, -1);
-        startLongJob();
+        send(JOBS, LONG_JOB);
+        job = consuming.createSession(Session.SESSION_TRANSACTED);
+        try (MessageConsumer consumer = job.createConsumer(new EponaQueue(JOBS))) {
+            consumer.receive();
+        }
         for (String queue : List.of(SLOW, JOBS, EXPIRING, LIMITED)) {
             received.put(queue, new ArrayList<>());
             consuming
@@ -83,10 +93,14 @@ final class MoveBystanders {
                     .createConsumer(new EponaQueue(queue))
                     .setMessageListener(message -> onMessage(queue, message));
         }
+    }
+
+    void start() {
+        worker = Coroutine.start(machine.process(), "long job", this::finishLongJob);
         producer = Coroutine.start(machine.process(), "bystanders' producer", () -> {
             for (; !isEnding && rounds < MAX_ROUNDS; rounds++) {
                 for (String queue : received.keySet()) {
-                    send(session, queue, rounds);
+                    sent.add(new Sent(queue, rounds, workload.scheduler.nowMs(), trySend(queue)));
                 }
                 Coroutine.delay(VirtualScheduler.ms(INTERVAL_MS));
             }
@@ -94,41 +108,68 @@ final class MoveBystanders {
     }
 
     private Connection connect(Login login, String options) throws JMSException {
-        Connection connection = scenario.accounts()
-                .factory(scenario.uri(0, options), login)
-                .with(machine.runtime())
-                .createConnection();
+        String uri = scenario.uri(0, options).replaceFirst("resumeTimeoutMs=\\d+", "resumeTimeoutMs=0");
+        Connection connection =
+                scenario.accounts().factory(uri, login).with(machine.runtime()).createConnection();
         connection.setExceptionListener(e -> workload.observer.fail("connection of a bystander has failed", e));
         connection.start();
         return connection;
     }
 
     /** In half of the runs the job ends at once, so that the later moves overlap with the other applications. */
-    private void startLongJob() throws JMSException {
-        Session session = consuming.createSession(Session.SESSION_TRANSACTED);
-        try (MessageConsumer consumer = session.createConsumer(new EponaQueue(JOBS))) {
-            consumer.receive();
-        }
-        worker = Coroutine.start(machine.process(), "long job", () -> {
-            Coroutine.delay(VirtualScheduler.ms(workload.random.nextBoolean() ? LONG_JOB_MS : 0));
+    private void finishLongJob() {
+        Coroutine.delay(VirtualScheduler.ms(workload.random.nextBoolean() ? LONG_JOB_MS : 0));
+        try (Session session = job) {
             session.commit();
-        });
+        } catch (JMSException e) {
+            workload.observer.onException("long job", JOBS, e, false);
+        }
     }
 
-    private static void send(Session session, String queue, int round) throws JMSException {
-        Message message = session.createMessage();
-        message.setIntProperty("round", round);
-        try (MessageProducer sender = session.createProducer(new EponaQueue(queue))) {
-            sender.setTimeToLive(queue.equals(EXPIRING) ? TIME_TO_LIVE_MS : 0);
-            sender.send(message);
+    private Outcome trySend(String queue) {
+        try {
+            send(queue, rounds);
+            return Outcome.CONFIRMED;
+        } catch (JMSException e) {
+            if (scenario.isHealthy()) {
+                workload.observer.fail("send of a bystander has failed", e);
+            }
+            return workload.observer.onException("bystander's send", queue, e, false);
         }
+    }
+
+    private void send(String queue, int round) throws JMSException {
+        Message message = sender.createMessage();
+        message.setIntProperty("round", round);
+        try (MessageProducer each = sender.createProducer(new EponaQueue(queue))) {
+            each.setTimeToLive(queue.equals(EXPIRING) ? TIME_TO_LIVE_MS : 0);
+            each.send(message);
+        }
+    }
+
+    private boolean isDisturbed(long sentMs) {
+        return !scenario.hasRoom() || workload.outages.overlap(sentMs, sentMs + MAX_PAUSE_MS);
+    }
+
+    private boolean mustArrive(Sent message) {
+        boolean isPerishable = List.of(EXPIRING, LIMITED).contains(message.queue());
+        return message.outcome() == Outcome.CONFIRMED && !(isPerishable && isDisturbed(message.timeMs()));
+    }
+
+    private boolean hasArrived(Sent message) {
+        return received.get(message.queue()).contains(message.round());
     }
 
     private void onMessage(String queue, Message message) {
         try {
-            received.get(queue).add(message.getIntProperty("round"));
+            int round = message.getIntProperty("round");
+            boolean isRepeated = round == LONG_JOB || received.get(queue).contains(round);
+            if (isRepeated && message.getJMSRedelivered() && !scenario.isHealthy()) {
+                return;
+            }
+            received.get(queue).add(round);
             long pauseMs = workload.scheduler.nowMs() - message.getJMSTimestamp();
-            if (pauseMs > MAX_PAUSE_MS) {
+            if (pauseMs > MAX_PAUSE_MS && !isDisturbed(message.getJMSTimestamp())) {
                 workload.observer.fail("a move has stalled a listener: queue=" + queue + " pauseMs=" + pauseMs, null);
             } else if (queue.equals(SLOW)) {
                 Coroutine.delay(VirtualScheduler.ms(INTERVAL_MS / 2));
@@ -138,18 +179,25 @@ final class MoveBystanders {
         }
     }
 
-    /** Runs after the moves, and leaves the queues empty. */
+    /** Runs after the faults and the moves, and leaves the queues empty. */
     void check() throws JMSException {
         isEnding = true;
         Coroutine.await(() -> producer.isOver() && worker.isOver());
         long endMs = workload.scheduler.nowMs() + MAX_PAUSE_MS;
         Coroutine.await(() -> workload.scheduler.nowMs() > endMs
-                || received.values().stream().allMatch(each -> each.size() >= rounds));
-        List<Integer> sent = IntStream.range(0, rounds).boxed().toList();
-        received.forEach((queue, each) -> assertEquals(sent, each, queue));
+                || sent.stream().allMatch(each -> each.outcome() == Outcome.REJECTED || hasArrived(each)));
+        received.forEach((queue, actual) -> {
+            List<Integer> expected = sent.stream()
+                    .filter(each -> each.queue().equals(queue))
+                    .filter(each -> mustArrive(each) || each.outcome() != Outcome.REJECTED && hasArrived(each))
+                    .map(Sent::round)
+                    .toList();
+            assertEquals(expected, actual, queue);
+        });
         Message kept = cached.receive(MAX_PAUSE_MS);
         assertNotNull(kept, CACHED);
-        assertFalse(kept.getJMSRedelivered(), CACHED);
+        assertEquals(1, kept.getIntProperty("round"), CACHED);
+        assertFalse(kept.getJMSRedelivered() && !workload.outages.overlap(0, Long.MAX_VALUE), CACHED);
         consuming.close();
         producing.close();
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Writes the trace of a run, counts what has occurred in it, and judges whether an exception is allowed. */
 final class Observer {
@@ -29,6 +30,7 @@ final class Observer {
             ErrorCode.NOT_AUTHORIZED);
 
     private static final String KEY_MOVED = "key has moved to another shard";
+    private static final String KEPT_WAITING = "kept consumers waiting during a move";
     private static final String FORGOTTEN = "no longer remembers it";
 
     /** Texts that tell apart the causes behind one code. */
@@ -118,7 +120,8 @@ final class Observer {
 
     /** Like the above, for the reason of an XA branch's rollback. */
     boolean hasMissedFence(String rollbackReason) {
-        return (rollbackReason.contains(KEY_MOVED) || rollbackReason.contains("a shard was removed")) && mayMissFence();
+        return mayMissFence()
+                && Stream.of(KEY_MOVED, KEPT_WAITING, "a shard was removed").anyMatch(rollbackReason::contains);
     }
 
     private boolean mayMissFence() {

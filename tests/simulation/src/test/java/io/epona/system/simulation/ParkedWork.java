@@ -48,7 +48,7 @@ final class ParkedWork {
 
     /** Runs before the faults. */
     void create(Connection connection) throws JMSException {
-        if (scenario.has(Feature.SHARD_MOVES) && scenario.hasRoom()) {
+        if (scenario.has(Feature.SHARD_MOVES)) {
             count = 1 + workload.random.nextInt(40);
             send(connection, CENTURY_MS);
             for (int i = 0; i < count; i++) {
@@ -91,10 +91,7 @@ final class ParkedWork {
         if (count == 0) {
             return;
         }
-        // A shard whose disk is full is left out when ids are copied.
-        if (!scenario.faults().contains(Fault.FULL_DISK)) {
-            send(connection, 0);
-        }
+        send(connection, 0);
         EponaAdmin admin = admin();
         admin.deleteSchedule(QUEUE);
         // The other queue is on shard 0, wherever the moves have left this one.

@@ -12,7 +12,17 @@ final class Placement {
 
     private final Map<Source, Integer> shards = new EnumMap<>(Source.class);
     private final Set<Source> moving = EnumSet.noneOf(Source.class);
+    private final Set<Target> movable = EnumSet.noneOf(Target.class);
     private final Set<Target> needingKeys = EnumSet.noneOf(Target.class);
+
+    /** Notes that the destination may get other shards during the run, which pauses its senders. */
+    void setMovable(Target target) {
+        movable.add(target);
+    }
+
+    boolean isMovable(Target target) {
+        return movable.contains(target);
+    }
 
     /** Notes that the destination's backlog must change shards without a consumer, which a message without a group or id cannot. */
     void setNeedsKeys(Target target) {

@@ -5,6 +5,7 @@ import io.epona.system.simulation.world.VirtualScheduler;
 import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /** Sends bursts of messages to random destinations; in a transacted mode, each burst is a transaction. */
 final class ProducerWorker implements Worker {
@@ -35,9 +36,11 @@ final class ProducerWorker implements Worker {
 
     /** Sends to a queue without consumers, and to one that refuses, in groups of its own, so that nothing may delay it. */
     static ProducerWorker bystander(Workload workload) {
-        // A fence delays senders, so its queue must be one that stays where it is.
-        Target unconsumed = workload.placement.needsKeys(Target.SINK) ? Target.REVOCABLE : Target.SINK;
-        ProducerWorker bystander = new ProducerWorker(workload, Mode.AUTO, List.of(unconsumed, Target.REFUSING));
+        // A move pauses senders, so its queues must be ones that stay where they are.
+        List<Target> targets = Stream.of(Target.SINK, Target.REFUSING)
+                .map(target -> workload.placement.isMovable(target) ? Target.REVOCABLE : target)
+                .toList();
+        ProducerWorker bystander = new ProducerWorker(workload, Mode.AUTO, targets);
         bystander.hasOwnGroups = true;
         return bystander;
     }

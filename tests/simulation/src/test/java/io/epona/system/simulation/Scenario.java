@@ -44,6 +44,9 @@ record Scenario(
     /** For how long a session must have waited for the rest of its batch before a move recalls that. */
     static final long RECALL_MS = 10_000;
 
+    /** Long enough for a hold to pass its deadline. */
+    static final long OVERDUE_HOLD_MS = 20_000;
+
     static final long HANG_MS = 100_000;
     private static final int PAGED_CHUNK_CAPACITY = 16;
     /** Of a {@link Feature#SLOW_MACHINE}; a large message takes longer than three heartbeats. */

@@ -47,6 +47,7 @@ final class ShardOperator {
     private final ClientMachine machine;
     private final boolean isSupervised;
     private final List<String> movable = new ArrayList<>();
+    private final MoveBystanders bystanders;
     private Coroutine changes;
     private int entryShard;
 
@@ -63,6 +64,7 @@ final class ShardOperator {
         this.workload = workload;
         this.scenario = workload.scenario;
         this.machine = machine;
+        this.bystanders = new MoveBystanders(workload, machine);
     }
 
     void setUp() {
@@ -77,6 +79,7 @@ final class ShardOperator {
                 shards.move(destinations, holders, false, MoveOptions.DEFAULT);
                 if (mayMove(target)) {
                     movable.add(destinations);
+                    workload.placement.setMovable(target);
                     if (target == Target.SINK || target == Target.NEWS) {
                         workload.placement.setNeedsKeys(target);
                     }
@@ -96,8 +99,7 @@ final class ShardOperator {
                     case SOLO -> true;
                     case COMPETED -> scenario.has(Feature.COMPETING_CONSUMERS);
                     case BLOCKING -> scenario.has(Feature.BLOCKING_QUEUE);
-                    // The bystander of a healthy run sends to this one, and may not be fenced.
-                    case REFUSING -> scenario.has(Feature.REFUSING_QUEUE) && !scenario.isHealthy();
+                    case REFUSING -> scenario.has(Feature.REFUSING_QUEUE);
                     case SINK -> !mustBeWhole(target) && workload.random.nextInt(4) > 0;
                     case NEWS -> workload.uses(Feature.TOPIC, 2);
                     default -> false;
@@ -152,24 +154,25 @@ final class ShardOperator {
         return target == Target.JOBS || target == Target.SINK && scenario.has(Feature.LARGE_SENDERS);
     }
 
+    void connectBystanders() {
+        if (scenario.has(Feature.SHARD_MOVES)) {
+            operate("connect bystanders", shards -> bystanders.connect());
+        }
+    }
+
     /** Starts the changes. They must end although a moving queue or subscription has no consumer. */
     void start() {
         if (!scenario.has(Feature.SHARD_MOVES)) {
             return;
         }
-        if (scenario.hasRoom()) {
-            movable.add(ParkedWork.DESTINATION);
-        }
+        movable.add(ParkedWork.DESTINATION);
+        movable.add(MoveBystanders.DESTINATIONS);
+        bystanders.start();
         changes = Coroutine.start(machine.process(), "shard operator", () -> {
-            MoveBystanders bystanders = new MoveBystanders(workload, machine);
-            if (scenario.isHealthy()) {
-                bystanders.start();
-                movable.add(MoveBystanders.DESTINATIONS);
-                List<Integer> targets = Scenario.oneOf(workload.random, List.of(List.of(1), List.of(0, 1)));
-                repeat(
-                        "bystanders moved",
-                        shards -> shards.move(MoveBystanders.DESTINATIONS, targets, false, options()));
-            }
+            List<Integer> holders = Scenario.oneOf(workload.random, List.of(List.of(1), List.of(0, 1)));
+            repeat(
+                    scenario.isHealthy() ? "bystanders moved" : "bystanders moved under faults",
+                    shards -> shards.move(MoveBystanders.DESTINATIONS, holders, false, options()));
             if (movesJobs()) {
                 moveJobs();
             }
@@ -203,9 +206,6 @@ final class ShardOperator {
                         shards.drain(THIRD, options());
                     }
                 });
-            }
-            if (scenario.isHealthy()) {
-                bystanders.check();
             }
         });
     }
@@ -259,6 +259,13 @@ final class ShardOperator {
     private void abandonMove(String queue, List<Integer> targets) {
         startMove(queue, targets);
         if (!isSupervised) {
+            repeat("hold left alone", shards -> {
+                if (!queue.equals(MoveBystanders.DESTINATIONS)
+                        && shards.status().rules().stream()
+                                .anyMatch(rule -> rule.move().contains("assigned"))) {
+                    Coroutine.delay(VirtualScheduler.ms(Scenario.OVERDUE_HOLD_MS));
+                }
+            });
             repeat("move resumed", shards -> shards.resume(options()));
             return;
         }
@@ -318,8 +325,11 @@ final class ShardOperator {
             BackupRequestSender backup = new BackupRequestSender(link);
             long snapshot = backup.begin(true).id();
             boolean isFaulty = !scenario.isHealthy();
-            Coroutine.delay(
-                    VirtualScheduler.ms(isFaulty ? Scenario.oneOf(workload.random, List.of(1, 200, 3_000)) : 20));
+            long holdMs = isFaulty ? Scenario.oneOf(workload.random, List.of(1, 200, 3_000)) : 20;
+            if (isFaulty) {
+                workload.outages.add(workload.scheduler.nowMs(), holdMs);
+            }
+            Coroutine.delay(VirtualScheduler.ms(holdMs));
             if (!isFaulty || workload.random.nextBoolean()) {
                 backup.endHold(snapshot);
                 backup.end(snapshot);
@@ -392,6 +402,8 @@ final class ShardOperator {
         }
         if (changes != null && !workload.scheduler.runUntil(changes::isOver, TIMEOUT_NS)) {
             throw changes.stuck("change of the shards does not end after the faults have");
+        } else if (changes != null) {
+            operate("check bystanders", shards -> bystanders.check());
         }
         operate(
                 "await resolution",

@@ -42,6 +42,9 @@ final class Simulation implements AutoCloseable {
     /** In virtual time; far more than all faults and timeouts of a run take together. */
     private static final long PHASE_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(30);
 
+    /** A switchover that a partition of the sites holds up is cancelled after this time. */
+    private static final long SWITCHOVER_MS = 10_000;
+
     private static final long DRAIN_TIMEOUT_MS = 500;
     private static final int MAX_REPORTED = 10;
     private static final int MAX_FILLING_MESSAGES = 1_000;
@@ -123,6 +126,7 @@ final class Simulation implements AutoCloseable {
 
     /** A switchover may cost no more than a graceful restart. */
     private void beforeSwitchover(SimulatedBroker broker) {
+        workload.outages.add(scheduler.nowMs(), SWITCHOVER_MS);
         // What arrives while the core stops is at risk too.
         scheduler.after(0, () -> workload.history.onBrokerFailure(Failure.RESTART));
         // Another fault may hit any of its steps.
@@ -144,8 +148,10 @@ final class Simulation implements AutoCloseable {
             if (quotaHolder.isEnabled()) {
                 operate("create queue", QuotaHolder.LOGIN, connection -> QuotaHolder.createQueue(connection.jms()));
             }
-            operate("setup", this::setUp);
+            // These need room, which the setup may use up.
             operate("park work", connection -> parked.create(connection.jms()));
+            shardOperator.connectBystanders();
+            operate("setup", this::setUp);
             sites.startStandbys();
             startApplications();
             FaultInjector faults = new FaultInjector(

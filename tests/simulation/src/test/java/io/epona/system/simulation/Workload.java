@@ -25,6 +25,7 @@ final class Workload {
     final Observer observer;
     final History history = new History();
     final Placement placement = new Placement();
+    final Outages outages = new Outages();
     final JobLedger jobs = new JobLedger(this);
     final SenderLedger senders = new SenderLedger(this);
     /** The asynchronous sends whose listener has not been called, and who has sent them. */
