@@ -88,8 +88,9 @@ public final class Shards {
         return shards.browse(queue, shard -> shard.session().browsing().snapshot(queue, selector));
     }
 
-    /** Reads the status of the reachable shards. */
+    /** Reads the status of the reachable shards. Throws once the connection has failed, since its map is then stale. */
     public ShardStatus status() throws JMSException {
+        shards.connection().checkNotFailed();
         ShardMap map = shards.map();
         List<ShardStatus.Shard> rows = new ArrayList<>();
         for (Map.Entry<Integer, String> each : (map == null ? Map.of(0, "") : map.addresses()).entrySet()) {

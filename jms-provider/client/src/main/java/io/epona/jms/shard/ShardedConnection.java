@@ -260,9 +260,7 @@ public final class ShardedConnection {
             clientId = newClientId;
             entry.connection.handshake(newClientId);
             links.forEach(link -> wait.accept(link.firstAttempt));
-            if (failure != null) {
-                throw failure.toException();
-            }
+            checkNotFailed();
             resourceManagerId = resources.resourceManagerIds().add(member);
             if (isClosed) {
                 resources.resourceManagerIds().remove(member);
@@ -463,6 +461,13 @@ public final class ShardedConnection {
     /** Whether the connection has failed permanently. */
     public boolean hasFailed() {
         return failure != null;
+    }
+
+    /** Throws the cause if the connection {@link #hasFailed}. */
+    public void checkNotFailed() throws JMSException {
+        if (failure != null) {
+            throw failure.toException();
+        }
     }
 
     /** Whether the link to any shard is established. */

@@ -23,6 +23,7 @@ import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XASession;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -278,6 +279,18 @@ class HoldDeadlineSimulationTest extends MoveScenario {
             sendExpiring("stale");
             restartTarget();
             assertEquals(0, admin.queue(NAME).messages());
+        });
+    }
+
+    @Test
+    void shouldNotReportAMoveForEverOnAConnectionThatHasFailed() {
+        shards.run(admin -> {
+            HandoverSteps.assign(admin, RULE, 1);
+
+            IntStream.range(0, 3).forEach(shard -> shards.broker(shard).stop(SimulatedBroker.Stop.GRACEFUL));
+            pass(130_000);
+
+            assertThrows(JMSException.class, admin.shards()::status);
         });
     }
 
