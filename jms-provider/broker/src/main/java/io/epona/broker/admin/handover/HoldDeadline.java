@@ -108,7 +108,8 @@ public final class HoldDeadline {
         List<IncomingHandover.SparedMove> spared = deliveries.hold().sparedMoves();
         effects.require(Durability.FSYNC).run(() -> shards.incoming().setSparedMoves(spared, effects));
         ShardRule rule = shards.arriving() == null ? null : assigned();
-        Map<MessageQueue, Wait> earlier = rule != null && checked != null && rule.isSameMove(checked) ? waits : Map.of();
+        Map<MessageQueue, Wait> earlier =
+                rule != null && checked != null && rule.isSameMove(checked) ? waits : Map.of();
         checked = rule;
         waits = new HashMap<>();
         if (rule != null) {
