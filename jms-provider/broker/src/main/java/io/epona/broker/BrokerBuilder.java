@@ -41,6 +41,7 @@ public final class BrokerBuilder {
     private List<String> stompOrigins = List.of();
     private final Map<String, Long> idleTimeoutsMs = new TreeMap<>();
     private long gatewayKeepAliveMs = IdleTimeouts.DEFAULT.keepAliveMs();
+    private boolean amqpDetachesOnAckTimeout;
     private String vmName;
     private Durability durability = Durability.FSYNC;
     private DestinationSettings destinations = DestinationSettings.DEFAULT;
@@ -146,6 +147,15 @@ public final class BrokerBuilder {
     }
 
     /**
+     * Sets whether an acknowledgement timeout detaches only the link of an AMQP consumer. By default it closes the
+     * connection, because client libraries restore their consumers after a reconnect, but not after a detach.
+     */
+    public BrokerBuilder amqpDetachOnAckTimeout(boolean detaches) {
+        amqpDetachesOnAckTimeout = detaches;
+        return this;
+    }
+
+    /**
      * Like {@link #amqpIdleTimeout}, for STOMP clients. One that sends heartbeats has at least three of its intervals.
      * By default the others have no limit.
      */
@@ -196,7 +206,11 @@ public final class BrokerBuilder {
     /** Copies the current settings, so that later calls on this builder do not affect a running broker. */
     BrokerConfig config() {
         ListenerConfig.Gateways gateways = new ListenerConfig.Gateways(
-                new TreeMap<>(gatewayPorts), Map.copyOf(idleTimeoutsMs), gatewayKeepAliveMs, stompOrigins);
+                new TreeMap<>(gatewayPorts),
+                Map.copyOf(idleTimeoutsMs),
+                gatewayKeepAliveMs,
+                stompOrigins,
+                amqpDetachesOnAckTimeout);
         return new BrokerConfig(
                 new BrokerConfig.Storage(
                         directory,

@@ -334,7 +334,8 @@ public final class EponaBroker implements AutoCloseable {
                     shares.bufferBytes(),
                     config.limits().messageSize(),
                     listeners.gateways().stompOrigins(),
-                    listeners.gateways().timeouts(gateway.getKey()));
+                    listeners.gateways().timeouts(gateway.getKey()),
+                    listeners.gateways().detachesOnAckTimeout(gateway.getKey()));
             gateways.start(gateway.getKey(), settings);
         }
     }

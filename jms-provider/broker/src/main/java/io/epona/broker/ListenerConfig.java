@@ -36,7 +36,16 @@ record ListenerConfig(
 
     /** The settings of the AMQP and STOMP gateways. The keys of the maps are protocols. */
     record Gateways(
-            Map<String, Integer> ports, Map<String, Long> idleTimeoutsMs, long keepAliveMs, List<String> stompOrigins) {
+            Map<String, Integer> ports,
+            Map<String, Long> idleTimeoutsMs,
+            long keepAliveMs,
+            List<String> stompOrigins,
+            boolean amqpDetachesOnAckTimeout) {
+
+        /** STOMP has no frame by which a broker could end one subscription. */
+        boolean detachesOnAckTimeout(String protocol) {
+            return amqpDetachesOnAckTimeout && protocol.equals(BrokerGateways.AMQP);
+        }
         IdleTimeouts timeouts(String protocol) {
             return new IdleTimeouts(idleTimeoutsMs.getOrDefault(protocol, IdleTimeouts.BY_HEARTBEATS), keepAliveMs);
         }

@@ -127,7 +127,7 @@ public final class GatewaySocket {
         List<String> names = tls == null
                 ? List.of()
                 : CertificateSubjectNames.ofPeer(tls.engine().getSession());
-        return new GatewayClient(protocol, address, names, tls != null);
+        return new GatewayClient(protocol, address, names, tls != null, settings.detachesOnAckTimeout());
     }
 
     /** Whether the client reads fast enough for another message to be written. */

@@ -83,7 +83,7 @@ public enum ErrorCode {
     INVALID_SELECTOR(3004),
     /** A shared and an unshared durable subscription cannot have the same name. */
     SUBSCRIPTION_MISMATCH(3005),
-    /** The broker has closed the connection, because one of its consumers exceeded the acknowledgement timeout. */
+    /** The broker has closed a connection or an AMQP link, because a consumer exceeded the acknowledgement timeout. */
     CONSUMER_TIMED_OUT(3006),
 
     /** The transaction was rolled back. */

@@ -28,7 +28,7 @@ public final class SimulatedGatewayHost {
         this.messageSize = messageSize;
     }
 
-    public void start(String protocol, int port) {
+    public void start(String protocol, int port, boolean detachesOnAckTimeout) {
         GatewaySettings settings = new GatewaySettings(
                 new InetSocketAddress("127.0.0.1", port),
                 null,
@@ -37,7 +37,8 @@ public final class SimulatedGatewayHost {
                 shares.bufferBytes(),
                 messageSize,
                 List.of(),
-                IdleTimeouts.DEFAULT);
+                IdleTimeouts.DEFAULT,
+                detachesOnAckTimeout && protocol.equals(BrokerGateways.AMQP));
         try {
             gateways.start(protocol, settings);
         } catch (BrokerStartException e) {

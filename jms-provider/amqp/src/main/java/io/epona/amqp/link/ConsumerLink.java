@@ -3,6 +3,7 @@ package io.epona.amqp.link;
 import io.epona.amqp.frame.AmqpErrors;
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.ConsumerSpec;
+import io.epona.gateway.core.CoreConsumer;
 import io.epona.gateway.core.CoreDelivery;
 import io.epona.gateway.core.CoreError;
 import io.epona.gateway.core.MessageSource;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import org.apache.qpid.protonj2.types.UnsignedLong;
 import org.apache.qpid.protonj2.types.transport.Flow;
+import org.apache.qpid.protonj2.types.transport.LinkError;
 import org.apache.qpid.protonj2.types.transport.SenderSettleMode;
 
 /** A link on which the client receives, from a consumer or a browser in the core. */
@@ -101,7 +103,9 @@ final class ConsumerLink implements Link {
             } else if (request.isBrowser(spec)) {
                 source = context.core().consumers().browse(spec, this::onAvailable, onOpened);
             } else {
-                source = context.core().consumers().open(spec, this::onAvailable, onOpened);
+                CoreConsumer consumer = context.core().consumers().open(spec, this::onAvailable, onOpened);
+                consumer.whenTimedOut(timeout -> endpoint.detach(AmqpErrors.of(LinkError.DETACH_FORCED, timeout)));
+                source = consumer;
             }
         });
     }

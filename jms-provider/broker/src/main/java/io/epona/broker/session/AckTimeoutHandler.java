@@ -12,8 +12,9 @@ import io.epona.protocol.wire.Demand;
 import java.util.List;
 
 /**
- * Takes deliveries back at the acknowledgement timeout, and counts and logs them. A client that applies the timeout itself has already made
- * their acknowledgement fail. Any other could still acknowledge them, so its connection is closed. Event loop only.
+ * Takes deliveries back at the acknowledgement timeout, and counts and logs them. A client that applies the timeout
+ * itself has already made their acknowledgement fail. Any other could still acknowledge them, so its connection is
+ * closed, or its gateway closes the consumer. Event loop only.
  */
 public final class AckTimeoutHandler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(AckTimeoutHandler.class);
@@ -119,6 +120,20 @@ public final class AckTimeoutHandler {
             // An older client does not know that code.
             connections.close(
                     connection, ErrorCode.CLOSED_BY_ADMINISTRATOR, ErrorCode.CONSUMER_TIMED_OUT.label() + " " + reason);
+        }
+    }
+
+    /**
+     * Prepares for a gateway to close an overdue consumer. The deliveries stay in flight until then, since the gateway
+     * would report an acknowledgement that is already on its way as successful.
+     *
+     * @param ofOldest see {@link #closeConnection}
+     */
+    void awaitDetach(BrokerConnection connection, BrokerConsumer overdue, RedeliveryCause ofOldest) {
+        record(connection, overdue, 1, "link is detached");
+        overdue.progress().onTimedOut(overdue.queueConsumer().firstInFlight(Long.MIN_VALUE), ofOldest);
+        for (BrokerConsumer consumer : overdue.session().consumers().values()) {
+            consumer.progress().onSessionTimedOut();
         }
     }
 

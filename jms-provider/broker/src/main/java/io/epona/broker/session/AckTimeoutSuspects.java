@@ -55,7 +55,7 @@ final class AckTimeoutSuspects {
         Suspect oldest =
                 new Suspect(first.queue().number(), first.queueConsumer().oldestMessageNumber());
         Suspect former = byClient.remove(client);
-        Suspect suspect = former == null || first.hasSettled() ? oldest : former;
+        Suspect suspect = former == null || first.progress().hasSettled() ? oldest : former;
         if (byClient.size() == MAX_CLIENTS) {
             byClient.remove(byClient.keySet().iterator().next());
         }
@@ -72,7 +72,8 @@ final class AckTimeoutSuspects {
             List<BrokerConsumer> consumers = connection.consumers().all().stream()
                     .filter(consumer -> !consumer.isLoaded() && suspect.isIn(consumer.queue()))
                     .toList();
-            if (!consumers.isEmpty() && consumers.stream().allMatch(BrokerConsumer::hasSettled)) {
+            if (!consumers.isEmpty()
+                    && consumers.stream().allMatch(each -> each.progress().hasSettled())) {
                 byClient.remove(client);
             }
         }

@@ -201,9 +201,22 @@ public final class AckTimeoutSweeper implements DestinationListener {
         } else {
             BrokerConsumer first = AckTimeoutSuspects.firstOf(consumer.session());
             RedeliveryCause ofFirst = suspects.onTimeout(connection, first);
-            handler.closeConnection(
-                    connection, consumer, timeoutMs, first == consumer ? ofFirst : RedeliveryCause.INTERRUPTED);
+            RedeliveryCause ofOldest = first == consumer ? ofFirst : RedeliveryCause.INTERRUPTED;
+            if (canDetach(connection, consumer)) {
+                handler.awaitDetach(connection, consumer, ofOldest);
+                clocks.get(consumer).restart();
+                frames.checkAckTimeout(connection.clientSocket(), consumer.number(), timeoutMs, false);
+            } else {
+                handler.closeConnection(connection, consumer, timeoutMs, ofOldest);
+            }
         }
+    }
+
+    /** A closed consumer, whose deliveries a transaction holds, has no link. The gateway is asked only once. */
+    private static boolean canDetach(BrokerConnection connection, BrokerConsumer consumer) {
+        return connection.clientSocket().detachesOnAckTimeout()
+                && !consumer.isClosed()
+                && !consumer.progress().isTimedOut();
     }
 
     /**

@@ -192,8 +192,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         return order.turnOf(consumer.firstInFlight(Long.MIN_VALUE));
     }
 
-    boolean hasSettled() {
-        return progress.hasSettled();
+    ConsumerProgress progress() {
+        return progress;
     }
 
     /** Whether a message of a higher priority waited with the oldest delivery when the application took its next one. */

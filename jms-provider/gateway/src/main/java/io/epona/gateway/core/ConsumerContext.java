@@ -11,6 +11,9 @@ interface ConsumerContext {
     /** Hands the deliveries that open transactions have acknowledged over to them, before their consumer closes. */
     void loadIntoTransactions(CoreConsumer consumer);
 
+    /** Makes the commit of each open transaction fail, unless that is already under way. */
+    void failTransactions(CoreError error);
+
     /** The socket's part of the gateway's budget. */
     Account account();
 

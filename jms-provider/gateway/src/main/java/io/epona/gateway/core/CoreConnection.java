@@ -384,6 +384,11 @@ public final class CoreConnection {
         }
 
         @Override
+        public void failTransactions(CoreError error) {
+            transactions.stream().filter(each -> !each.isEnding()).forEach(each -> each.fail(error));
+        }
+
+        @Override
         public ReadBatching readBatching() {
             return readBatching;
         }

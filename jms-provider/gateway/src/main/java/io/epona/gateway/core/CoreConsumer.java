@@ -1,6 +1,8 @@
 package io.epona.gateway.core;
 
 import io.epona.gateway.budget.DeliveryQuota;
+import io.epona.gateway.message.Address;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
 
@@ -15,12 +17,15 @@ public final class CoreConsumer implements MessageSource {
     private final CoreFrameWriter frames;
     private final PendingRequests requests;
     private final int number;
+    private final Address address;
     private final Runnable onAvailable;
     private final DeliveryQuota quota;
     private final ArrayDeque<CoreDelivery> arrived = new ArrayDeque<>();
 
     private boolean isOpen;
     private boolean isClosed;
+    private boolean isTimedOut;
+    private Completion onTimedOut = Completion.IGNORED;
     private long credit;
     private long arrivedBytes;
     private long lastArrivedId;
@@ -56,6 +61,7 @@ public final class CoreConsumer implements MessageSource {
         this.frames = frames;
         this.requests = requests;
         this.number = number;
+        this.address = spec.address();
         this.onAvailable = onAvailable;
         this.quota = connection
                 .account()
@@ -69,8 +75,27 @@ public final class CoreConsumer implements MessageSource {
         return number;
     }
 
-    boolean isClosed() {
-        return isClosed;
+    /** Whether a transaction can still acknowledge the polled deliveries. */
+    boolean holdsDeliveries() {
+        return !isClosed && !isTimedOut;
+    }
+
+    /** Sets the task that closes this consumer at an acknowledgement timeout, and reports the error to the client. */
+    public void whenTimedOut(Completion task) {
+        onTimedOut = task;
+    }
+
+    /**
+     * Any open transaction may have the sends that result from the overdue message, and a client's library may drop
+     * the acknowledgement of a closed consumer. So none of them may commit, or the redelivery would repeat those sends.
+     */
+    void timeOut(long timeoutMs) {
+        CoreError error = new CoreError(
+                ErrorCode.CONSUMER_TIMED_OUT,
+                "acknowledgement timeout: destination=" + address.name() + " ackTimeoutMs=" + timeoutMs);
+        isTimedOut = true;
+        connection.failTransactions(error);
+        onTimedOut.done(error);
     }
 
     void onOpened(boolean isAccepted) {

@@ -10,6 +10,7 @@ import io.epona.protocol.wire.AuthenticatedDecoder;
 import io.epona.protocol.wire.BrowseResponseDecoder;
 import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.ChallengeDecoder;
+import io.epona.protocol.wire.CheckAckTimeoutDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryBatchDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
@@ -70,6 +71,8 @@ final class CoreFrameReader {
             case BrowseResponseDecoder.TEMPLATE_ID ->
                 on(new BrowseResponseDecoder().wrapAndApplyHeader(buffer, offset, header));
             case InspectedDecoder.TEMPLATE_ID -> on(new InspectedDecoder().wrapAndApplyHeader(buffer, offset, header));
+            case CheckAckTimeoutDecoder.TEMPLATE_ID ->
+                on(new CheckAckTimeoutDecoder().wrapAndApplyHeader(buffer, offset, header));
             default -> readConnectionFrame(buffer, offset);
         }
     }
@@ -151,6 +154,13 @@ final class CoreFrameReader {
     private void on(SendRateLimitDecoder frame) {
         connection.setSendRateLimit(frame.bytesPerSecond());
         connection.withSession(frame.session(), session -> session.setThrottled(frame.throttled() == 1));
+    }
+
+    private void on(CheckAckTimeoutDecoder frame) {
+        CoreConsumer consumer = connection.consumers().find((int) frame.consumer());
+        if (consumer != null && frame.recall() != 1) {
+            consumer.timeOut(frame.timeoutMs());
+        }
     }
 
     private void on(ResponseDecoder frame) {

@@ -44,7 +44,7 @@ public final class CoreTransaction {
 
     /** Acknowledges a polled delivery with the commit. A rollback redelivers it. */
     public void acknowledge(CoreConsumer consumer, long deliveryId) {
-        if (consumer.isClosed()) {
+        if (!consumer.holdsDeliveries()) {
             fail(new CoreError(ErrorCode.TAKEN_BY_OTHERS, "the consumer of an acknowledged message was closed"));
             return;
         }
@@ -119,11 +119,15 @@ public final class CoreTransaction {
         if (session.hasFailed()) {
             end(onDone);
         } else {
-            session.recover(
-                    requests.add(error -> end(onDone)),
-                    loaded,
-                    failure != null && failure.code().isBackpressure(failure.text()));
+            session.recover(requests.add(error -> end(onDone)), loaded, isUncounted());
         }
+    }
+
+    /** Whether the rollback is no fault of the transaction's messages. It has none of a consumer that has timed out. */
+    private boolean isUncounted() {
+        return failure != null
+                && (failure.code() == ErrorCode.CONSUMER_TIMED_OUT
+                        || failure.code().isBackpressure(failure.text()));
     }
 
     private void end(Runnable onDone) {

@@ -13,6 +13,7 @@ import javax.net.ssl.SSLContext;
  * @param bufferBytes how much all its connections may buffer together
  * @param messageSize the length of the longest message that the core accepts
  * @param origins from which web pages may open a WebSocket
+ * @param detachesOnAckTimeout whether an acknowledgement timeout ends only its consumer, and not the connection
  */
 public record GatewaySettings(
         InetSocketAddress address,
@@ -22,4 +23,19 @@ public record GatewaySettings(
         long bufferBytes,
         int messageSize,
         List<String> origins,
-        IdleTimeouts timeouts) {}
+        IdleTimeouts timeouts,
+        boolean detachesOnAckTimeout) {
+
+    /** With these settings, an acknowledgement timeout closes the connection. */
+    public GatewaySettings(
+            InetSocketAddress address,
+            SSLContext tls,
+            boolean requiresTls,
+            int socketLimit,
+            long bufferBytes,
+            int messageSize,
+            List<String> origins,
+            IdleTimeouts timeouts) {
+        this(address, tls, requiresTls, socketLimit, bufferBytes, messageSize, origins, timeouts, false);
+    }
+}

@@ -75,6 +75,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
     private static final Set<ConfigKey> ADDED = EnumSet.of(
             ConfigKey.STOMP_ORIGINS,
             ConfigKey.AMQP_IDLE_TIMEOUT_MS,
+            ConfigKey.AMQP_DETACH_ON_ACK_TIMEOUT,
             ConfigKey.STOMP_IDLE_TIMEOUT_MS,
             ConfigKey.GATEWAY_KEEP_ALIVE_MS,
             ConfigKey.BUSY_POLL_US,

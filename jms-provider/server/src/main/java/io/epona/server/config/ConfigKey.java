@@ -42,6 +42,12 @@ public enum ConfigKey {
             "",
             ConfigValueRule.number(0, IdleTimeouts.MAX_MS, "ms"),
             "how long an AMQP client may be [silent](../guide/amqp.md#idle-clients); 0: no limit; if unset, 60 s for clients that ask for heartbeats, and no limit for others"),
+    /** Effect of an acknowledgement timeout on an AMQP client. */
+    AMQP_DETACH_ON_ACK_TIMEOUT(
+            "amqp.detachOnAckTimeout",
+            "false",
+            ConfigValueRule.flag(),
+            "at an acknowledgement timeout, detach only the AMQP consumer's link instead of closing its connection"),
     /** Idle timeout of STOMP clients. */
     STOMP_IDLE_TIMEOUT_MS(
             "stomp.idleTimeoutMs",

@@ -34,6 +34,7 @@ public final class GatewayConfigurer {
         if (configuration.has(ConfigKey.STOMP_IDLE_TIMEOUT_MS)) {
             builder.stompIdleTimeout(Duration.ofMillis(configuration.number(ConfigKey.STOMP_IDLE_TIMEOUT_MS)));
         }
+        builder.amqpDetachOnAckTimeout(configuration.flag(ConfigKey.AMQP_DETACH_ON_ACK_TIMEOUT));
         builder.gatewayKeepAlive(Duration.ofMillis(configuration.number(ConfigKey.GATEWAY_KEEP_ALIVE_MS)));
     }
 

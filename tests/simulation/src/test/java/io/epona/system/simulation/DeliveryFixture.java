@@ -55,6 +55,7 @@ public final class DeliveryFixture implements AutoCloseable {
     private final Scenario scenario =
             new Scenario(Set.of(Feature.NO_LOGINS), Set.of(), Durability.FSYNC, 30_000, 5_000, 0);
     private final List<SimulatedBroker> brokers = new ArrayList<>();
+    private final SimulatedGateways gateways;
     private EponaAdmin admin;
     private Session sending;
     private int recallCount;
@@ -82,12 +83,13 @@ public final class DeliveryFixture implements AutoCloseable {
                     0,
                     false));
         }
-        broker().host(new SimulatedGateways(
+        gateways = new SimulatedGateways(
                 scheduler,
                 network,
                 new TreeMap<>(Map.of("stomp", GatewayProtocol.STOMP.port(0), "amqp", GatewayProtocol.AMQP.port(0))),
                 ProductionConditions.HEAP_BUDGET,
-                Scenario.MESSAGE_SIZE_LIMIT));
+                Scenario.MESSAGE_SIZE_LIMIT);
+        broker().host(gateways);
         brokers.forEach(SimulatedBroker::start);
     }
 
@@ -131,6 +133,12 @@ public final class DeliveryFixture implements AutoCloseable {
 
     public static void pass(long durationMs) {
         Coroutine.delay(VirtualScheduler.ms(durationMs));
+    }
+
+    /** Restarts the broker with {@code amqp.detachOnAckTimeout}. */
+    void detachOnAckTimeout() {
+        gateways.setDetachOnAckTimeout(true);
+        restartBroker();
     }
 
     public void restartBroker() {

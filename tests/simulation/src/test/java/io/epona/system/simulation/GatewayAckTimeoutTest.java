@@ -202,6 +202,64 @@ class GatewayAckTimeoutTest {
     }
 
     @Test
+    void shouldDeadLetterOnlyOneMessageForAHungClientWhoseLinksAreDetached() {
+        world.run(() -> {
+            world.detachOnAckTimeout();
+            limitDeliveries(QUEUE, TIMEOUT_MS);
+            world.fill(QUEUE, 3);
+
+            hang(GatewayProtocol.AMQP, 5);
+            assertEquals(3, world.admin().queue(QUEUE).messages());
+            hang(GatewayProtocol.AMQP, 8);
+            pass(60_000);
+
+            assertEquals(1, world.admin().queue("DLQ." + QUEUE).messages());
+            assertEquals(List.of("1#2", "2#2"), drain(world.competitor()));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldTakeAMessageFromAHungTransactionIfLinksAreDetached(boolean hasClosedItsLink) {
+        world.run(() -> {
+            world.detachOnAckTimeout();
+            world.fill(QUEUE, 1);
+            GatewayClient worker = world.connect(GatewayProtocol.AMQP);
+            ProtocolClient.Delivery delivery = prefetch(worker, 1).remove();
+            worker.client().begin();
+            accept(worker, delivery);
+            if (hasClosedItsLink) {
+                worker.client().unsubscribe();
+            }
+
+            pass(LATEST_MS);
+
+            assertClosed(worker);
+            assertEquals(List.of("0#2"), drain(world.competitor()));
+            assertEquals(1, world.timeouts());
+        });
+    }
+
+    @Test
+    void shouldNotCommitTheSendsOfAWorkerWhoseLinkIsDetachedBeforeItAccepts() {
+        world.run(() -> {
+            world.detachOnAckTimeout();
+            world.fill(QUEUE, 1);
+            GatewayClient worker = world.connect(GatewayProtocol.AMQP);
+            worker.client().openSender(null);
+            prefetch(worker, 1);
+            worker.client().begin();
+            worker.client().send(new ProtocolClient.Message("/queue/" + QUEUE, true, Map.of(), new byte[1]), null);
+
+            pass(LATEST_MS);
+            worker.client().end(true, null);
+            pass(100);
+
+            assertEquals(1, world.admin().queue(QUEUE).messages());
+        });
+    }
+
+    @Test
     void shouldDeadLetterTheNextPoisonMessageOnceTheClientHasRecovered() {
         world.run(() -> {
             limitDeliveries(QUEUE, TIMEOUT_MS);

@@ -57,6 +57,8 @@ final class GatewayApplications {
                 ports,
                 isTight ? Scenario.MIB : ProductionConditions.HEAP_BUDGET,
                 Scenario.MESSAGE_SIZE_LIMIT);
+        // Half of the scenarios have the setting.
+        gateways.setDetachOnAckTimeout(scenario.features().size() % 2 == 0);
         installed.put(Scenario.port(shard) + siteOffset, gateways);
         broker.host(gateways);
     }

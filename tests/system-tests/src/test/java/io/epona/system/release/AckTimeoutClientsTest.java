@@ -1,10 +1,12 @@
 package io.epona.system.release;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
 import io.epona.demo.ReleasedClient;
 import io.epona.jms.EponaConnectionFactory;
@@ -16,6 +18,7 @@ import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import java.nio.file.Path;
 import java.util.Map;
@@ -41,7 +44,11 @@ class AckTimeoutClientsTest {
 
     @BeforeEach
     void start() throws Exception {
-        broker = EponaBroker.builder().inMemory().port(0).amqpPort(0).start();
+        start(EponaBroker.builder());
+    }
+
+    private void start(BrokerBuilder builder) throws Exception {
+        broker = builder.inMemory().port(0).amqpPort(0).start();
         current = new EponaConnectionFactory(broker.uri() + "?prefetchMessages=0").createContext();
     }
 
@@ -144,6 +151,40 @@ class AckTimeoutClientsTest {
     @Test
     void shouldCloseAHungQpidClient() throws Exception {
         assertRedeliversAndFailsTheCommit(new JmsConnectionFactory("amqp://127.0.0.1:" + broker.amqpPort()));
+    }
+
+    @Test
+    void shouldDetachOnlyTheHungConsumerOfAQpidClient() throws Exception {
+        stop();
+        start(EponaBroker.builder().amqpDetachOnAckTimeout(true));
+        send("first");
+        String uri = "failover:(amqp://127.0.0.1:" + broker.amqpPort() + ")";
+        try (Connection connection = new JmsConnectionFactory(uri).createConnection();
+                EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
+            admin.setQueueProperties("other", true, Map.of("maxDeliveries", "1"));
+            current.createProducer().send(current.createQueue("other"), "healthy");
+            connection.start();
+            Session hung = connection.createSession(Session.SESSION_TRANSACTED);
+            MessageConsumer detached = hung.createConsumer(hung.createQueue("orders"));
+            hung.createProducer(hung.createQueue("out")).send(detached.receive(DEADLINE_MS));
+            Session healthy = connection.createSession(Session.SESSION_TRANSACTED);
+            MessageConsumer attached = healthy.createConsumer(healthy.createQueue("other"));
+            assertNotNull(attached.receive(DEADLINE_MS));
+
+            setTimeout();
+
+            JMSConsumer competitor = current.createConsumer(current.createQueue("orders"));
+            assertEquals("first", competitor.receiveBody(String.class, DEADLINE_MS));
+            JMSException failure = assertThrows(JMSException.class, hung::commit);
+            assertTrue(failure.getMessage().contains("EPONA-3006"), failure.getMessage());
+            assertNull(current.createConsumer(current.createQueue("out")).receiveNoWait());
+            // Not even the failover transport restores the consumer, which is why the setting is not the default.
+            assertThrows(JMSException.class, () -> detached.receive(DEADLINE_MS));
+            assertThrows(JMSException.class, healthy::commit);
+            assertEquals("healthy", attached.receive(DEADLINE_MS).getBody(String.class));
+            healthy.commit();
+            assertEquals(0, admin.queue("other").messages());
+        }
     }
 
     @Test

@@ -16,6 +16,11 @@ public final class ConsumerProgress {
     private final boolean isOfGateway;
     private long highestSettledId;
     private int leftCount;
+    private boolean hasSettled;
+
+    // The delivery at which the consumer has timed out, and how that is requeued. The cause is null before a timeout.
+    private long overdueId;
+    private RedeliveryCause ofOverdue;
 
     /** The settlements of all consumers of one session. A worker that serves several queues leaves a job of each behind. */
     public static final class SessionCount {
@@ -38,12 +43,28 @@ public final class ConsumerProgress {
             session.count += inFlightBefore - inFlightAfter;
             highestSettledId = Math.max(highestSettledId, lastId);
             leftCount = inFlightAfter;
+            hasSettled = true;
         }
     }
 
-    /** Whether this consumer has settled a delivery. */
+    /** Whether this consumer has settled a delivery since it was opened, or since its session's latest timeout. */
     public boolean hasSettled() {
-        return highestSettledId > 0;
+        return hasSettled;
+    }
+
+    /** Notes a timeout of any consumer of the session. The thread that hangs there may serve this consumer, too. */
+    public void onSessionTimedOut() {
+        hasSettled = false;
+    }
+
+    /** Notes that the consumer's gateway has been asked to close it. Only this delivery can then count as failed. */
+    public void onTimedOut(long deliveryId, RedeliveryCause cause) {
+        overdueId = deliveryId;
+        ofOverdue = cause;
+    }
+
+    public boolean isTimedOut() {
+        return ofOverdue != null;
     }
 
     /** How many deliveries were still in flight after the consumer's last settlement. */
@@ -53,6 +74,9 @@ public final class ConsumerProgress {
 
     /** Why the oldest delivery that the consumer has left unsettled is requeued. */
     RedeliveryCause judgeOldest(long deliveryId) {
+        if (isTimedOut()) {
+            return deliveryId == overdueId ? ofOverdue : RedeliveryCause.INTERRUPTED;
+        }
         long settledCount = session.count - countAtOpen;
         // A healthy JMS client says what it has seen when it closes, so one that abandons deliveries has failed.
         if (!isOfGateway || settledCount == 0 || highestSettledId > deliveryId) {

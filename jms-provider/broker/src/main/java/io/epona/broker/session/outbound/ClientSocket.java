@@ -139,6 +139,11 @@ public interface ClientSocket {
         return gatewayProtocol() != null;
     }
 
+    /** Whether the client's gateway closes a single consumer at an acknowledgement timeout. */
+    default boolean detachesOnAckTimeout() {
+        return false;
+    }
+
     /** The client's address, for logs. */
     String remoteAddress();
 }

@@ -40,6 +40,7 @@ public final class SimulatedGateways implements GatewayPlatform {
     private List<SimulatedEventLoop> loops;
     private SimulatedGatewayHost host;
     private boolean isStopping;
+    private boolean detachesOnAckTimeout;
 
     /**
      * @param ports of the first node, by protocol; the second has the next
@@ -59,6 +60,11 @@ public final class SimulatedGateways implements GatewayPlatform {
         this.random = new SplittableRandom(scheduler.random().nextLong());
     }
 
+    /** Sets {@code amqp.detachOnAckTimeout} for the broker's next start. */
+    public void setDetachOnAckTimeout(boolean detaches) {
+        detachesOnAckTimeout = detaches;
+    }
+
     void start(SimulatedProcess started, int node, Transports.Endpoint core, Supplier<Users> users) {
         process = started;
         isStopping = false;
@@ -72,7 +78,7 @@ public final class SimulatedGateways implements GatewayPlatform {
                 },
                 core.budgets());
         host = new SimulatedGatewayHost(this, watched, users, heapBudget, messageSize, ports.size());
-        ports.forEach((protocol, port) -> host.start(protocol, port + node));
+        ports.forEach((protocol, port) -> host.start(protocol, port + node, detachesOnAckTimeout));
         freeAtDiscard((SimulatedEventLoop) core.loop(), links, loops, host);
     }
 
