@@ -1,6 +1,6 @@
 // The list of connections and consumers, and the page of one connection.
 import { me, needs } from "./access.js";
-import { action, bytes, callApi, confirmDialog, count, h, link, render, table, tile, time } from "./page.js";
+import { action, bytes, callApi, confirmDialog, count, h, heading, link, render, table, tile, time } from "./page.js";
 
 /** The console's own connections are in-VM. */
 function addressOf(row) {
@@ -81,8 +81,7 @@ export function clients() {
             slow.length > 0 ? table([destinationColumn, ...consumerColumns], slow) : null,
             quotas.length > 0 ? h("h2", {}, "Quotas") : null,
             quotas.length > 0 ? table(quotaColumns, quotas.sort((one, other) => pressure(other) - pressure(one)).slice(0, 500)) : null,
-            h("h2", {}, "Connections"),
-            needs("administerBroker", h("div", { class: "bar" }, action("Reload users and permissions", async () => {
+            heading(h("h2", {}, "Connections"), needs("administerBroker", action("Reload users and permissions", async () => {
                 await callApi("reload", {}, "POST");
                 return "users and permissions reloaded";
             }))),
@@ -121,8 +120,7 @@ export function connectionPage(id) {
             return;
         }
         render(root,
-            h("h1", {}, `Connection ${row.clientId || row.connection}`),
-            h("div", { class: "bar" }, closeButton(row)),
+            heading(h("h1", {}, `Connection ${row.clientId || row.connection}`), closeButton(row)),
             identification(row),
             h("div", { class: "tiles" },
                 tile("sessions", count(row.sessions)),

@@ -37,7 +37,8 @@ function showUser() {
     const root = document.getElementById("user");
     root.hidden = !me;
     if (me?.user) {
-        render(root, "Signed in as ", h("b", {}, me.user), me.roles.length > 0 ? ` (${me.roles.join(", ")})` : null);
+        const roles = me.roles.length > 0 ? ` (${me.roles.join(", ")})` : "";
+        render(root, "Signed in as ", h("span", { title: me.user + roles }, h("b", {}, me.user), roles));
     } else if (me) {
         render(root, ...me.authentication ? ["Anonymous ", signIn] : ["No authentication"]);
     }
@@ -58,6 +59,7 @@ export async function showIdentity() {
     if (broker) {
         isShown = true;
         document.getElementById("name").textContent = broker.name;
+        document.getElementById("name").title = broker.name;
         document.title = `${broker.name} · Epona`;
     }
 }

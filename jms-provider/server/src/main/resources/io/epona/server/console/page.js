@@ -27,6 +27,9 @@ export function h(name, properties, ...content) {
     return element;
 }
 
+/** A table with so many columns gets a smaller font, so that it fits the screen of a laptop. */
+const DENSE_COLUMNS = 8;
+
 const missingShards = new Set();
 
 /** Returns the shards that responses have left out since the last call. */
@@ -104,6 +107,11 @@ export function render(root, ...content) {
     }
 }
 
+/** Puts a row of buttons beside a heading, or below it if there is no room. */
+export function heading(title, buttons) {
+    return h("div", { class: "heading" }, title, buttons);
+}
+
 export function tile(label, value, isBad = false) {
     return h("div", { class: "tile" }, h("b", { class: isBad ? "bad" : undefined }, value), h("span", {}, label));
 }
@@ -129,7 +137,8 @@ export function table(given, rows, sorting) {
     if (lines.length === 0) {
         lines.push(h("tr", {}, h("td", { colspan: columns.length, class: "faint" }, "none")));
     }
-    return h("div", { class: "scroll" }, h("table", {}, h("thead", {}, h("tr", {}, heads)), h("tbody", {}, lines)));
+    return h("div", { class: "scroll" }, h("table", { class: columns.length >= DENSE_COLUMNS ? "dense" : undefined },
+        h("thead", {}, h("tr", {}, heads)), h("tbody", {}, lines)));
 }
 
 /** Creates a link to a destination's page. */
@@ -243,7 +252,11 @@ export function showStatus(text, isBad = false) {
 /** Creates a button that runs an asynchronous action and shows its result. */
 export function action(label, work, style) {
     const button = h("button", { type: "button", class: style, onclick: async () => {
-        button.disabled = true;
+        // The attribute `disabled` belongs to the action, which sets it at the last page of a list, for example.
+        if (button.hasAttribute("aria-disabled")) {
+            return;
+        }
+        button.setAttribute("aria-disabled", true);
         try {
             const done = await work();
             if (done) {
@@ -253,7 +266,7 @@ export function action(label, work, style) {
         } catch (error) {
             showStatus(error.message, true);
         }
-        button.disabled = false;
+        button.removeAttribute("aria-disabled");
     } }, label);
     return button;
 }

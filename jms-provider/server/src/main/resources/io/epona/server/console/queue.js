@@ -1,5 +1,5 @@
 // The page of a queue or topic: its statistics, consumers and messages.
-import { action, age, callApi, bytes, count, h, confirmDialog, render, showStatus, subscriptionLink, table, tile, time } from "./page.js";
+import { action, age, callApi, bytes, count, h, heading, confirmDialog, render, showStatus, subscriptionLink, table, tile, time } from "./page.js";
 import { grant, mayList, me, needs, permissionsOn } from "./access.js";
 import { charts, depthChart, rateChart } from "./charts.js";
 import { consumerColumns } from "./clients.js";
@@ -16,26 +16,27 @@ const causes = { expired: "expired", maxDeliveries: "too many deliveries", rejec
 
 const pauseTargets = { both: "producers and consumers", receivers: "consumers", senders: "producers" };
 
-/** Shows the pause state with its reason, and the buttons that change it, followed by the other buttons. */
-function pause(row, others) {
-    const destination = row.destination;
-    if (row.paused) {
-        const resume = action("Resume", async () => {
+function pauseNotice(row) {
+    return !row.paused ? null : h("ul", { class: "findings" }, h("li", {},
+        h("b", {}, "Paused"), ` for ${pauseTargets[row.paused]}${row.pauseReason ? `: ${row.pauseReason}` : ""}`));
+}
+
+/** The button that pauses a destination, or resumes a paused one. */
+function pauseButton({ destination, paused }) {
+    if (paused) {
+        return action("Resume", async () => {
             await callApi("destinations/resume", { destination }, "POST");
             return "resumed";
         }, "main");
-        return h("div", {}, h("ul", { class: "findings" }, h("li", {},
-            h("b", {}, "Paused"), ` for ${pauseTargets[row.paused]}${row.pauseReason ? `: ${row.pauseReason}` : ""}`)),
-            h("div", { class: "bar" }, needs("administer", resume), others));
     }
-    return h("div", { class: "bar" }, needs("administer", action("Pause…", async () => {
+    return action("Pause…", async () => {
         const choice = await confirmDialog(`Pause ${destination} until it is resumed?`, "Pause", "reason (optional)", pauseTargets);
         if (!choice) {
             return null;
         }
         await callApi("destinations/pause", { destination, who: choice[1], reason: choice[0] }, "POST");
         return "paused";
-    })), ...others);
+    });
 }
 
 /** Returns a tile for each effective limit, with its overflow policy. */
@@ -53,24 +54,26 @@ function deliveryRate(row) {
 export function destinationPage(uri) {
     const name = uri.slice("queue://".length);
     const isTopic = uri.startsWith("topic://");
-    const numbers = h("div", { class: "tiles" });
+    const numbers = h("div", { class: "tiles compact" });
     const consumerSection = h("div");
     const routeSection = h("div");
     const state = h("div");
     const messages = isTopic ? null : messageList({ browse: "messages", purge: "messages/purge", key: { queue: name } });
     const send = needs("send", sendButton(uri, () => messages?.load()));
-    const buttons = [settingsButton(uri), send];
+    const buttons = [settingsButton(uri), send, needs("administer", deletion(uri))];
+    const bar = h("div", { class: "bar" });
     const history = charts([rateChart, depthChart], uri);
-    const root = h("div", {}, h("h1", {}, uri), state, numbers,
-        needs("administer", isTopic ? h("div", { class: "bar" }, deletion(uri)) : actions(name, uri, messages)),
-        needs("statistics", history.root), routeSection, consumerSection, messages && needs("browse", messages.root),
-        isTopic ? needs("receive", newSubscription(name)) : needs("readMessages", delayed(name)));
+    const root = h("div", {}, heading(h("h1", {}, uri), bar), state, numbers,
+        messages && needs("manageMessages", heading(h("h2", {}, "Messages"), needs("administer", actions(name, uri, messages)))),
+        messages && needs("browse", messages.root), consumerSection, isTopic ? needs("receive", newSubscription(name)) : null,
+        needs("statistics", history.root), routeSection, isTopic ? null : needs("readMessages", delayed(name)));
     return { root, refresh: async () => {
         const may = await permissionsOn(uri);
         const found = mayList() ? await callApi("destinations", { search: uri, limit: 1000 }) : { rows: [] };
         const row = found.rows.find((each) => each.destination === uri);
         const isListed = row !== undefined;
-        grant(root, { ...may, statistics: isListed, administer: isListed && may.administer, readMessages: isListed && may.readMessages });
+        grant(root, { ...may, statistics: isListed, administer: isListed && may.administer, readMessages: isListed && may.readMessages,
+            manageMessages: may.browse || isListed && may.administer });
         messages?.permit(may.browse);
         if (!row) {
             // The broker lists a destination only to monitors and to its administrators.
@@ -79,7 +82,8 @@ export function destinationPage(uri) {
             numbers.replaceChildren();
             consumerSection.replaceChildren();
             routeSection.replaceChildren();
-            render(state, h("p", {}, reason), h("div", { class: "bar" }, send));
+            render(state, h("p", {}, reason));
+            render(bar, send);
             return;
         }
         messages?.showOrigins(row.deadLetterQueue);
@@ -87,6 +91,7 @@ export function destinationPage(uri) {
             tile("messages", count(row.messages), row.deadLetterQueue && row.messages > 0),
             tile("in flight", count(row.inFlight)),
             tile("delayed", count(row.delayed)),
+            tile("consumers", count(row.consumers)),
             tile("oldest", age(row.oldestMs)),
             tile("in per second", count(row.inRate)),
             tile("out per second", count(row.outRate)),
@@ -98,7 +103,8 @@ export function destinationPage(uri) {
             tile("size", bytes(row.bytes)),
             ...limits(row),
             ...deliveryRate(row));
-        render(state, pause(row, buttons));
+        render(state, pauseNotice(row));
+        render(bar, needs("administer", pauseButton(row)), ...buttons);
         render(routeSection, ...await routes(uri, may.administer));
         const consumers = await callApi("consumers", { destination: uri });
         render(consumerSection, h("h2", {}, "Consumers"), table(consumerColumns, consumers.rows));
@@ -167,8 +173,7 @@ function actions(queue, uri, messages) {
             const done = await callApi("messages/purge", { queue, selector: messages.selector() }, "POST");
             await messages.load();
             return `${count(done.purged)} removed, ${count(done.leftInFlight)} left in flight`;
-        }, "danger"),
-        deletion(uri));
+        }, "danger"));
 }
 
 /** @param source the API paths that browse and purge a queue or subscription, and the parameters that name it */
@@ -209,7 +214,7 @@ export function messageList(source) {
             find.click();
         }
     };
-    return { root: h("section", {}, h("h2", {}, "Messages"), h("div", { class: "bar" }, search, find, previous, next, from), list),
+    return { root: h("section", {}, h("div", { class: "bar" }, search, find, previous, next, from), list),
         load, permit, selector: () => selector };
 }
 
@@ -219,11 +224,11 @@ function message(source, row, load) {
     const one = { ...source.key, id: row.id ?? "" };
     const reason = cause ? ` · ${causes[cause] ?? cause}, from ${origin}` : "";
     const summary = h("summary", {}, `${time(row.timestampMs)} · ${row.id ?? "no ID"}`,
-        h("span", { class: "bad" }, reason), h("div", { class: "faint" }, row.body.slice(0, 120)));
+        h("span", { class: "bad" }, reason), h("div", { class: "faint" }, row.body.slice(0, 250)));
     const details = h("details", { class: "message" }, summary);
     details.addEventListener("toggle", () => {
         if (details.open && details.childElementCount === 1) {
-            details.append(h("div", {}, fields(row), body(source, row), row.id ? needs("administer", h("div", { class: "bar" },
+            details.append(h("div", {}, body(source, row), fields(row), row.id ? needs("administer", h("div", { class: "bar" },
                 cause && one.queue && origin?.startsWith("queue://") ? sendBack(one, origin, load) : null,
                 action("Remove…", async () => {
                     if (!await confirmDialog("Remove this message? This cannot be undone.", "Remove")) {

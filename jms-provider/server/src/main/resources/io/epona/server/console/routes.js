@@ -1,5 +1,5 @@
 // The routes of a queue or topic, which are among its settings.
-import { action, callApi, confirmDialog, field, formDialog, h, table } from "./page.js";
+import { action, callApi, confirmDialog, field, formDialog, h, heading, table } from "./page.js";
 
 const PREFIX = "route.";
 
@@ -36,13 +36,14 @@ function deleteButton(destination, key) {
     });
 }
 
-/** Returns the section's content. A destination without routes gets only the button. */
+/** Returns the section's content. A destination without routes gets only the heading with its button. */
 export async function routes(destination, mayAdminister) {
     const rows = (await callApi("destinations/settings", { destination })).rows.filter(isRoute);
-    const list = rows.length === 0 ? [] : [h("h2", {}, "Routes"), table([
+    const list = rows.length === 0 ? [] : [table([
         { title: "Route", name: true, show: (row) => row.key.slice(PREFIX.length) },
         { title: "Definition", name: true, show: (row) => row.value },
         { title: "", show: (row) => mayAdminister ? deleteButton(destination, row.key) : "" },
     ], rows)];
-    return mayAdminister ? [...list, h("div", { class: "bar" }, addButton(destination))] : list;
+    const title = heading(h("h2", {}, "Routes"), mayAdminister ? addButton(destination) : null);
+    return mayAdminister || rows.length > 0 ? [title, ...list] : [];
 }

@@ -1,5 +1,5 @@
 // The list of durable subscriptions, and the page of one of them.
-import { action, age, bytes, callApi, confirmDialog, count, h, link, render, subscriptionLink, table, tile } from "./page.js";
+import { action, age, bytes, callApi, confirmDialog, count, h, heading, link, render, subscriptionLink, table, tile } from "./page.js";
 import { grant, needs, permissionsOn } from "./access.js";
 import { messageList } from "./queue.js";
 import { seek } from "./time.js";
@@ -72,16 +72,18 @@ export function subscriptionPage(subject) {
         return `${title} deleted, ${count(done.droppedMessages)} messages discarded`;
     }, "danger");
     const state = h("div");
-    const rest = h("div", {}, needs("administer", h("div", { class: "bar" }, seek(key), purge, deletion)), needs("receive", messages.root));
-    return { root: h("div", {}, h("h1", {}, title), state, rest), refresh: async () => {
+    const list = needs("receive", h("section", {}, h("h2", {}, "Messages"), messages.root));
+    const buttons = needs("administer", h("div", { class: "bar" }, seek(key), purge, deletion));
+    const root = h("div", {}, heading(h("h1", {}, title), buttons), state, list);
+    return { root, refresh: async () => {
         const [row] = (await callApi("subscriptions", key)).rows;
-        rest.hidden = !row;
+        buttons.hidden = list.hidden = !row;
         if (!row) {
             render(state, h("p", {}, "This subscription does not exist."));
             return;
         }
         const may = await permissionsOn(`topic://${row.topic}`);
-        grant(rest, may);
+        grant(root, may);
         messages.permit(may.receive);
         render(state,
             h("p", {}, "Durable subscription to ", link(`topic://${row.topic}`), ` (${kind(row)})`,

@@ -1,6 +1,6 @@
 // Message search and trace, delayed messages, schedules, and the start positions of subscriptions.
 import { me, needs, permissionsByDestination } from "./access.js";
-import { action, callApi, bytes, count, h, link, confirmDialog, render, table, time } from "./page.js";
+import { action, callApi, bytes, count, h, heading, link, confirmDialog, render, table, time } from "./page.js";
 
 const RESULT_LIMIT = 100;
 
@@ -70,7 +70,7 @@ export function trace(id) {
 }
 
 export function schedules() {
-    const fields = { name: input("Name"), cron: input("Cron expression", "0 3 * * *"), zone: input("Time zone", "UTC"),
+    const fields = { name: input("Name"), cron: input("Cron expression", "cron, such as 0 3 * * *"), zone: input("Time zone", "time zone, such as UTC"),
         destination: input("Destination", "queue://jobs"), body: input("Message body") };
     const create = action("Create", async () => {
         const entries = Object.entries(fields).map(([name, field]) => [name, field.value.trim()]);
@@ -120,8 +120,7 @@ export function delayed(queue) {
                     await confirmDialog(`Remove ${row.messageId}? This cannot be undone.`, "Remove") ? change(row, "cancel")() : null, "danger"))) : "" },
         ], (await callApi("messages/delayed", { queue })).rows));
     };
-    return h("section", {}, h("h2", {}, "Delayed messages"),
-        h("div", { class: "bar" }, action("List delayed messages", load)), list);
+    return h("section", {}, heading(h("h2", {}, "Delayed messages"), action("List delayed messages", load)), list);
 }
 
 /** The form that creates a durable subscription before its application connects. */

@@ -117,14 +117,14 @@ class ConsoleAccessBrowserTest {
                 "Pause…",
                 "Settings…",
                 "Send…",
+                "Delete…",
                 "Move…",
                 "Replay…",
                 "Purge…",
-                "Delete…",
-                "Add route…",
                 "Show",
                 "Previous",
                 "Next",
+                "Add route…",
                 "List delayed messages");
         assertOffers("#/schedules", "payroll", "Create", "Delete…", "Delete…");
     }
@@ -157,13 +157,13 @@ class ConsoleAccessBrowserTest {
                 "in flight",
                 "Pause…",
                 "Settings…",
+                "Delete…",
                 "Move…",
                 "Replay…",
                 "Purge…",
-                "Delete…",
                 "Add route…",
                 "List delayed messages");
-        assertOffers(NEWS, "Durable subscriptions", "Pause…", "Settings…", "Delete…", "Add route…", "Seek…");
+        assertOffers(NEWS, "Durable subscriptions", "Pause…", "Settings…", "Delete…", "Seek…", "Add route…");
         assertOffers(ARCHIVE, "Durable subscription to", "Seek…", "Purge…", "Delete…");
         assertOffers("#/schedules", "queue://orders", "Delete…");
     }

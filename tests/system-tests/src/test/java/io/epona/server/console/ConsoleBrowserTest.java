@@ -301,6 +301,38 @@ class ConsoleBrowserTest {
     }
 
     @Test
+    void shouldShowTheHeaderInOneRowAndTheMessagesOnTheFirstScreenOfALaptop() throws Exception {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
+                JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
+            context.createProducer().send(context.createQueue("orders"), "only");
+            browser.look(1_300, false);
+            browser.open(rig.url() + "#/destination/queue%3A%2F%2Forders");
+            browser.awaitText("1 to 1");
+
+            browser.await("document.querySelector('summary').getBoundingClientRect().bottom < innerHeight / 2");
+            browser.await("document.querySelectorAll('nav a').forEach((each) => each.hidden = false),"
+                    + " document.querySelector('header').offsetHeight < 60");
+        }
+    }
+
+    @Test
+    void shouldDisableNextAtTheLastPageOfMessages() throws Exception {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
+                JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
+            for (int i = 0; i < 21; i++) {
+                context.createProducer().send(context.createQueue("orders"), "order");
+            }
+            browser.open(rig.url() + "#/destination/queue%3A%2F%2Forders");
+            browser.awaitText("1 to 20");
+
+            browser.value(click("Next"));
+
+            browser.awaitText("21 to 21");
+            assertEquals("Next", browser.value("document.querySelector('main button:disabled')?.textContent"));
+        }
+    }
+
+    @Test
     void shouldFitAPhoneOnEveryPage() throws Exception {
         try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
                 JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
