@@ -1,9 +1,14 @@
 package io.epona.bridge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.logging.AsyncLogger;
 import io.epona.testing.Full;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.LoopbackTls;
@@ -14,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.apache.qpid.jms.JmsConnectionFactory;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** The user lacks the permission {@code manage}. */
 @Full
@@ -21,6 +27,26 @@ class ArtemisBalanceSystemTest extends OldBrokerBalanceTest {
     @Override
     OldBroker.Product product() {
         return OldBroker.Product.ARTEMIS;
+    }
+
+    @Test
+    void shouldWarnAtTheStartOfAnAcceptorWithoutAmqp() throws Exception {
+        Numbers.send(source(), "warned", 0, 1);
+        Logger logger = (Logger) LoggerFactory.getLogger("io.epona.bridge.provider");
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            Migrate.run(tlsOptions(), "--to", target.uri(), "--dry-run", "queue://warned")
+                    .expect(0, "queue://warned");
+            migrate("queue://warned").expect(0, "moved=1");
+            AsyncLogger.flush();
+        } finally {
+            logger.detachAppender(log);
+        }
+
+        assertTrue(log.list.toString().contains("acceptor must serve AMQP"), log.list::toString);
+        assertEquals(1, log.list.size(), log.list::toString);
     }
 
     @Test
@@ -37,12 +63,17 @@ class ArtemisBalanceSystemTest extends OldBrokerBalanceTest {
         coreOnly.expect(4, "acceptor must serve AMQP");
         coreOnly.expect(4, "found=3 moved=2 parked=0 left=1");
 
+        Migrate.run(tlsOptions(), "--to", target.uri(), "queue://data").expect(0, "found=1 moved=1 parked=0 left=0");
+    }
+
+    /** For the acceptor that serves all protocols. */
+    private List<String> tlsOptions() throws Exception {
         List<String> options = new ArrayList<>(sourceOptions());
         options.set(
                 options.indexOf("--from") + 1,
                 Peer.url(old.tlsPort()) + "?sslEnabled=true&trustStorePath=" + LoopbackTls.keyStore()
                         + "&trustStorePassword=" + LoopbackTls.STORE_PASSWORD);
-        Migrate.run(options, "--to", target.uri(), "queue://data").expect(0, "found=1 moved=1 parked=0 left=0");
+        return options;
     }
 
     @Test

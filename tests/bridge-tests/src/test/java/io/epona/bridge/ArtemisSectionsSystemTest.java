@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.activemq.artemis.api.core.QueueConfiguration;
 import org.apache.activemq.artemis.api.core.RoutingType;
@@ -29,6 +30,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Full
 class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
     private static final String LARGE = "x".repeat(300_000);
+
+    /** The descriptor of the performative. */
+    private static final String AMQP_CLOSE = "\0S\030";
 
     private static Data data(String text) {
         return new Data(new Binary(text.getBytes(UTF_8)));
@@ -120,7 +124,7 @@ class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
         send(queue, AmqpLink.encode(data("a"), data("b")));
         AtomicBoolean isSent = new AtomicBoolean();
         try (InterceptingProxy proxy = new InterceptingProxy(pair.port, bytes -> {
-            if (bytes.startsWith("AMQP") && !isSent.getAndSet(true)) {
+            if (isAmqpBrowse(bytes) && !isSent.getAndSet(true)) {
                 send(queue, AmqpLink.encode(UnsignedByte.valueOf("9"), new Data[] {data("a")}));
             }
             return bytes;
@@ -130,6 +134,47 @@ class ArtemisSectionsSystemTest extends ArtemisCoreFixture {
 
             Migrate.run(options, "queue://" + queue).expect(INCOMPLETE, "moved=0 parked=2 left=0");
         }
+    }
+
+    private static boolean isAmqpBrowse(String bytes) {
+        return bytes.contains("selector-filter") && bytes.contains("JMSXGroupSeq");
+    }
+
+    /** The competitor holds the message while the AMQP browser passes, which then sees only a later one like it. */
+    @Test
+    void shouldNotTakeAMessageForAnotherWhileACompetitorHoldsItForAMoment() throws Exception {
+        String queue = "strict.once.borrowed";
+        send(queue, AmqpLink.encode(data("a"), data("b")));
+        AtomicReference<JMSConsumer> competitor = new AtomicReference<>();
+        AtomicBoolean isReturned = new AtomicBoolean();
+        try (JMSContext context = pair.peerFactory().createContext();
+                InterceptingProxy proxy = new InterceptingProxy(pair.port, bytes -> {
+                    if (isAmqpBrowse(bytes) && competitor.get() == null) {
+                        competitor.set(context.createConsumer(context.createQueue(queue), "JMSPriority = 4"));
+                        send(queue, AmqpLink.encode(UnsignedByte.valueOf("1"), new Data[] {data("a")}));
+                    } else if (bytes.contains(AMQP_CLOSE) && competitor.get() != null && !isReturned.getAndSet(true)) {
+                        competitor.get().close();
+                    }
+                    return bytes;
+                })) {
+            List<String> options = new ArrayList<>(pair.inwards());
+            options.set(1, Peer.url(proxy.port()) + "?useTopologyForLoadBalancing=false");
+
+            Migrate.run(options, "queue://" + queue).expect(INCOMPLETE, "moved=1 parked=1 left=0");
+        }
+    }
+
+    @Test
+    void shouldLeaveAnAmqpBodyUntilTheOtherConsumersHaveGone() throws Exception {
+        String queue = "strict.once.competed";
+        send(queue, AmqpLink.encode(data("a")));
+        try (JMSContext context = pair.peerFactory().createContext()) {
+            context.createConsumer(context.createQueue(queue), "color = 'red'");
+
+            Migrate.run(pair.inwards(), "queue://" + queue).expect(INCOMPLETE, "has other consumers");
+        }
+
+        Migrate.run(pair.inwards(), "queue://" + queue).expect(0, "moved=1 parked=0 left=0");
     }
 
     @ParameterizedTest

@@ -72,7 +72,7 @@ class ClassicBodiesSystemTest {
     }
 
     /** Also hides the messages, and gives those with content a class of their own, as for a proprietary type. */
-    public static final class UnknownContextFactory extends WrappingContextFactory {
+    public static class UnknownContextFactory extends WrappingContextFactory {
         private final Map<Object, Object> originals = Collections.synchronizedMap(new IdentityHashMap<>());
 
         @Override
@@ -84,7 +84,7 @@ class ClassicBodiesSystemTest {
                     && real.getClass().getMethod("getContent").invoke(real) != null;
             Object wrapper = Proxy.newProxyInstance(
                     type.getClassLoader(),
-                    hasContent ? new Class<?>[] {type, Cloneable.class} : new Class<?>[] {type},
+                    interfacesOf(type, hasContent),
                     (proxy, method, arguments) -> {
                         if (arguments != null) {
                             arguments[0] = originals.getOrDefault(arguments[0], arguments[0]);
@@ -93,6 +93,18 @@ class ClassicBodiesSystemTest {
                     });
             originals.put(wrapper, real);
             return wrapper;
+        }
+
+        Class<?>[] interfacesOf(Class<?> type, boolean hasContent) {
+            return hasContent ? new Class<?>[] {type, Cloneable.class} : new Class<?>[] {type};
+        }
+    }
+
+    /** Gives the messages with content the same class as those without. */
+    public static final class OpaqueContextFactory extends UnknownContextFactory {
+        @Override
+        Class<?>[] interfacesOf(Class<?> type, boolean hasContent) {
+            return new Class<?>[] {type};
         }
     }
 
@@ -159,7 +171,7 @@ class ClassicBodiesSystemTest {
             producer.send(withContent(session.createMessage(), new byte[] {1, 2}));
             producer.send(session.createMessage());
 
-            Migrate.run(wrappedJms11(UnknownContextFactory.class), "queue://unknown")
+            Migrate.run(wrappedJms11(UnknownContextFactory.class), "--assume-no-body", "queue://unknown")
                     .expect(4, "moved=1 parked=1 left=0");
 
             ActiveMQMessage parked = (ActiveMQMessage) session.createConsumer(session.createQueue("PARKED.unknown"))
@@ -169,6 +181,17 @@ class ClassicBodiesSystemTest {
             parked.getContent().compact();
             assertArrayEquals(new byte[] {1, 2}, parked.getContent().getData());
         }
+    }
+
+    @Test
+    void shouldParkABodyThatAJms11ClientHidesInAPlainMessage() throws Exception {
+        try (Connection connection = pair.peerFactory().createConnection()) {
+            Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
+            MessageProducer producer = session.createProducer(session.createQueue("hidden"));
+            producer.send(withContent(session.createMessage(), new byte[] {1, 2}));
+        }
+
+        Migrate.run(wrappedJms11(OpaqueContextFactory.class), "queue://hidden").expect(4, "moved=0 parked=1 left=0");
     }
 
     @Test

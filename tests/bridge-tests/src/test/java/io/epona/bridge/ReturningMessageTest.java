@@ -65,10 +65,7 @@ class ReturningMessageTest {
                 EponaBroker target = broker(directory.resolve("target"), new DuplicateDetection(window, key))) {
             Numbers.send(new EponaConnectionFactory(source.uri()), "orders", 0, 1);
 
-            List<String> foreignSource = List.of(
-                    "--from=amqp://127.0.0.1:" + source.amqpPort(),
-                    "--from-factory=org.apache.qpid.jms.JmsConnectionFactory",
-                    "--from-classpath=" + String.join(File.pathSeparator, Peer.CLASSIC.classPath()));
+            List<String> foreignSource = asForeignSource(source);
 
             Migrate.run(foreignSource, "--to", target.uri(), "queue://orders").expect(1, reason);
 
@@ -94,6 +91,73 @@ class ReturningMessageTest {
             admin.setQueueProperties("orders", false, Map.of("duplicateIdKey", "JMS_Epona_DuplicateId"));
             migrate(away.uri(), older, "--guarantee=xa").expect(0, "moved=1 parked=0");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"divert queue://orders,false", "divert queue://orders,true", "divert queue://step,false"})
+    void shouldParkAMessageThatReturnsToTheTargetOfARoute(String route, boolean isOlder, @TempDir Path directory)
+            throws Exception {
+        try (EponaBroker home = broker(directory.resolve("home"), new DuplicateDetection(1_000, "orderId"));
+                EponaBroker away = broker(directory.resolve("away"), DuplicateDetection.DEFAULT);
+                InterceptingProxy proxy = new InterceptingProxy(
+                        URI.create(home.uri()).getPort(),
+                        bytes -> isOlder ? bytes.replace("divertedDuplicate", "divertedDuplicatX") : bytes);
+                EponaAdmin admin = EponaAdmin.connect(home.uri())) {
+            String uri = "epona://127.0.0.1:" + proxy.port();
+            admin.setQueueProperties("step", true, Map.of("route.next", "divert queue://orders"));
+            admin.setQueueProperties("incoming", true, Map.of("route.next", route));
+            List<String> inwards = List.of("--from", away.uri(), "--to", uri);
+            sendOrder(away, "orders");
+            Migrate.run(inwards, "queue://orders=queue://incoming").expect(0, "moved=1");
+            migrate(uri, away.uri(), "--guarantee=xa").expect(0, "moved=1");
+
+            Migrate.run(inwards, "queue://orders=queue://incoming").expect(4, "moved=0 parked=1");
+        }
+    }
+
+    @Test
+    void shouldParkADeadLetterThatReturnsToItsOrigin(@TempDir Path directory) throws Exception {
+        try (EponaBroker home = broker(directory, new DuplicateDetection(1_000, "orderId"));
+                EponaAdmin admin = EponaAdmin.connect(home.uri())) {
+            admin.setQueueProperties("orders", true, Map.of("maxDeliveries", "1"));
+            sendOrder(home, "orders");
+            try (JMSContext context =
+                    new EponaConnectionFactory(home.uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
+                context.createConsumer(context.createQueue("orders")).receive(Await.TIMEOUT_MS);
+                context.rollback();
+            }
+
+            Migrate.run(List.of("--from", home.uri(), "--to", home.uri()), "queue://DLQ.orders=queue://orders")
+                    .expect(4, "moved=0 parked=1");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"divert,1,duplicateIdKey=orderId", "copy,0,moved=1"})
+    void shouldRefuseDuplicateIdsOnlyIfARouteDivertsThemToATargetThatWouldMissRepeats(
+            String action, int exitCode, String text, @TempDir Path directory) throws Exception {
+        try (EponaBroker source = broker(directory.resolve("source"), DuplicateDetection.DEFAULT);
+                EponaBroker target = broker(directory.resolve("target"), new DuplicateDetection(1_000, "orderId"));
+                EponaAdmin admin = EponaAdmin.connect(target.uri())) {
+            admin.setQueueProperties("incoming", true, Map.of("route.next", action + " queue://orders"));
+            sendOrder(source, "incoming");
+
+            Migrate.run(asForeignSource(source), "--to", target.uri(), "queue://incoming")
+                    .expect(exitCode, text);
+        }
+    }
+
+    private static void sendOrder(EponaBroker broker, String queue) {
+        try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
+            context.createProducer().setProperty("orderId", 7).send(context.createQueue(queue), "order");
+        }
+    }
+
+    private static List<String> asForeignSource(EponaBroker broker) {
+        return List.of(
+                "--from=amqp://127.0.0.1:" + broker.amqpPort(),
+                "--from-factory=org.apache.qpid.jms.JmsConnectionFactory",
+                "--from-classpath=" + String.join(File.pathSeparator, Peer.CLASSIC.classPath()));
     }
 
     private static Migrate migrate(String from, String to, String option) {

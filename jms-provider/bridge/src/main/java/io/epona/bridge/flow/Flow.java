@@ -39,6 +39,7 @@ public final class Flow {
     private FlowTarget target;
 
     private long backoffMs = MIN_BACKOFF_MS;
+    private boolean hasCheckedFeed;
 
     /** A step at the target. */
     private interface TargetStep {
@@ -134,6 +135,10 @@ public final class Flow {
             parking.check();
             MessageFeed feed = settings.source().consume(connection.session(), ends.source(), id, settings.selector());
             try {
+                if (!hasCheckedFeed) {
+                    feed.warnOfLimits();
+                    hasCheckedFeed = true;
+                }
                 return drain(new FlowSource(reader, connection, feed, parking, limit), connection, idleNs);
             } catch (JMSException | XAException e) {
                 feed.checkDeliverable(MAX_BACKOFF_MS);

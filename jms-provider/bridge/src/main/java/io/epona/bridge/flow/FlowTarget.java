@@ -13,10 +13,13 @@ import jakarta.jms.MessageProducer;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Converts and sends a flow's messages. Confined to the flow's thread. */
 final class FlowTarget implements AutoCloseable {
     private static final int MAX_CACHED_DESTINATIONS = 1_000;
+    private static final String DUPLICATE_RISK = " this message before, and may drop it as a duplicate; if it has a"
+            + " duplicateIdKey, set its duplicateWindow to 0 and retry with --guarantee xa: duplicateIdKey=";
 
     private final Provider provider;
     private final DestinationName target;
@@ -27,6 +30,8 @@ final class FlowTarget implements AutoCloseable {
 
     /** The result of {@link Provider#findApplicationIdKey}, or empty; null until a message returns. */
     private String idKey;
+    /** Likewise for {@link Provider#findDivertedIdKey}. */
+    private String divertedIdKey;
 
     /** @param clientId null for none */
     FlowTarget(FlowSettings settings, DestinationName target, String clientId) throws JMSException {
@@ -86,11 +91,10 @@ final class FlowTarget implements AutoCloseable {
     Message convert(BatchEntry entry) throws JMSException {
         if (entry.isParked()) {
             return null;
-        } else if (mayBeTakenForDuplicate(entry.portable())) {
-            entry.park(
-                    new MessageFormatException("the target has had this message before, and may drop it as a duplicate;"
-                            + " if it has a duplicateIdKey, set its duplicateWindow to 0 and retry with --guarantee xa:"
-                            + " duplicateIdKey=" + idKey));
+        }
+        Optional<String> risk = findDuplicateRisk(entry.portable());
+        if (risk.isPresent()) {
+            entry.park(new MessageFormatException(risk.get()));
             return null;
         }
         // Only this call depends on the connection, so any later failure is due to the message.
@@ -105,15 +109,25 @@ final class FlowTarget implements AutoCloseable {
     }
 
     /** The bridge leaves out the ids of its own property, but it cannot leave out an application's. */
-    private boolean mayBeTakenForDuplicate(PortableMessage message) throws JMSException {
-        if (!message.isReturning()) {
-            return false;
+    private Optional<String> findDuplicateRisk(PortableMessage message) throws JMSException {
+        if (message.history() == LoopDetector.History.NEW) {
+            return Optional.empty();
         }
         if (idKey == null) {
+            divertedIdKey = provider.findDivertedIdKey(target).orElse("");
             idKey = provider.findApplicationIdKey(target).orElse("");
         }
-        return idKey.equals(Provider.UNKNOWN_ID_KEY)
-                || !idKey.isEmpty() && message.properties().containsKey(idKey);
+        if (message.history() == LoopDetector.History.IN_TARGET && mayHave(message, idKey)) {
+            return Optional.of("the target has had" + DUPLICATE_RISK + idKey);
+        }
+        return mayHave(message, divertedIdKey)
+                ? Optional.of("the target of a diverting route may have had" + DUPLICATE_RISK + divertedIdKey)
+                : Optional.empty();
+    }
+
+    private static boolean mayHave(PortableMessage message, String key) {
+        return key.equals(Provider.UNKNOWN_ID_KEY)
+                || !key.isEmpty() && message.properties().containsKey(key);
     }
 
     private Destination destination(DestinationName name) throws JMSException {

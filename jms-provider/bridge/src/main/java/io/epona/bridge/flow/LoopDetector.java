@@ -1,5 +1,7 @@
 package io.epona.bridge.flow;
 
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
 import java.util.UUID;
 
@@ -18,6 +20,18 @@ final class LoopDetector {
     private final String targetId;
     private final String entry;
     private final boolean hasTopic;
+    private final String targetUri;
+    private final boolean isWithinBroker;
+
+    /** Where a message has been before, as far as the target's duplicate detection is concerned. */
+    enum History {
+        /** It comes to the target's broker for the first time. */
+        NEW,
+        /** It may have been in another destination of that broker. */
+        MAYBE_IN_BROKER,
+        /** It has been in the target. */
+        IN_TARGET
+    }
 
     /** @throws IllegalArgumentException if source and target are the same */
     LoopDetector(FlowSettings settings, FlowEnds ends) {
@@ -28,11 +42,23 @@ final class LoopDetector {
         }
         entry = sourceId + ":" + UUID.randomUUID().toString().substring(0, RUN_ID_LENGTH);
         hasTopic = ends.source().isTopic() || ends.target().isTopic();
+        targetUri = ends.target().toString();
+        String sourceAddress = settings.source().settings().address();
+        isWithinBroker = sourceAddress.equals(settings.target().settings().address());
     }
 
-    /** Whether a flow has taken the message out of this flow's target. */
-    boolean isReturning(Object path) {
-        return path != null && path.toString().contains(targetId);
+    /**
+     * A message has left the target either through a flow, or as a dead letter.
+     *
+     * @param path null if no bridge has moved the message
+     */
+    History historyOf(Message message, Object path) throws JMSException {
+        if (path == null && !isWithinBroker) {
+            return History.NEW;
+        }
+        boolean hasLeftTarget = path != null && path.toString().contains(targetId)
+                || targetUri.equals(message.getObjectProperty("JMS_Epona_OriginalDestination"));
+        return hasLeftTarget ? History.IN_TARGET : History.MAYBE_IN_BROKER;
     }
 
     /**

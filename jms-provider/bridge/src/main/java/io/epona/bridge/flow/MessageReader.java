@@ -53,7 +53,7 @@ final class MessageReader {
                             priority(message),
                             message.getJMSExpiration(),
                             dueMs(message),
-                            loops.isReturning(message.getObjectProperty(PATH))));
+                            loops.historyOf(message, message.getObjectProperty(PATH))));
             if (body.size() > settings.maxBodySize()) {
                 entry.park(new MessageFormatException(
                         "body is too large: size=" + body.size() + " limit=" + settings.maxBodySize()));

@@ -13,7 +13,6 @@ import java.util.Map;
  * @param replyTo null for none
  * @param expirationMs 0 for never
  * @param dueMs 0 for at once
- * @param isReturning whether it has been in the target before
  */
 record PortableMessage(
         MessageBody body,
@@ -25,7 +24,7 @@ record PortableMessage(
         int priority,
         long expirationMs,
         long dueMs,
-        boolean isReturning) {
+        LoopDetector.History history) {
     /** Sets the body, the properties and the headers that need no session. */
     void writeTo(Message message, Provider provider) throws JMSException {
         body.writeTo(message, provider);

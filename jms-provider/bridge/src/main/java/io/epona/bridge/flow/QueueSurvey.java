@@ -23,6 +23,7 @@ public record QueueSurvey(Backlog backlog, long unconvertible, String firstParkR
         try (ProviderSession source = settings.source().connect(false, null);
                 FlowTarget target = new FlowTarget(settings, ends.target(), null)) {
             MessageFeed feed = settings.source().browse(source.session(), ends.source(), settings.selector());
+            feed.warnOfLimits();
             for (BatchEntry entry = next(feed, reader, source);
                     entry != null;
                     entry = next(feed, reader, source), count++) {

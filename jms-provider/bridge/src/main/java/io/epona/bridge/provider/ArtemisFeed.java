@@ -2,6 +2,7 @@ package io.epona.bridge.provider;
 
 import static io.epona.bridge.provider.Reflection.call;
 
+import io.epona.logging.AsyncLogger;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -16,6 +17,9 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Receives through Artemis's core API, because its JMS consumer fails the whole transaction at a body that it cannot decode. */
 final class ArtemisFeed implements MessageFeed {
+    private static final AsyncLogger LOG = AsyncLogger.of(ArtemisFeed.class);
+    private static final String NEEDS_AMQP =
+            "the URL's acceptor must serve AMQP, and the user must be allowed to browse";
     private static final String TRUNCATED =
             "AMQP body has several sections, of which Artemis gives its own client only the first";
 
@@ -141,7 +145,7 @@ final class ArtemisFeed implements MessageFeed {
     private void check(long id, int effort) throws JMSException {
         if (amqpProblem == null) {
             try {
-                sections.run(id, effort);
+                sections.run(id, effort, this::requireSoleConsumer);
                 return;
             } catch (IOException e) {
                 // Fails if the broker is down, which is no fault of the message.
@@ -149,8 +153,31 @@ final class ArtemisFeed implements MessageFeed {
                 amqpProblem = String.valueOf(e.getMessage());
             }
         }
-        throw UndeliverableMessageException.staying("AMQP body may have several sections, and cannot be checked; the"
-                + " URL's acceptor must serve AMQP, and the user must be allowed to browse: " + amqpProblem);
+        throw UndeliverableMessageException.staying(
+                "AMQP body may have several sections, and cannot be checked; " + NEEDS_AMQP + ": " + amqpProblem);
+    }
+
+    /** A browser deletes nothing, so it can do with an uncertain result. */
+    private void requireSoleConsumer() throws JMSException {
+        if (!isBrowser && (Integer) call(queryQueue(), "getConsumerCount") > 1) {
+            throw UndeliverableMessageException.staying("AMQP body may have several sections, and cannot be checked"
+                    + " while the queue has other consumers: queue=" + queue());
+        }
+    }
+
+    @Override
+    public void warnOfLimits() throws JMSException {
+        try {
+            sections.probe();
+        } catch (IOException e) {
+            // Fails if the broker is down, which says nothing about its acceptor.
+            queryQueue();
+            LOG.warn(
+                    "flow would halt at an AMQP data or sequence body; {}: queue={} cause={}",
+                    NEEDS_AMQP,
+                    queue(),
+                    Secrets.redact(String.valueOf(e.getMessage())));
+        }
     }
 
     @Override

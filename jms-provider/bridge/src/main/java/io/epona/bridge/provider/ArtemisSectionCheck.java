@@ -15,7 +15,9 @@ import java.util.Set;
  * sign of the others. An AMQP browser gets them all, but not the broker's id of the message, so the check browses with both protocols,
  * and matches the messages by a checksum of their first section. If two have the same one, and either has more, neither is complete.
  *
- * <p>No browser shows a message that is in flight, so the caller must hold none that it wants checked.
+ * <p>No browser shows a message that is in flight, so the caller must hold none that it wants checked. Nor may
+ * another consumer: the AMQP browser would miss its message, and could take a later one with the same first section for
+ * it. A consumer that comes and goes unnoticed can spoil one pass of that browser, so two passes must agree.
  */
 final class ArtemisSectionCheck {
     /**
@@ -45,6 +47,11 @@ final class ArtemisSectionCheck {
 
     /** @param checksums by message id, of those that may be truncated */
     private record Window(Map<Long, Long> checksums, int messageCount) {}
+
+    /** Throws if the queue has a consumer besides the caller's. */
+    interface ConsumerCheck {
+        void run() throws JMSException;
+    }
 
     /**
      * @param queue {@code address::queue}
@@ -76,7 +83,7 @@ final class ArtemisSectionCheck {
      * @param effort from 1; multiplies the length of the head, and the wait for a missing message
      * @throws IOException if the queue cannot be browsed with AMQP
      */
-    void run(long id, int effort) throws JMSException, IOException {
+    void run(long id, int effort, ConsumerCheck consumers) throws JMSException, IOException {
         complete.clear();
         truncated.clear();
         Window window = browse(STORED_AS_AMQP, id, effort);
@@ -84,12 +91,27 @@ final class ArtemisSectionCheck {
             complete.addAll(browse(STORED_AS_CORE, id, effort).checksums().keySet());
         }
         if (!window.checksums().isEmpty() && !complete.contains(id)) {
-            Map<Long, Boolean> hasMore = browseAmqp(window, effort);
+            consumers.run();
+            Map<Long, Boolean> first = browseAmqp(window, effort);
+            consumers.run();
+            Map<Long, Boolean> second = browseAmqp(window, effort);
+            consumers.run();
             window.checksums().forEach((each, checksum) -> {
-                if (hasMore.containsKey(checksum)) {
-                    (hasMore.get(checksum) ? truncated : complete).add(each);
+                if (first.getOrDefault(checksum, false) || second.getOrDefault(checksum, false)) {
+                    truncated.add(each);
+                } else if (first.containsKey(checksum) && second.containsKey(checksum)) {
+                    complete.add(each);
                 }
             });
+        }
+    }
+
+    /** Throws if the queue cannot be browsed with AMQP. The browser has no credit, so it gets no message. */
+    void probe() throws IOException {
+        try (AmqpBrowser browser = new AmqpBrowser()) {
+            browser.open(coreSession, queue, "FALSE");
+        } catch (JMSException | RuntimeException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** Epona's own client. */
 record EponaProvider(ProviderSettings settings) implements Provider {
@@ -180,7 +181,16 @@ record EponaProvider(ProviderSettings settings) implements Provider {
 
     @Override
     public Optional<String> findApplicationIdKey(DestinationName destination) throws JMSException {
-        List<String> keys = duplicateDetection(destination).stream()
+        return applicationIdKey(duplicateDetection(destination));
+    }
+
+    @Override
+    public Optional<String> findDivertedIdKey(DestinationName destination) throws JMSException {
+        return applicationIdKey(divertedDuplicateDetection(destination));
+    }
+
+    private static Optional<String> applicationIdKey(List<Map<String, String>> detections) {
+        List<String> keys = detections.stream()
                 .filter(detection -> !"0".equals(detection.get(WINDOW)))
                 .map(detection -> detection.getOrDefault(ID_KEY, UNKNOWN_ID_KEY))
                 .filter(key -> !key.isEmpty() && !key.equals(OWN_ID))
@@ -192,9 +202,12 @@ record EponaProvider(ProviderSettings settings) implements Provider {
     @Override
     public Optional<String> findDuplicateDetectionProblem(DestinationName destination, int minWindow)
             throws JMSException {
-        return duplicateDetection(destination).stream()
+        Stream<String> own = duplicateDetection(destination).stream()
+                .flatMap(detection -> findProblem(detection, minWindow).stream());
+        Stream<String> diverted = divertedDuplicateDetection(destination).stream()
                 .flatMap(detection -> findProblem(detection, minWindow).stream())
-                .findFirst();
+                .map(problem -> "a route diverts them to another destination, and " + problem);
+        return Stream.concat(own, diverted).findFirst();
     }
 
     private static Optional<String> findProblem(Map<String, String> detection, int minWindow) {
@@ -213,7 +226,30 @@ record EponaProvider(ProviderSettings settings) implements Provider {
      * destination's own properties.
      */
     private List<Map<String, String>> duplicateDetection(DestinationName destination) throws JMSException {
-        ReportType<DuplicateDetectionRow> report = ReportType.DUPLICATE_DETECTION;
+        List<DuplicateDetectionRow> rows = read(ReportType.DUPLICATE_DETECTION, destination);
+        if (rows == null) {
+            return List.of(propertiesOf(destination));
+        }
+        // Only a shard that has the destination knows its properties.
+        boolean exists = rows.stream().anyMatch(DuplicateDetectionRow::exists);
+        return settingsOf(rows.stream().filter(row -> row.exists() == exists));
+    }
+
+    /** The same for the targets of diverting routes. An older broker shows at most that there is such a route. */
+    private List<Map<String, String>> divertedDuplicateDetection(DestinationName destination) throws JMSException {
+        List<DuplicateDetectionRow> rows = read(ReportType.DIVERTED_DUPLICATE_DETECTION, destination);
+        if (rows != null) {
+            return settingsOf(rows.stream());
+        }
+        boolean diverts = propertiesOf(destination).entrySet().stream()
+                .filter(property -> property.getKey().startsWith("route."))
+                .anyMatch(route -> route.getValue().startsWith("divert"));
+        return diverts ? List.of(Map.of()) : List.of();
+    }
+
+    /** Returns null if the broker lacks the report, or the user may not read it. */
+    private List<DuplicateDetectionRow> read(ReportType<DuplicateDetectionRow> report, DestinationName destination)
+            throws JMSException {
         List<DuplicateDetectionRow> rows = new ArrayList<>();
         try (EponaAdmin admin = admin()) {
             admin.forEachRow(report.name(), destination.toString(), report.reading(rows::add));
@@ -222,14 +258,18 @@ record EponaProvider(ProviderSettings settings) implements Provider {
                     && !ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
                 throw e;
             }
-            return List.of(find(destination).map(DestinationInfo::properties).orElse(Map.of()));
+            return null;
         }
-        // Only a shard that has the destination knows its properties.
-        boolean exists = rows.stream().anyMatch(DuplicateDetectionRow::exists);
-        return rows.stream()
-                .filter(row -> row.exists() == exists)
-                .map(row -> Map.of(ID_KEY, row.duplicateIdKey(), WINDOW, Long.toString(row.duplicateWindow())))
+        return rows;
+    }
+
+    private static List<Map<String, String>> settingsOf(Stream<DuplicateDetectionRow> rows) {
+        return rows.map(row -> Map.of(ID_KEY, row.duplicateIdKey(), WINDOW, Long.toString(row.duplicateWindow())))
                 .toList();
+    }
+
+    private Map<String, String> propertiesOf(DestinationName destination) throws JMSException {
+        return find(destination).map(DestinationInfo::properties).orElse(Map.of());
     }
 
     /** Empty if the destination does not exist, or the user may not see it. */

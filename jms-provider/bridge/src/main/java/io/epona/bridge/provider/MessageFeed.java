@@ -17,6 +17,9 @@ public interface MessageFeed {
         return receive(0) != null;
     }
 
+    /** Logs a warning if there is a kind of message at which a flow would halt. May open a connection. */
+    default void warnOfLimits() throws JMSException {}
+
     /** Ensures that the session's transaction includes every message that has been received. */
     default void acknowledge() throws JMSException {}
 

@@ -226,6 +226,11 @@ public interface Provider {
         return Optional.empty();
     }
 
+    /** Like {@link #findApplicationIdKey}, for the destinations to which this one's routes divert messages. */
+    default Optional<String> findDivertedIdKey(DestinationName destination) throws JMSException {
+        return Optional.empty();
+    }
+
     /** Why a destination is known not to drop the messages that repeat a {@code JMS_Epona_DuplicateId}. */
     default Optional<String> findDuplicateDetectionProblem(DestinationName destination, int minWindow)
             throws JMSException {

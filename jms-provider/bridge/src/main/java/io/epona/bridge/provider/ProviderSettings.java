@@ -14,6 +14,7 @@ import javax.naming.Context;
  * @param jndi the environment of an initial context; empty for none
  * @param factory the JNDI name of the connection factory, or else its class; null to detect the class
  * @param deserializes whether object bodies may be deserialized if the client gives no access to their bytes
+ * @param assumesNoBody whether a plain message of a JMS 1.1 client, which cannot be asked, is taken to have no body
  */
 public record ProviderSettings(
         String url,
@@ -22,7 +23,20 @@ public record ProviderSettings(
         List<Path> classPath,
         Map<String, String> jndi,
         String factory,
-        boolean deserializes) {
+        boolean deserializes,
+        boolean assumesNoBody) {
+
+    /** With these settings, a message that may have a hidden body is parked. */
+    public ProviderSettings(
+            String url,
+            String user,
+            String password,
+            List<Path> classPath,
+            Map<String, String> jndi,
+            String factory,
+            boolean deserializes) {
+        this(url, user, password, classPath, jndi, factory, deserializes, false);
+    }
     /** Copies the collections. */
     public ProviderSettings {
         classPath = List.copyOf(classPath);

@@ -27,15 +27,18 @@ record StandardProvider(ForeignClient client) implements ForeignProvider {
         return ClassicBodies.isClassic(message) && ClassicBodies.isTruncation(end);
     }
 
-    private static boolean hasBody(Message message, Session session) throws JMSException {
+    private boolean hasBody(Message message, Session session) throws JMSException {
         try {
             return message.getBody(Object.class) != null;
         } catch (UnsupportedOperationException | AbstractMethodError e) {
-            // JMS 1.1 has no way to ask, but the messages that createMessage returns have no body.
+            // JMS 1.1 has no way to ask. Even the class that createMessage returns may carry a proprietary body.
             Class<?> type = JavaxAdapter.unwrap(message).getClass();
             if (type != JavaxAdapter.unwrap(session.createMessage()).getClass()) {
                 throw new MessageFormatException("message may have a body that JMS 1.1 cannot read, since its class is"
                         + " not that of a plain message: class=" + type.getName());
+            } else if (!settings().assumesNoBody()) {
+                throw new MessageFormatException("message may have a body that JMS 1.1 cannot read; if its producer"
+                        + " sends none, use --assume-no-body");
             }
             return false;
         }

@@ -62,6 +62,8 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             new ReportType<>("historyStart", HistoryStartRow.class, Sharding.CONCATENATED);
     public static final ReportType<DuplicateDetectionRow> DUPLICATE_DETECTION =
             new ReportType<>("duplicateDetection", DuplicateDetectionRow.class, Sharding.CONCATENATED);
+    public static final ReportType<DuplicateDetectionRow> DIVERTED_DUPLICATE_DETECTION =
+            new ReportType<>("divertedDuplicateDetection", DuplicateDetectionRow.class, Sharding.CONCATENATED);
     public static final ReportType<TraceEventRow> MESSAGE_TRACE =
             new ReportType<>("messageTrace", TraceEventRow.class, Sharding.CONCATENATED);
     public static final ReportType<DestinationRow> DESTINATIONS =
@@ -102,6 +104,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             PAST_MESSAGES,
             HISTORY_START,
             DUPLICATE_DETECTION,
+            DIVERTED_DUPLICATE_DETECTION,
             MESSAGE_TRACE,
             DESTINATIONS,
             SUBSCRIPTIONS,

@@ -141,6 +141,11 @@ final class FlowOptions {
                     "Deserialize object bodies if a client has no other access to them, instead of parking the message. Only for producers that you trust.")
     private boolean deserializes;
 
+    @Option(
+            names = "--assume-no-body",
+            description = "Move the plain messages of a JMS 1.1 client without a body, instead of parking them.")
+    private boolean assumesNoBody;
+
     @Mixin
     private LoggingOptions logging;
 
@@ -188,8 +193,9 @@ final class FlowOptions {
                 // As for the java command, lib/* stands for the jars in lib.
                 .map(entry -> SettingText.path(entry.replaceFirst("\\*$", ".")))
                 .toList();
+        String password = password(side, user, passwordFile);
         ProviderSettings settings = new ProviderSettings(
-                url, user, password(side, user, passwordFile), entries, environment(jndi), factory, deserializes);
+                url, user, password, entries, environment(jndi), factory, deserializes, assumesNoBody);
         try {
             return Providers.of(settings);
         } catch (IllegalArgumentException e) {

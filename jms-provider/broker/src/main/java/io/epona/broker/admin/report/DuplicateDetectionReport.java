@@ -1,7 +1,6 @@
 package io.epona.broker.admin.report;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
@@ -16,11 +15,9 @@ import io.epona.protocol.report.DuplicateDetectionRow;
  */
 final class DuplicateDetectionReport implements Report<DuplicateDetectionRow> {
     private final DestinationRegistry destinations;
-    private final DestinationPolicyResolver policies;
 
-    DuplicateDetectionReport(DestinationRegistry destinations, DestinationPolicyResolver policies) {
+    DuplicateDetectionReport(DestinationRegistry destinations) {
         this.destinations = destinations;
-        this.policies = policies;
     }
 
     @Override
@@ -38,9 +35,13 @@ final class DuplicateDetectionReport implements Report<DuplicateDetectionRow> {
         page.authorizer().require(Permission.SEND, scope);
         boolean isTopic = scope.kind() == PermissionScope.Kind.TOPIC;
         if (isTopic || scope.kind() == PermissionScope.Kind.QUEUE) {
-            DuplicateDetection detection = policies.duplicateDetection(scope.name(), isTopic);
-            Object found = isTopic ? destinations.findTopic(scope.name()) : destinations.findQueue(scope.name());
-            page.add(new DuplicateDetectionRow(detection.idKey(), detection.window(), found != null));
+            page.add(rowOf(scope.name(), isTopic, destinations));
         }
+    }
+
+    static DuplicateDetectionRow rowOf(String name, boolean isTopic, DestinationRegistry destinations) {
+        DuplicateDetection detection = destinations.policies().duplicateDetection(name, isTopic);
+        Object found = isTopic ? destinations.findTopic(name) : destinations.findQueue(name);
+        return new DuplicateDetectionRow(detection.idKey(), detection.window(), found != null);
     }
 }

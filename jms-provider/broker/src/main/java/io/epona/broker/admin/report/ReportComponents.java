@@ -106,7 +106,8 @@ public final class ReportComponents {
         handler.with(ReportType.CONSUMERS, new ConsumerReport(destinations, state.branches(), connections, false));
         handler.with(ReportType.SLOW_CONSUMERS, new ConsumerReport(destinations, state.branches(), connections, true));
         handler.with(ReportType.BROWSABLE_QUEUE, new QueueExistenceReport(destinations));
-        handler.with(ReportType.DUPLICATE_DETECTION, new DuplicateDetectionReport(destinations, policies));
+        handler.with(ReportType.DUPLICATE_DETECTION, new DuplicateDetectionReport(destinations));
+        handler.with(ReportType.DIVERTED_DUPLICATE_DETECTION, new DivertedDuplicateDetectionReport(destinations));
         DurableSubscriptionReport subscriptions = new DurableSubscriptionReport(destinations, catchUp, clock);
         handler.with(ReportType.SUBSCRIPTIONS, subscriptions);
         handler.with(ReportType.SUBSCRIPTION, new SingleSubscriptionReport(destinations, subscriptions));

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -205,7 +206,7 @@ public final class RouteResolver {
         List<ExpandedRoute> routes = new ArrayList<>();
         for (RouteTable.Entry entry : table.of(source.nameText(), source.isQueue())) {
             List<QueueName> targets = entry.route().targets().stream()
-                    .flatMap(target -> namesOf(target, source))
+                    .flatMap(target -> namesOf(target, source.nameText(), destinations))
                     .toList();
             if (!targets.isEmpty()) {
                 routes.add(new ExpandedRoute(entry.route().isDivert(), entry.selector(), targets));
@@ -214,8 +215,30 @@ public final class RouteResolver {
         return List.copyOf(routes);
     }
 
-    private Stream<QueueName> namesOf(Route.Target target, SendDestination source) {
-        String name = target.nameFor(source.nameText());
+    /**
+     * The destinations that may store a message in place of the one to which it is sent, whatever the selectors. They
+     * need not exist. A destination without a diverting route stores the message itself, so the search ends there.
+     */
+    public static Set<QueueName> substitutesOf(QueueName source, DestinationRegistry destinations) {
+        RouteTable routes = destinations.policies().routes();
+        Set<QueueName> found = new LinkedHashSet<>();
+        Deque<QueueName> open = new ArrayDeque<>(List.of(source));
+        while (!open.isEmpty() && found.size() <= MAX_TARGETS) {
+            QueueName next = open.poll();
+            List<RouteTable.Entry> entries = routes.of(next.destination(), !next.isTopic());
+            if (entries.stream().anyMatch(entry -> entry.route().isDivert())) {
+                entries.stream()
+                        .flatMap(entry -> entry.route().targets().stream())
+                        .flatMap(target -> namesOf(target, next.destination(), destinations))
+                        .filter(found::add)
+                        .forEach(open::add);
+            }
+        }
+        return found;
+    }
+
+    private static Stream<QueueName> namesOf(Route.Target target, String source, DestinationRegistry destinations) {
+        String name = target.nameFor(source);
         if (!NamePattern.isPattern(name)) {
             return Stream.of(target.isQueue() ? QueueName.ofQueue(name) : QueueName.ofTopic(name));
         }
