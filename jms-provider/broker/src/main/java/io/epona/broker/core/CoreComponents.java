@@ -198,8 +198,7 @@ final class CoreComponents {
         this.connections = connectionRegistry(throttle);
 
         this.resolver = resolver();
-        this.gracePeriod =
-                new ClientResumeGracePeriod(settings, loop, destinations, effects, state.site(), connections);
+        this.gracePeriod = gracePeriod();
         this.scheduler = scheduler();
         this.moves = moves();
         this.handover = moves.source;
@@ -226,6 +225,10 @@ final class CoreComponents {
                 this::beginAckTimeouts,
                 destinations.temporaries()::awaitOwners,
                 () -> loop.schedule(settings.resumeGraceMs(), temporaryRequests::deleteAbandoned));
+    }
+
+    private ClientResumeGracePeriod gracePeriod() {
+        return new ClientResumeGracePeriod(settings, loop, destinations, effects, state.site(), connections);
     }
 
     private DamagedMessageQuarantine quarantine(ProducerThrottle throttle) {
