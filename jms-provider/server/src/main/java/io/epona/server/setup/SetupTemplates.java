@@ -33,7 +33,7 @@ final class SetupTemplates {
             http.host=%s
             http.port=%s
 
-            # Every client logs in. To add a user: epona users add NAME --roles app --config THIS_FILE
+            # Every client logs in. To add a user: epona users add NAME --roles ROLE --config THIS_FILE
             users=users.txt
             rights=rights.txt
 
@@ -63,7 +63,7 @@ final class SetupTemplates {
             # Points the commands of a shell at the broker. Load it with: . THIS_FILE
             export EPONA_URL=%s
             export EPONA_USER=%s
-            export EPONA_PASSWORD="$(cat %s)"
+            export EPONA_PASSWORD="$(tr -d '\\r' <%s)"
             """;
 
     private SetupTemplates() {}
