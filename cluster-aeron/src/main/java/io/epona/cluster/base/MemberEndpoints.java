@@ -25,12 +25,15 @@ public record MemberEndpoints(String host, int port) {
                 endpoint.substring(0, colon), Integer.parseInt(endpoint.substring(colon + 1)) - CONSENSUS);
     }
 
-    /** As it is configured. */
+    /** Returns {@code HOST:PORT}, as it is written in {@code cluster.members}. */
     public String text() {
         return host + ":" + port;
     }
 
-    /** How Aeron names the node. The first endpoint is unused, but nodes of all releases compare this text. */
+    /**
+     * Returns this member's entry in Aeron's member list. Its first endpoint is unused, but must not change, because
+     * nodes of all releases compare this text.
+     */
     String describe(int number) {
         return number + ",localhost:" + port + "," + consensus() + "," + endpoint(LOG) + "," + endpoint(CATCH_UP) + ","
                 + archive();

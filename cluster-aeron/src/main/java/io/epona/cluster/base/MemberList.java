@@ -76,7 +76,7 @@ public record MemberList(List<MemberEndpoints> addresses) {
         return new MemberList(addresses.subList(0, count));
     }
 
-    /** The form that Aeron reads. */
+    /** Returns the list in the syntax of Aeron's cluster members. */
     public String describe() {
         return describe(IntStream.range(0, size()).boxed().toList());
     }
@@ -86,7 +86,7 @@ public record MemberList(List<MemberEndpoints> addresses) {
         return nodes.stream().map(node -> address(node).describe(node)).collect(Collectors.joining("|"));
     }
 
-    /** As it is configured. */
+    /** Returns the list in the syntax of {@code cluster.members}. */
     @Override
     public String toString() {
         return addresses.stream().map(MemberEndpoints::text).collect(Collectors.joining(","));

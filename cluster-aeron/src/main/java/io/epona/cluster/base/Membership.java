@@ -33,12 +33,12 @@ public record Membership(
         HANDOVER
     }
 
-    /** Of a cluster whose members no command has changed. */
+    /** Returns version 0, the membership of a cluster whose members no command has changed. */
     public static Membership configured(MemberList members) {
         return new Membership(0, 0, members, members, List.of(), Stage.NONE);
     }
 
-    /** Whether it has taken the place of {@code cluster.members}. */
+    /** Whether this membership was committed through the Raft log, and so overrides {@code cluster.members}. */
     public boolean isCommitted() {
         return version > 0;
     }
@@ -67,7 +67,10 @@ public record Membership(
                 .toList();
     }
 
-    /** The id of a node in consensus messages and in figures of replication: its number, unless it is a learner. */
+    /**
+     * The id of a node in consensus messages and in its replication status. It is the node's number, plus an offset for
+     * a learner.
+     */
     public int id(int node, MemberEndpoints address) {
         return isLearner(node, address) ? node + CorrectedContext.LEARNER_ID_OFFSET : node;
     }
@@ -82,7 +85,7 @@ public record Membership(
         return node >= 0 && node < members.size() && isLearner(node, address);
     }
 
-    /** Of the members, and of those that are to join. */
+    /** The addresses of the members and of the machines that are to join. */
     public Stream<MemberEndpoints> addresses() {
         return Stream.concat(members.addresses().stream(), target.addresses().stream())
                 .distinct();
@@ -120,7 +123,7 @@ public record Membership(
         return new Membership(version + 1, nextClusterId, nextMembers, nextTarget, former, nextStage);
     }
 
-    /** The form in the Raft log, on disk and between nodes. */
+    /** Encodes this membership for the Raft log, the node's file and other nodes. */
     public String text() {
         return "version=" + version + "\ncluster=" + clusterId + "\nmembers=" + members + "\ntarget=" + target
                 + "\nformer=" + String.join(",", formerHosts) + "\n"

@@ -28,7 +28,7 @@ public final class MembershipStore {
         current = Membership.configured(configured);
     }
 
-    /** The file in a cluster directory. It does not exist in version 0. */
+    /** The membership file in a node's cluster directory. It does not exist until a membership has been committed. */
     public static Path file(Path directory) {
         return directory.resolve("agreement").resolve("membership");
     }
@@ -38,7 +38,7 @@ public final class MembershipStore {
         return configured;
     }
 
-    /** Never blocks. */
+    /** Returns the latest known membership. Never blocks. */
     public Membership current() {
         return current;
     }
@@ -69,7 +69,8 @@ public final class MembershipStore {
     }
 
     /**
-     * Keeps a resync from taking the node back to an earlier version. {@link #load} follows once the copy is accepted.
+     * Writes the current membership into a resync's copy, unless the copy has a later one, so that the resync cannot
+     * take the node back to an earlier version. The caller must {@link #load} once it has installed the copy.
      *
      * @throws NodeResyncRequiredException if the copy's file is damaged
      */

@@ -15,7 +15,7 @@ public final class MemberListFile {
 
     private MemberListFile() {}
 
-    /** Empty if there is none, or if it is damaged. */
+    /** Reads the record in a node's cluster directory. Returns empty if the file is missing or damaged. */
     public static Optional<RecordedMembers> read(Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         if (!Files.exists(file)) {

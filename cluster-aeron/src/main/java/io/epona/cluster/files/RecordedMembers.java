@@ -15,9 +15,10 @@ import java.util.stream.Stream;
  * A node's durable record of its cluster's member list.
  *
  * @param history every list that the cluster has had, the current one last
- * @param floor the most recent log when the current list was adopted; one as recent has all that earlier lists have committed
+ * @param floor the most recent Raft log of any member when the current list was adopted. A log that is at least as
+ *     recent has every entry that was committed under earlier lists
  * @param term later than every term that had a leader under an earlier list
- * @param pledge the list for which this node has left the current one; null if there is none
+ * @param pledge the next list, for which this node has promised to stop using the current one; null if there is none
  */
 public record RecordedMembers(
         List<MemberList> history, RaftLogExtent floor, long term, Standing standing, MemberList pledge) {
@@ -27,9 +28,12 @@ public record RecordedMembers(
 
     /** A node's status in the current list. */
     public enum Standing {
-        /** It may vote. */
+        /** The node is a member, and may vote. */
         ADMITTED,
-        /** It is a member, but must not vote before its log was compared with the floor. */
+        /**
+         * The node is a member, but must not vote until its Raft log has been compared with
+         * {@link RecordedMembers#floor}.
+         */
         PENDING,
         /** The node is not a member: the current list has its number at another address, or not at all. */
         OUTSIDE
@@ -39,7 +43,7 @@ public record RecordedMembers(
         history = List.copyOf(history);
     }
 
-    /** Of a member of a cluster that is not known to have had another list. */
+    /** Returns the initial record of a member whose cluster is not known to have had another list. */
     public static RecordedMembers first(MemberList list) {
         return new RecordedMembers(List.of(list), RaftLogExtent.EMPTY, RaftVoteFile.NONE, Standing.ADMITTED, null);
     }
@@ -48,7 +52,7 @@ public record RecordedMembers(
         return history.get(history.size() - 1);
     }
 
-    /** Grows with each change. */
+    /** The number of member lists that the cluster has had, which grows with each change. */
     public int generation() {
         return history.size();
     }
@@ -64,7 +68,7 @@ public record RecordedMembers(
                 .anyMatch(list -> node < list.size() || list.addresses().contains(address));
     }
 
-    /** Without a pledge. */
+    /** Returns a copy with another standing, and without a pledge. */
     public RecordedMembers with(Standing next) {
         return new RecordedMembers(history, floor, term, next, null);
     }
@@ -74,7 +78,7 @@ public record RecordedMembers(
         return new RecordedMembers(history, floor, term, standing, list);
     }
 
-    /** With the pledged list as the current one. */
+    /** Returns a copy in which the pledged list is the current one, and the node awaits its admission. */
     public RecordedMembers adopted(RaftLogExtent nextFloor, long nextTerm) {
         return new RecordedMembers(
                 Stream.concat(history.stream(), Stream.of(pledge)).toList(),
@@ -84,7 +88,7 @@ public record RecordedMembers(
                 null);
     }
 
-    /** The form on disk and between nodes. */
+    /** Encodes this record for the node's file and for other nodes. */
     public String text() {
         return "history=" + history.stream().map(MemberList::toString).collect(Collectors.joining(";"))
                 + "\nfloor=" + floor.lastTerm() + "/" + floor.end()
@@ -93,7 +97,7 @@ public record RecordedMembers(
                 + "\npledge=" + (pledge == null ? NO_PLEDGE : pledge) + "\n";
     }
 
-    /** Empty unless it is the result of {@link #text}. */
+    /** Decodes the result of {@link #text}. Returns empty for any other text. */
     public static Optional<RecordedMembers> parse(String text) {
         Matcher found = TEXT.matcher(text);
         if (!found.matches()) {

@@ -14,8 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An empty node's copy of the journal from which its cluster will start. It is kept apart from the node's journal, since the origin
- * may yet serve on as a single broker. An empty file marks each segment that is verified and durable. For one thread.
+ * An empty node's bootstrap copy of the journal from which its cluster will start. It is kept apart from the node's own
+ * journal, because the source broker, the <em>origin</em>, may still go on as a single broker. Each verified and
+ * durable segment has an empty marker file. Not thread-safe.
  */
 public final class SeedDirectory implements CopyTarget<SeedFile> {
     private final DurableFileOperations operations;
@@ -38,13 +39,16 @@ public final class SeedDirectory implements CopyTarget<SeedFile> {
         return Files.exists(root);
     }
 
-    /** The origin's run of which this is a complete copy, if it is one. */
+    /** The incarnation of the source broker that this directory was copied from. Empty while the copy is incomplete. */
     public OptionalLong completedRun() throws IOException {
         byte[] run = Files.exists(complete) && Files.exists(files) ? Files.readAllBytes(complete) : new byte[0];
         return run.length == Long.BYTES ? OptionalLong.of(ByteBuffer.wrap(run).getLong()) : OptionalLong.empty();
     }
 
-    /** Deletes the copies of all other files, and the marks of other versions. */
+    /**
+     * Deletes the copies of files that are not wanted, and the marker files of outdated copies. The directory then
+     * counts as incomplete.
+     */
     @Override
     public void retain(List<SeedFile> wanted) throws IOException {
         if (!Files.exists(files) || !Files.exists(marks)) {
@@ -81,7 +85,10 @@ public final class SeedDirectory implements CopyTarget<SeedFile> {
         return marks.resolve(file.name() + "-" + Long.toHexString(file.version()));
     }
 
-    /** Where the caller writes a file that has no mark. An earlier copy is moved there. */
+    /**
+     * Returns the path to which the caller writes a file that is not verified yet. Any earlier copy is moved there, so
+     * that its unchanged blocks can be reused.
+     */
     @Override
     public Path draftOf(SeedFile file) throws IOException {
         if (Files.exists(path(file))) {
@@ -111,7 +118,10 @@ public final class SeedDirectory implements CopyTarget<SeedFile> {
         }
     }
 
-    /** All files of the origin's closed journal were added. Verifies what {@link #add} has not. */
+    /**
+     * Verifies the rest of the copy, and records it as complete for an incarnation of the source broker. All files of
+     * the source's closed journal must have been added.
+     */
     public void complete(long run) throws IOException {
         JournalIntegrityCheck.runOnNewest(files);
         operations.write(complete, ByteBuffer.allocate(Long.BYTES).putLong(run).array());

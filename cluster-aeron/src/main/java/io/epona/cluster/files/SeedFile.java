@@ -19,7 +19,8 @@ import java.util.UUID;
  * A file of the journal from which a new cluster starts.
  *
  * @param recordEnd where the records of a finished segment end; -1 for the newest segment and the checkpoint
- * @param version of a finished segment. It changes if recovery has truncated the log there, and the broker has finished it again
+ * @param version identifies the content of a finished segment. It changes if recovery has truncated the segment, and
+ *     the broker has finished it again
  */
 public record SeedFile(String name, long recordEnd, long version) {
     private static final long UNFINISHED = -1;
@@ -51,7 +52,7 @@ public record SeedFile(String name, long recordEnd, long version) {
         return files;
     }
 
-    /** Whether a running broker no longer writes to it. */
+    /** Whether this is a segment to which a running broker no longer writes. */
     public boolean isFinished() {
         return recordEnd != UNFINISHED;
     }
@@ -60,7 +61,7 @@ public record SeedFile(String name, long recordEnd, long version) {
         return SegmentHeader.isFileName(name);
     }
 
-    /** Of a segment. */
+    /** The journal position of the first record in this file, which must be a segment. */
     public long firstRecordPosition() {
         return SegmentHeader.basePosition(name) + SegmentHeader.LENGTH;
     }

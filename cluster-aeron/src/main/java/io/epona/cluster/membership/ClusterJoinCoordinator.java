@@ -79,7 +79,10 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     private volatile boolean isOrigin;
     private volatile boolean isClaimed;
 
-    /** The Raft log with which the node waits to be added; null if it has none, or has not read it. */
+    /**
+     * The extent of the Raft log that this node has copied while it waits to become a member; null if it has no copy,
+     * or has not read it.
+     */
     private volatile RaftLogExtent copy;
 
     public ClusterJoinCoordinator(
@@ -135,7 +138,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
                 settings.node(), settings.describe(), hasHistory ? Phase.FOLLOWS : phase, journalId, -1, 0, 0);
     }
 
-    /** Any thread. */
+    /** Whether the node is resyncing, or waiting for a source to resync from. Any thread. */
     public boolean isResyncing() {
         return isResyncing;
     }
@@ -156,7 +159,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         return memberList.report(own.isParticipating(), own.log());
     }
 
-    /** Any thread. */
+    /** This node's progress in the bootstrap of a new cluster. Any thread. */
     public SeedStatus seedStatus() {
         // In the reverse order of the writes, so that a member never appears as an origin.
         Stage unclaimed = journalId == ResyncJournalFile.NO_JOURNAL
@@ -165,7 +168,10 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         return seeding.status(isClaimed ? Stage.MEMBER : unclaimed);
     }
 
-    /** The journal from which a new cluster starts, for the nodes of an earlier release. Any thread. */
+    /**
+     * Pins the journal from which a new cluster starts, so that nodes of an earlier release can copy it in one piece.
+     * Any thread.
+     */
     public ResyncPinnedFiles pinOrigin() throws IOException {
         if (!isOrigin) {
             throw new IOException("node has no files to give");
@@ -253,7 +259,10 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         return settings.membership().current().isCommitted();
     }
 
-    /** With encryption, the members report only their membership to a former one, so they seem to be down. */
+    /**
+     * Whether to ask the other nodes for a later membership. Silence is a reason too: with encryption, members give no
+     * status to a former member, and so appear to be down.
+     */
     private boolean mayHaveMissedChange(List<NodeStatusReport> others) {
         return others.stream().anyMatch(this::hasOtherList)
                 || others.size() < settings.members().size() - 1 && round % MEMBERSHIP_ROUNDS == 0;
@@ -263,7 +272,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         return !other.state().members().equals(settings.describe());
     }
 
-    /** Returns whether another node had a later version. */
+    /** Adopts the latest membership in the reports, and returns whether it is later than the node's own. */
     private boolean learnMembership(Map<MemberEndpoints, MembershipReport> reports) throws IOException {
         Membership known = settings.membership().current();
         memberships = reports;
@@ -302,7 +311,10 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         }
     }
 
-    /** A member only logs a contradiction: its own record tells whether it is the node that is wrong. */
+    /**
+     * Checks that the other nodes have the same member list, and distinct numbers. A node that is already a member only
+     * logs a mismatch, because its recorded list shows whether its own setting is the wrong one.
+     */
     private void checkMembers(List<NodeStatusReport> others, boolean isMember) throws IOException {
         Optional<String> problem = others.stream()
                 .filter(other -> !hasCommittedMembers() && hasOtherList(other))
@@ -371,7 +383,9 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         }
     }
 
-    /** The member list lets the node go on to start Aeron, or to resync. */
+    /**
+     * Admits the node if its files are sound, and otherwise attempts a resync. The member list must have been checked.
+     */
     private void proceed(List<NodeStatusReport> others) throws IOException {
         if (hasSoundFiles()) {
             admit(Phase.FOLLOWS);
@@ -458,7 +472,10 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         });
     }
 
-    /** The node starts only on reports that it has asked for while it was ready itself. */
+    /**
+     * Reports this node as ready to form a new cluster, and admits it once all others are ready. Only reports that were
+     * requested after this node became ready count.
+     */
     private void becomeReady(List<NodeStatusReport> others) {
         isOrigin = journalId != ResyncJournalFile.NO_JOURNAL;
         boolean wasReady = phase == Phase.READY;

@@ -53,10 +53,10 @@ public final class ClusterParticipation {
     private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
     private long startDueNs;
 
-    /** The latest run of Aeron; null before the first. */
+    /** The latest incarnation of Aeron on this node; null before its first start. */
     private AeronNodeLifecycle lastRun;
 
-    /** Null while Aeron is not running. */
+    /** The running incarnation of Aeron; null while Aeron is stopped. */
     private volatile AeronNodeLifecycle node;
 
     private volatile RaftLogExtent lastLog = RaftLogExtent.EMPTY;
@@ -66,7 +66,7 @@ public final class ClusterParticipation {
     private volatile boolean isClosing;
     private volatile Throwable failure;
 
-    /** @param logPosition how far the journal reaches, which its recovery has synced */
+    /** @param logPosition the Raft log position up to which the recovered journal is durable */
     public ClusterParticipation(
             NodeLifecycle lifecycle,
             NodeSettings settings,
@@ -95,7 +95,7 @@ public final class ClusterParticipation {
         return scanner;
     }
 
-    /** How far the journal reaches in the Raft log. */
+    /** The Raft log position up to which entries have been applied to the journal. */
     public long logPosition() {
         return applier.logPosition();
     }
@@ -109,18 +109,18 @@ public final class ClusterParticipation {
         return logPosition() > 0;
     }
 
-    /** Empty while Aeron is not running. */
+    /** The node's Raft status; empty while Aeron is not running. */
     public Optional<RaftStatus> status() {
         AeronNodeLifecycle current = node;
         return current == null || current.hasEnded() ? Optional.empty() : Optional.of(current.status());
     }
 
-    /** Empty while Aeron is not running. */
+    /** The node's view of replication to the other members; empty while Aeron is not running. */
     Optional<ReplicationStatus> replication() {
         return status().map(own -> own.replication(settings.node(), peers::echoesProbes, lifecycle.nowNs()));
     }
 
-    /** Whether committed batches wait for the journal, so that the log stands still for a local reason. */
+    /** Whether committed entries wait for the journal, so that the log stands still for a local reason. */
     public boolean isApplying() {
         AeronNodeLifecycle current = node;
         return current != null && !current.events().isEmpty();
@@ -131,7 +131,7 @@ public final class ClusterParticipation {
         return current != null && current.isStalled(durationMs);
     }
 
-    /** Where the Raft thread is, for the log. */
+    /** The stack trace of the Raft thread, for logging; empty while Aeron is not running. */
     public List<StackTraceElement> raftStack() {
         AeronNodeLifecycle current = node;
         return current == null ? List.of() : current.stack();
@@ -188,12 +188,12 @@ public final class ClusterParticipation {
         lifecycle.wake();
     }
 
-    /** Takes effect within a second. */
+    /** Limits the disk space of the Raft log. The limit takes effect within a second. */
     public void limitLog(RaftLogRoom room) {
         applier.limitLog(room);
     }
 
-    /** Whether the journal cannot take the next batch. What is free on the disk is then too little for a segment. */
+    /** Whether the journal cannot take the next entry. What is free on the disk is then too little for a segment. */
     public boolean isOutOfSpace() {
         return applier.isOutOfSpace();
     }
@@ -366,11 +366,12 @@ public final class ClusterParticipation {
     }
 
     /**
-     * Checks that the leader's log has all that the journal holds as committed. It has not if a quorum has forgotten entries, as
-     * when a member's virtual machine was rolled back.
+     * Checks that the leader's log has all that the journal holds as committed. It has not if a quorum has forgotten
+     * entries, as when a member's virtual machine was rolled back.
      *
-     * @param reports in response to a query for the last term of this node's log. The leader's list of terms may end
-     *     that of the head too early, where an empty term follows it
+     * @param reports the responses to a query for the end of the last term in this node's Raft log. The term of the
+     *     journal's last entry would not do, because the leader may report its end too early if an empty term follows
+     *     it
      * @throws NodeResyncRequiredException if it has not
      */
     public static void requireCommitted(LastCommittedJournalBatch lastCommitted, List<NodeStatusReport> reports) {

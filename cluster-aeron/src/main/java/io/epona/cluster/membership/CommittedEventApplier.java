@@ -40,10 +40,13 @@ final class CommittedEventApplier {
     private long trimDueNs;
     private boolean hasApplied;
 
-    /** From the beginning of a growth until the last member is healthy. The polls miss a node until it has been added. */
+    /**
+     * True from the start of a growth until the last member is healthy. The status polls cannot tell that, because they
+     * omit a node until it has been added.
+     */
     private boolean awaitsNewMember;
 
-    /** The size of the batch for which the journal has no space; 0 if there is none. */
+    /** The size of the entry for which the journal has no space; 0 if there is none. */
     private volatile int unfitLength;
 
     private volatile RaftLogRoom logRoom = RaftLogRoom.UNLIMITED;
@@ -67,22 +70,22 @@ final class CommittedEventApplier {
         trimDueNs = lifecycle.nowNs();
     }
 
-    /** Any thread. */
+    /** The Raft log position up to which entries have been applied. Any thread. */
     long logPosition() {
         return logPosition;
     }
 
-    /** Any thread. */
+    /** Limits the disk space of the Raft log. Any thread. */
     void limitLog(RaftLogRoom room) {
         logRoom = room;
     }
 
-    /** Any thread. */
+    /** Whether the journal lacks the space for the next entry. Any thread. */
     boolean isOutOfSpace() {
         return unfitLength > 0;
     }
 
-    /** While Aeron is stopped, finds out whether the batch that was held back would fit now. */
+    /** While Aeron is stopped, finds out whether the entry that was held back would fit now. */
     void checkSpace() {
         unfitLength = member.hasRoomFor(unfitLength) ? 0 : unfitLength;
     }
@@ -92,7 +95,9 @@ final class CommittedEventApplier {
         snapshotPolicy = new RaftSnapshotPolicy(settings.logLength(), NodeSettings.LOG_FILE_LENGTH, snapshots);
     }
 
-    /** Called on the Raft thread after each change. */
+    /**
+     * Wakes the lifecycle's thread if it waits for events. Called on the Raft thread after each change of its state.
+     */
     void wake() {
         if (isParked) {
             lifecycle.wake();
@@ -128,8 +133,8 @@ final class CommittedEventApplier {
     }
 
     /**
-     * No client waits for a batch to be applied. So while batches keep coming they are applied in bursts, which saves waking this
-     * thread and the journal's writer for each.
+     * Returns how many nanoseconds to wait for more events. While entries keep coming, they are applied in bursts,
+     * which saves waking this thread and the journal's writer for each. No client waits for them to be applied.
      */
     private long awaitEvents(AeronNodeLifecycle current) {
         current.events().setDeferring(hasApplied);
@@ -173,7 +178,10 @@ final class CommittedEventApplier {
         trimLog(current);
     }
 
-    /** Also runs without batches: a cluster that rejects sends has none, and its log may be what fills the disk. */
+    /**
+     * Takes a snapshot and purges the Raft log when that is due. This must also run while no entries arrive, because
+     * the Raft log may be what fills the disk of a cluster that rejects sends.
+     */
     private void trimLog(AeronNodeLifecycle current) {
         trimDueNs = lifecycle.nowNs() + TRIM_INTERVAL_NS;
         RaftLogRoom room = logRoom;

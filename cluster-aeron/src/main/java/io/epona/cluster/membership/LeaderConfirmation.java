@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * an election during a long copy need not invalidate it.
  */
 final class LeaderConfirmation {
-    /** A busy node may miss a poll. */
+    /** The maximum number of polls. One is not enough, because a busy node may miss it. */
     private static final int POLLS = 3;
 
     private final NodeLifecycle lifecycle;
@@ -36,7 +36,7 @@ final class LeaderConfirmation {
         UNCONFIRMED
     }
 
-    /** Begins at once. The leader's report must have arrived before. */
+    /** Schedules the first poll. The leader's report must already have arrived, since the wait counts from now. */
     LeaderConfirmation(NodeLifecycle lifecycle, NodeSettings settings, PeerStatusPoller peers, NodeJoinState leader) {
         this.lifecycle = lifecycle;
         this.settings = settings;
@@ -80,7 +80,10 @@ final class LeaderConfirmation {
         }
     }
 
-    /** An earlier release reports no term as a follower. */
+    /**
+     * Whether a node is healthy and in the leader's term. A follower of an earlier release reports no term, and is
+     * assumed to be in it.
+     */
     private boolean isInTerm(NodeStatusReport other) {
         return other.role().isHealthy()
                 && (other.state().term() == leader.term() || other.log() == null && other.role() == Role.FOLLOWER);

@@ -12,21 +12,32 @@ import java.util.Map;
 
 /** A node's next action under a committed {@link Membership}. The decisions have no effects. */
 public enum MemberAdmission {
-    /** It resyncs if its files need that, and then replicates if it is a member or a learner. */
+    /** The node resyncs if its files need that, and then replicates if it is a member or a learner. */
     PROCEED,
-    /** It waits for the leader to make it a member, or to complete its replacement. */
+    /** The node waits for the leader to make it a member, or to complete its replacement. */
     AWAIT_STEP,
-    /** It is to be added, but could not catch up from its copy. It copies again while it does not count towards the quorum. */
+    /**
+     * The node is to be added, but its copy is too old to catch up from. It copies again before it counts towards the
+     * quorum.
+     */
     COPY_AGAIN,
-    /** It needs a copy, but an earlier version may still commit entries that the copy would lack. */
+    /**
+     * The node needs a copy, but must wait, because a leader of an earlier membership may still commit entries that the
+     * copy would lack.
+     */
     AWAIT_LEADER,
-    /** It is no member, but may be the only node that knows, and stays for the others to ask. */
+    /**
+     * The node is no longer a member, but may be the only one that knows of its removal. It keeps running so that the
+     * others can learn the membership from it.
+     */
     LINGER,
-    /** It is no member, and a quorum knows. */
+    /** The node exits, because it is no member and a quorum has the membership that says so. */
     EXIT;
 
     /**
-     * @param copyEnd see {@code StorageReport}
+     * Decides the next action of the node with this number and address.
+     *
+     * @param copyEnd the end of the Raft log that the node has copied, as in {@code StorageReport}
      * @param others the reports of the other nodes, by address
      */
     public static MemberAdmission of(
@@ -50,9 +61,9 @@ public enum MemberAdmission {
     }
 
     /**
-     * The latest membership of a node's cluster, which may be its own.
+     * Returns the latest membership of the node's cluster, among its own and the reported ones.
      *
-     * @param clusterId of its journal, or 0
+     * @param clusterId the cluster id in the node's journal; 0 if it is unknown
      */
     public static Membership latest(Membership own, long clusterId, Collection<MembershipReport> reports) {
         long ownId = own.isCommitted() ? own.clusterId() : clusterId;

@@ -35,7 +35,10 @@ public final class MemberChangeAgent implements AutoCloseable {
 
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    /** The cluster lacks a voter during a handover, so the leader checks more often whether it can end that. */
+    /**
+     * The interval between the leader's rounds in {@link Membership.Stage#HANDOVER}. It is short because the cluster
+     * lacks a voter in that stage.
+     */
     private static final long HANDOVER_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(25);
 
     private static final int HANDOVER_ROUNDS = 40;
@@ -110,7 +113,10 @@ public final class MemberChangeAgent implements AutoCloseable {
         return true;
     }
 
-    /** A request ends with its version, or with this node's leadership. */
+    /**
+     * Returns the membership that an operator has requested, or null. The request is dropped once its version number is
+     * reached, or this node no longer leads.
+     */
     private synchronized Membership pendingRequest(Membership current) {
         if (requested != null && (requested.version() <= current.version() || role() != Role.LEADER)) {
             requested = null;

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
  * <p>Immutable, and without effects.
  */
 public final class MemberChangeRule {
-    /** Releases with an earlier effects version ignore memberships, and cannot join once this one is active. */
+    /**
+     * The first effects version that allows online changes of the members. Earlier releases ignore memberships, and
+     * cannot join once this version is active.
+     */
     private static final int MIN_EFFECTS_VERSION = 21;
 
     /** Releases with an earlier effects version cannot read a membership with learners. */
@@ -51,7 +54,7 @@ public final class MemberChangeRule {
 
     /**
      * @param healthy the members that keep up with the leader, and the leader
-     * @param effectsVersion the active one
+     * @param effectsVersion the cluster's active effects version
      */
     public MemberChangeRule(Membership current, Set<Integer> healthy, int effectsVersion) {
         this.current = current;
@@ -60,7 +63,7 @@ public final class MemberChangeRule {
         members = current.members();
     }
 
-    /** Why a change to this list must not begin, if it must not. */
+    /** Returns the reason for rejecting a change to this list; empty if the change may begin. */
     public Optional<String> rejection(MemberList target) {
         long moved = IntStream.range(0, Math.min(members.size(), target.size()))
                 .filter(node -> !stays(node, target))
@@ -76,7 +79,10 @@ public final class MemberChangeRule {
         return lackOfLearners(target).or(() -> lackOfQuorum(target, healthy::contains));
     }
 
-    /** Without learners, a new machine may only take the place of a member that does not count anyway. */
+    /**
+     * Returns a rejection if the change needs learners, and the active effects version has none. Without learners, a
+     * new machine may only replace an unhealthy member.
+     */
     private Optional<String> lackOfLearners(MemberList target) {
         boolean needsLearners = newNodes(target).anyMatch(node -> node >= members.size() || healthy.contains(node));
         return needsLearners && effectsVersion < LEARNER_EFFECTS_VERSION
@@ -97,7 +103,7 @@ public final class MemberChangeRule {
         return IntStream.range(0, target.size()).filter(node -> !stays(node, target));
     }
 
-    /** Why the members' releases allow no change, if they do not. */
+    /** Returns a rejection if a member may run a release that is too old for a change; otherwise empty. */
     static Optional<String> olderRelease(ClusterView view) {
         int active = view.self().activeEffectsVersion();
         int needed = Math.max(active, MIN_EFFECTS_VERSION);
@@ -112,17 +118,20 @@ public final class MemberChangeRule {
                         + older + " effectsVersion=" + active + " needed=" + needed);
     }
 
-    /** The target that cancels the change. An even number of members drops its last, which needs no machine that may be gone. */
+    /**
+     * The target that cancels the change: the present members, without the last if their number is even. Removing a
+     * member works even if the new machines are gone.
+     */
     public MemberList cancellation() {
         return members.size() % 2 == 0 ? members.first(members.size() - 1) : members;
     }
 
     /**
-     * For a leader that has a request, or whose members are changing.
+     * Decides the next action of a leader that has an operator's request, or whose members are changing.
      *
      * @param requested the next version with the target that an operator has asked for; null if there is none
-     * @param reports by address, with the leader's own
-     * @param replication likewise
+     * @param reports the nodes' reports by address, including the leader's own
+     * @param replication the nodes' replication status by address, including the leader's own
      */
     public Step next(
             Membership requested,
@@ -162,8 +171,9 @@ public final class MemberChangeRule {
     }
 
     /**
-     * All learners catch up before the first votes, so that a growth does not stop at an even number. A successor cannot get its vote
-     * in the step in which the member loses its own: each would make a quorum with another half of the rest.
+     * Proposes the next version once all learners have caught up, so that a growth does not stall at an even number of
+     * members. A replacement takes two versions: if the successor gained its vote as the old member lost its own, each
+     * could form a quorum with a different half of the other members.
      */
     private Step stepOnceCaughtUp(MembershipReports known, ReplicationEvidence evidence, List<Integer> staying) {
         List<Integer> learners = current.learners();
@@ -195,7 +205,10 @@ public final class MemberChangeRule {
         return members.has(node, next.address(node));
     }
 
-    /** The present members must carry the next step by themselves, and in a shrink also the last. */
+    /**
+     * Returns a reason to wait if the healthy members that stay are no quorum of the next list or, in a shrink, of the
+     * final list.
+     */
     private Optional<String> lackOfQuorum(MemberList target, IntPredicate isHealthy) {
         for (MemberList next :
                 target.size() < members.size() ? List.of(target, stepTowards(target)) : List.of(stepTowards(target))) {
@@ -213,8 +226,9 @@ public final class MemberChangeRule {
     }
 
     /**
-     * In a change without learners, an added node has its copy first: an empty one cannot vote, so one more failure would leave no
-     * leader for it to copy from. A replacement then has none, since it must get all that its predecessor has acknowledged.
+     * Returns why a new node cannot join yet; empty if it can. In a change without learners, an added node must copy
+     * the data first: an empty node cannot vote, so one more failure would leave no leader to copy from. A replacement
+     * must instead be empty, because it needs every entry that its predecessor acknowledges.
      */
     private Optional<String> unreadiness(Optional<MembershipReport> report, long copyLength) {
         if (report.isEmpty()) {
@@ -235,7 +249,10 @@ public final class MemberChangeRule {
         return report.filter(node -> node.raftState() != RaftState.INTACT).map(node -> "new node is copying the data");
     }
 
-    /** In a growth that an earlier release has begun, members catch up after they were added, and so one at a time. */
+    /**
+     * Returns a reason to wait in a growth without learners, which an earlier release has begun. Such members catch up
+     * only after they are added, so the last one must be healthy and the next must have a recent copy.
+     */
     private Optional<String> lag(MembershipReports known) {
         if (!current.isGrowing() || current.stage() != Membership.Stage.NONE) {
             return Optional.empty();
@@ -249,8 +266,10 @@ public final class MemberChangeRule {
     }
 
     /**
-     * Empty machines that are all of their {@code cluster.members} start a new cluster. So no step may leave a quorum outside a list
-     * that all of its machines may still have. Until that step each quorum has one of those machines, so the reports show the list.
+     * Returns a reason to wait if an outdated {@code cluster.members} could start a second cluster. Machines start a
+     * new cluster if all those in one list are empty and configured with that list. No step may therefore leave a
+     * quorum outside such a list. Before that step, every quorum includes one of those machines, so the reports reveal
+     * the list.
      */
     private Optional<String> staleSetting(MembershipReports known) {
         MemberList target = current.target();

@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
 public final class MemberListGuard {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberListGuard.class);
 
-    /** Nodes that start together wait for each other briefly, which needs no operator. */
+    /**
+     * How long a node waits before it logs why. Nodes that start together wait for each other briefly, which needs no
+     * operator.
+     */
     private static final long QUIET_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final NodeSettings settings;
@@ -45,7 +48,7 @@ public final class MemberListGuard {
     private final long startNs;
     private final ChangedConditionLogger waiting = new ChangedConditionLogger();
 
-    /** Null unless the node waits, and can trust its files. */
+    /** The node's Raft log and vote; null unless the node is waiting for its member list and can trust its files. */
     private volatile RaftFiles files;
 
     private record RaftFiles(RaftLogExtent log, long vote) {}
@@ -60,7 +63,7 @@ public final class MemberListGuard {
         configured = settings.memberList();
     }
 
-    /** Null unless the node waits here. Any thread. */
+    /** The extent of the node's Raft log; null unless the node is waiting for its member list. Any thread. */
     RaftLogExtent log() {
         RaftFiles read = files;
         return read == null ? null : read.log();
@@ -138,7 +141,10 @@ public final class MemberListGuard {
         return later.isPresent();
     }
 
-    /** An empty node votes only after a resync from a leader with its list, and takes the others' record along. */
+    /**
+     * Gives an empty node its record, from the other nodes if they have the same list. Always returns true, because
+     * such a node votes only after a resync from a leader with that list.
+     */
     private boolean inherit(List<NodeStatusReport> others) throws IOException {
         Optional<RecordedMembers> latest =
                 PeerStatusPoller.leader(others).isPresent() ? ask().latest() : Optional.empty();
@@ -149,8 +155,9 @@ public final class MemberListGuard {
     }
 
     /**
-     * A directory of an earlier release does not tell its list, but the other nodes may. If none does, the node starts without a
-     * record, or a cluster could not be upgraded. Returns false if it must wait.
+     * Asks the other nodes for the member list of a directory in which an earlier release has recorded none. If nobody
+     * knows it, the node starts without a record, since a cluster could otherwise not be upgraded. Returns false if the
+     * node must wait.
      */
     private boolean learnFirstRecord(List<NodeStatusReport> others) throws IOException {
         MemberListRule rule = ask();

@@ -77,14 +77,14 @@ final class MemberListRule {
                 .max(Comparator.comparing(RecordedMembers::generation));
     }
 
-    /** Another node's record as this node's. */
+    /** Returns another node's record with the standing that this node has in its list. */
     RecordedMembers learn(RecordedMembers other) {
         boolean isMember = other.current().has(self.node(), configured.address(self.node()))
                 || recorded != null && other.current().equals(recorded.pledge());
         return other.with(isMember ? Standing.PENDING : Standing.OUTSIDE);
     }
 
-    /** For a node that has a record. */
+    /** Decides the node's next step. The node must have a recorded member list. */
     Step next() {
         RecordedMembers latest = latest().orElseThrow();
         if (latest.generation() > recorded.generation()) {
@@ -95,7 +95,10 @@ final class MemberListRule {
         return recorded.current().equals(configured) ? admit() : change();
     }
 
-    /** A node that runs with the pledged list may have seen the pledge, and one that does not respond may have adopted the list. */
+    /**
+     * Withdraws the node's pledge once no other member can adopt the pledged list, and otherwise waits. A member that
+     * runs with that list may have seen the pledge, and a silent one may already have adopted it.
+     */
     private Step withdraw() {
         MemberList pledge = recorded.pledge();
         String missing = numbers(
@@ -178,7 +181,10 @@ final class MemberListRule {
                 .orElseGet(() -> !recorded.hasHad(node, configured.address(node)));
     }
 
-    /** The members of the recorded list whose logs count. Copies do only if no member is left out, as in a resync. */
+    /**
+     * The members of the recorded list whose Raft logs can be trusted. A copied directory may be outdated, so it counts
+     * only if every member has reported a log.
+     */
     private List<MemberListReport> witnesses(List<MemberListReport> changing) {
         List<MemberListReport> withLog = changing.stream()
                 .filter(other -> isCurrentMember(other) && other.log() != null)
@@ -201,8 +207,9 @@ final class MemberListRule {
     }
 
     /**
-     * Lower numbers go first. Of the lagging nodes that are admitted, the one with the highest number has therefore counted all
-     * others, without any agreement between them.
+     * Whether another node may get a vote although its log is behind the floor. Nodes with lower numbers are assumed to
+     * be admitted first. The admitted lagging node with the highest number has therefore counted all the others,
+     * without any agreement between them.
      */
     private boolean mayVoteWhileLagging(int node) {
         boolean goesFirst = node < self.node();

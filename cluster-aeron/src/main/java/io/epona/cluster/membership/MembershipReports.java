@@ -12,12 +12,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The reports of the nodes that are in one version.
+ * A view of the nodes' reports that ignores nodes with another membership version.
  *
- * @param all by address, of any version
+ * @param all the reports of all nodes by address, whatever their version
  */
 record MembershipReports(Membership membership, Map<MemberEndpoints, MembershipReport> all) {
-    /** Empty unless that member responds under its number, and is in the version. */
+    /** The report of a list's member; empty unless it has responded with that node number and this membership. */
     Optional<MembershipReport> of(MemberList list, int node) {
         return Optional.ofNullable(all.get(list.address(node)))
                 .filter(report -> report.node() == node && report.membership().equals(membership));
@@ -35,7 +35,10 @@ record MembershipReports(Membership membership, Map<MemberEndpoints, MembershipR
         return leaders().findAny().isPresent();
     }
 
-    /** A deposed leader may not know of its successor yet. */
+    /**
+     * The members that report themselves as the leader. There can be several, because a deposed leader may not know of
+     * its successor yet.
+     */
     Stream<MembershipReport> leaders() {
         return members().filter(report -> report.role() == Role.LEADER);
     }

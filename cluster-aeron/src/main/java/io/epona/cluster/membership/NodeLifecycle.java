@@ -57,7 +57,7 @@ public final class NodeLifecycle {
         this.host = host;
     }
 
-    /** Any thread. */
+    /** The current state. Any thread. */
     public NodeState state() {
         return state;
     }
@@ -76,12 +76,12 @@ public final class NodeLifecycle {
         listener.accept(next);
     }
 
-    /** Any thread. */
+    /** The host's monotonic time. Any thread. */
     long nowNs() {
         return host.nanoTime();
     }
 
-    /** Any thread. */
+    /** Requests a duty cycle. Any thread. */
     void wake() {
         host.wake();
     }

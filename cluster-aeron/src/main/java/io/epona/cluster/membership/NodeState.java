@@ -6,34 +6,37 @@ import java.util.List;
 public enum NodeState {
     /** The node pauses before it asks the others again. */
     WAITING,
-    /** It asks the others for their reports and their membership. */
+    /** The node asks the others for their reports and their membership. */
     POLLING,
-    /** It compares its files and its member list with the reports. */
+    /** The node compares its files and its member list with the reports. */
     CHECKING,
-    /** It copies the journal from which a new cluster will start. */
+    /** The node copies the journal from which a new cluster will start. */
     SEEDING,
-    /** It lets its former acknowledgements expire, and then asks for the leader's commit position. */
+    /**
+     * The node waits until no leader can still count its earlier acknowledgements, and then asks for the leader's
+     * commit position.
+     */
     FENCING,
-    /** It waits until a quorum has confirmed the leader. */
+    /** The node waits until a quorum has confirmed the leader. */
     CONFIRMING,
-    /** It deletes its files to make room for a copy. */
+    /** The node deletes its files to make room for a copy. */
     DISCARDING,
     COPYING,
     VERIFYING,
-    /** It replaces its files with the verified copy. */
+    /** The node replaces its files with the verified copy. */
     INSTALLING,
-    /** Its files are fit, and the broker opens the journal. */
+    /** The node's files are sound, and the broker opens the journal. */
     ADMITTED,
     /** The journal is open, and Aeron is not running. */
     IDLE,
-    /** It checks its Raft log, and launches Aeron. */
+    /** The node checks its Raft log, and launches Aeron. */
     STARTING,
     /** Aeron replicates and votes, and the node applies what is committed. */
     RUNNING,
     STOPPING,
-    /** It has stepped down, and stays out until the others have a leader. */
+    /** The node has stepped down, and stays out until the others have a leader. */
     STEPPING_DOWN,
-    /** It was closed, has failed, or must resync, which a new lifecycle does. */
+    /** The node was closed, has failed, or must resync. A resync takes place in a new lifecycle. */
     ENDED;
 
     boolean permits(NodeState next) {

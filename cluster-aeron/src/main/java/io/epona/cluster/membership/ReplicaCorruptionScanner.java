@@ -63,7 +63,7 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
         thread.start();
     }
 
-    /** Any thread. */
+    /** Requests a scrub at full speed. Any thread. */
     public void request() {
         isRequested = true;
         LockSupport.unpark(thread);
@@ -103,7 +103,10 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
         return 0;
     }
 
-    /** The files change while they are read, so only damage that a second pass finds too is certain. */
+    /**
+     * Scrubs the node's files, and returns whether the pass was complete. The files change while they are read, so
+     * damage counts only if a second pass finds it too.
+     */
     private boolean scrub() {
         try {
             try {

@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Decides whether the nodes of a change's target replicate with each other. Their reports cannot show that, since those travel over
- * TCP, and the Raft log over UDP.
+ * Decides whether the nodes of a change's target replicate with each other. Their reports cannot show that, since those
+ * travel over TCP, and the Raft log over UDP.
  *
- * @param figures by address, with the leader's own
+ * @param figures the nodes' replication status by address, including the leader's own
  */
 record ReplicationEvidence(MembershipReports known, Map<MemberEndpoints, ReplicationStatus> figures) {
     /** Names a learner that does not follow the leader's live log, or that lags. */
@@ -44,7 +44,10 @@ record ReplicationEvidence(MembershipReports known, Map<MemberEndpoints, Replica
                 .findFirst();
     }
 
-    /** A learner's links need proof. A link between members counts as working unless a probe has failed. */
+    /**
+     * Whether full-size datagrams pass from one node to another. A link with a learner needs a recent echo, while a
+     * link between members also counts if it has not been probed.
+     */
     private boolean reaches(int from, int to) {
         Long ageMs = figuresOf(address(from)).echoAgesMs().get(id(to));
         return isRecent(ageMs) || ageMs == null && id(from) == from && id(to) == to;

@@ -58,7 +58,7 @@ final class Resync implements AutoCloseable {
     private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
     private final ResyncSources sources = new ResyncSources();
 
-    /** Until then a leader may still commit by an acknowledgement that this node has sent before it stopped. */
+    /** The time until which a leader may still commit with an acknowledgement that this node sent before it stopped. */
     private final long fencedNs;
 
     private boolean isInspected;
@@ -90,7 +90,7 @@ final class Resync implements AutoCloseable {
         fencedNs = lifecycle.nowNs() + TimeUnit.MILLISECONDS.toNanos(settings.heartbeatTimeoutMs());
     }
 
-    /** Null unless the node has a Raft log without damage. Any thread. */
+    /** The extent of the node's own Raft log; null unless that is known to be undamaged. Any thread. */
     RaftLogExtent ownLog() {
         return ownLog;
     }
@@ -144,7 +144,10 @@ final class Resync implements AutoCloseable {
         fence();
     }
 
-    /** Copies the whole journal of an origin that runs an earlier release. The handler is given whether that has succeeded. */
+    /**
+     * Copies the whole journal from which a new cluster starts, if the node that has it runs an earlier release. The
+     * handler learns whether the copy has succeeded.
+     */
     void copyOrigin(NodeStatusReport origin, Handler<Boolean> handler) {
         onEnd = handler;
         copy(origin, copied -> install(directory::acceptJournal));
@@ -172,7 +175,10 @@ final class Resync implements AutoCloseable {
         }
     }
 
-    /** An earlier release reports no term as a follower, and gives no files as the leader. */
+    /**
+     * Whether a node is up to date with the leader, and so can be the source. A node of an earlier release qualifies
+     * only as a follower, where it reports no term, because it serves no files as the leader.
+     */
     private static boolean keepsUp(NodeStatusReport other, NodeStatusReport leader) {
         if (other != leader && leader.replication().isLagging(other.node())) {
             return false;
@@ -191,7 +197,10 @@ final class Resync implements AutoCloseable {
         return source.details().diskUsage() + budget.afterResync();
     }
 
-    /** The old files stay until the new ones are verified, unless only their removal makes room. */
+    /**
+     * Deletes the node's files and then copies, for a disk that cannot hold both sets. It gives up instead if the
+     * leader is unconfirmed, the files have diverged, or the copy would still not fit.
+     */
     private void makeRoom(NodeStatusReport source, boolean isLeaderConfirmed) throws IOException {
         long needed = neededFor(source);
         if (!isLeaderConfirmed) {
@@ -242,7 +251,10 @@ final class Resync implements AutoCloseable {
         }
     }
 
-    /** Without a leader, and with the logs of all members at hand, the most recent one has all that is left. */
+    /**
+     * Resolves a copied directory while the cluster has no leader. Once all members have reported their logs, the most
+     * recent one has all surviving data, so the node keeps its own log if it is that one, and otherwise copies.
+     */
     private void settleRestored(List<NodeStatusReport> others) throws IOException {
         if (others.size() < settings.members().size() - 1 || others.stream().anyMatch(other -> other.log() == null)) {
             end(false);
@@ -293,7 +305,7 @@ final class Resync implements AutoCloseable {
                 .start(() -> verify(onVerified), this::onInterrupted);
     }
 
-    /** Called by the job that copies. */
+    /** Counts copied bytes, and throws to abort a copy that is no longer wanted. Called on the copying job's thread. */
     private void onCopied(int length, boolean isSent) throws IOException {
         if (isClosed.getAsBoolean()) {
             throw new InterruptedIOException("node is stopping");
@@ -338,7 +350,10 @@ final class Resync implements AutoCloseable {
         abort(new IOException(problem), true, 0);
     }
 
-    /** The draft is deleted: after a failed fsync it may read correctly, although the disk lacks some of it. */
+    /**
+     * Abandons a copy that could not be verified or installed. Its draft is deleted, because after a failed fsync it
+     * may read correctly although the disk lacks some of it.
+     */
     private void onUnusable(IOException cause) {
         long delayS = Math.min(MAX_RETRY_DELAY_S, 5L * (sources.onRejected(copy.source()) - 1));
         abort(cause, false, cause instanceof ResyncCopy.DamagedCopyException ? TimeUnit.SECONDS.toNanos(delayS) : 0);

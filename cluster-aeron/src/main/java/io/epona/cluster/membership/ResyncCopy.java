@@ -38,7 +38,9 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
     private final MemberEndpoints member;
     private PeerConnection connection;
 
-    /** Empty until the source has listed them, and if it runs an earlier release. */
+    /**
+     * The files that the source has pinned; empty until it has listed them, and always if it runs an earlier release.
+     */
     private Optional<PeerConnection.PinnedFiles> pinned = Optional.empty();
 
     private long logEnd;
@@ -68,7 +70,7 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
         return logEnd;
     }
 
-    /** The bytes that are left after so many, if that is known. */
+    /** The bytes that remain to be copied; empty if the source has not listed its files. */
     OptionalLong remainingAfter(long copied) {
         return pinned.stream().mapToLong(files -> files.length() - copied).findFirst();
     }
@@ -86,7 +88,10 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
         return true;
     }
 
-    /** An earlier release lists no files, and gives all of them in one response. */
+    /**
+     * Releases the source's files. A source of an earlier release has listed none, so all its files are fetched here,
+     * in one response.
+     */
     @Override
     public void finish(PeerConnection.CopyProgress progress) throws IOException {
         if (pinned.isPresent()) {
@@ -116,7 +121,7 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
     }
 
     /**
-     * Replaces both directories.
+     * Replaces the node's journal and cluster directories with the verified copy.
      *
      * @param leastVote the node will not vote in this term and earlier ones
      * @param hasOwnVote whether the node's vote file can be trusted
@@ -130,8 +135,8 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
     }
 
     /**
-     * Whatever the reason for the resync, the old files stay if the copy lacks a batch that they hold as committed. No comparison of
-     * terms shows that if a quorum has forgotten a term, and used its number again.
+     * Declares the node diverged, which keeps its old files, if the copy lacks an entry that they hold as committed.
+     * Comparing terms would miss that if a quorum has forgotten a term and reused its number.
      */
     private void keepDivergedFiles() throws IOException {
         if (ResyncJournalFile.journalId(directory.journal()) == ResyncJournalFile.NO_JOURNAL) {
@@ -152,7 +157,10 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
         }
     }
 
-    /** Completes a replacement that has failed halfway. A draft that fills the disk is not kept. */
+    /**
+     * Cleans up after a failed attempt, and finishes a replacement of the directories that has stopped halfway. The
+     * draft is deleted if it fills the disk, even if the caller wants to keep it.
+     */
     void abort(IOException cause, boolean keepsDraft) throws IOException {
         close();
         directory.open();

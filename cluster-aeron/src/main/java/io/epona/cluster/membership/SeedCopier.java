@@ -22,8 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an empty node's {@link SeedDirectory} up to date with the origin: the segments while its journal is open, and
- * the rest once it is closed. These are steps of the {@link NodeLifecycle}; {@link #status} is for any thread.
+ * Keeps an empty node's {@link SeedDirectory} up to date with the origin, the broker from whose journal the cluster
+ * will start. It copies the segments while its journal is open, and the rest once it is closed. These are steps of the
+ * {@link NodeLifecycle}; {@link #status} is for any thread.
  */
 final class SeedCopier {
     private static final Logger LOGGER = LoggerFactory.getLogger(SeedCopier.class);
@@ -94,7 +95,10 @@ final class SeedCopier {
         lifecycle.after(FAILURE_PAUSE_NS, onDone);
     }
 
-    /** The origin pins nothing, so each request has a connection of its own. */
+    /**
+     * Fetches files from the broker whose journal is copied. That broker pins no files, so each request uses a new
+     * connection.
+     */
     private final class Origin implements FileCopier.Source<SeedFile> {
         private final MemberEndpoints address;
         private final boolean isFinal;

@@ -15,8 +15,9 @@ import java.util.function.Consumer;
 import org.agrona.CloseHelper;
 
 /**
- * Proves that full-size datagrams pass from each machine of a new cluster to all UDP ports of the others. The copies travel over
- * TCP, so without this proof the origin could become a member of a cluster that cannot elect a leader. For one thread.
+ * Proves that full-size datagrams pass from each machine of a new cluster to all UDP ports of the others. The copies
+ * travel over TCP, so without this proof a working single broker could become a member of a cluster that cannot elect a
+ * leader. For one thread.
  */
 public final class SeedNetworkCheck {
     private final NodeSettings settings;

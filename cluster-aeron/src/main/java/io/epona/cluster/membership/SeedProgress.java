@@ -37,7 +37,7 @@ public final class SeedProgress {
     private final long run;
     private boolean isNetworkChecked;
 
-    /** @param run see {@link SeedStatus#run} */
+    /** @param run the incarnation of the source broker, which the other nodes report with their copies */
     public SeedProgress(
             NodeSettings settings, Path journal, PeerStatusPoller peers, SeedNetworkCheck network, long run) {
         this.settings = settings;

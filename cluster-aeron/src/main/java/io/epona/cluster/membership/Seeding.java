@@ -21,10 +21,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives all nodes of a new cluster the same journal, by a two-phase commit:
+ * Bootstraps a new cluster from the journal of one node, the <em>origin</em>, by a two-phase commit:
  *
  * <ol>
- *   <li>The origin closes its journal, and each other node completes a durable copy for that run of the origin.
+ *   <li>The origin closes its journal, and each other node completes a durable copy for that incarnation of the origin.
  *   <li>The origin becomes a member. Until then it may serve on as a single broker, which makes all copies out of date.
  *   <li>The others see a member, and install their copies.
  * </ol>
@@ -45,12 +45,18 @@ final class Seeding {
 
     /** How far a node without a journal has come. */
     enum Outcome {
-        /** No node has messages, or an earlier release has them, which gives its journal only as a whole. */
+        /**
+         * This bootstrap does not apply: either no node has a journal, or the origin runs an earlier release, whose
+         * journal can only be copied in one piece.
+         */
         UNUSED,
         COPYING,
-        /** An empty cluster would hide that the origin was started in the wrong directory. */
+        /**
+         * This node has a copy, but no node has the original journal. The node waits, because an empty cluster would
+         * hide that the origin was started in the wrong directory.
+         */
         ORIGIN_MISSING,
-        /** The cluster exists, so the node must resync once that has a leader. */
+        /** The cluster exists, but this node has no complete copy. It must resync once the cluster has a leader. */
         COPY_LOST,
         INSTALLED
     }
@@ -82,7 +88,10 @@ final class Seeding {
                 .findFirst();
     }
 
-    /** One round of a node without a journal. */
+    /**
+     * Takes one round of the bootstrap on a node without a journal: asks the origin for its stage, and copies or
+     * installs accordingly.
+     */
     void follow(List<NodeStatusReport> others, Handler<Outcome> onEnd) throws IOException {
         Optional<NodeStatusReport> origin = origin(others);
         if (origin.isEmpty()) {
@@ -135,7 +144,7 @@ final class Seeding {
         }
     }
 
-    /** The copy is installed, or the cluster has started without it. */
+    /** Deletes the bootstrap directory, after the copy was installed or the cluster has started without it. */
     void end() throws IOException {
         seed.delete();
     }

@@ -31,9 +31,9 @@ public record MemberListReport(
 
     /** How far a node's Raft log and vote can be trusted. */
     public enum RaftState {
-        /** It has never been a member. It votes only after a resync from a leader. */
+        /** The node has never been a member. It votes only after a resync from a leader. */
         EMPTY,
-        /** Damaged or diverged. It votes only after a resync from a leader. */
+        /** The node's files are damaged or have diverged. It votes only after a resync from a leader. */
         LOST,
         /** A copy of a directory, which may be out of date, and whose original may still run. */
         COPY,

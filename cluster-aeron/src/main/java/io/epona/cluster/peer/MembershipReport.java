@@ -11,7 +11,7 @@ import java.io.IOException;
 /**
  * A node's report on a change of the members while the cluster serves.
  *
- * @param effectsVersion the highest that it supports
+ * @param effectsVersion the highest effects version that the node supports
  * @param configured the {@code cluster.members} of its next start
  */
 public record MembershipReport(

@@ -38,7 +38,10 @@ public final class RunningMembers {
         return isAnyDown && running.size() >= members.quorum() ? running : List.of();
     }
 
-    /** Damage must not prevent a recovery, so the list may be empty. */
+    /**
+     * Reads the member list from a node's files. It is empty if they are missing or damaged, which must not prevent a
+     * recovery.
+     */
     public static MemberList members(Path cluster) throws IOException {
         Path committed = MembershipStore.file(cluster);
         Optional<MemberList> members = Files.exists(committed)

@@ -6,9 +6,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A node's part in starting a cluster from the journal of one of them, the origin.
+ * A node's progress in bootstrapping a cluster from the journal of one node, the <em>origin</em>.
  *
- * @param run a random id of the origin's process: its own, or of the one from which this node has last copied
+ * @param run the random id of the origin's incarnation. A copying node reports the one from which it has last copied
  * @param position of the first record in the newest segment that this node has copied
  * @param problem why its last attempt to copy has failed, or an empty string
  */
@@ -16,16 +16,16 @@ public record SeedStatus(Stage stage, long run, long position, String problem) {
     /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
     private static final int MARK = 0x53454544;
 
-    /** Sent as its ordinal. */
+    /** The node's stage in the bootstrap. The ordinals are sent to other nodes. */
     public enum Stage {
         /** An origin whose journal may still grow. */
         OPEN,
-        /** An origin whose journal does not change in this run until it is a member. */
+        /** An origin whose journal this incarnation will not change before it is a member. */
         CLOSED,
         COPYING,
         /** The node has a durable copy of a closed journal. */
         COPIED,
-        /** Belongs to the cluster, so that no single broker starts in its directory. */
+        /** The node belongs to the cluster, so its directory can no longer be started as a single broker. */
         MEMBER
     }
 
@@ -37,7 +37,7 @@ public record SeedStatus(Stage stage, long run, long position, String problem) {
         out.writeUTF(problem);
     }
 
-    /** Empty from an earlier release. */
+    /** Decodes a status. Returns empty if the peer runs an earlier release, which has none. */
     static Optional<SeedStatus> read(DataInput in) throws IOException {
         if (in.readInt() != MARK) {
             return Optional.empty();

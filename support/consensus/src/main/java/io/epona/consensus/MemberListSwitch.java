@@ -31,7 +31,10 @@ final class MemberListSwitch {
         }
     }
 
-    /** Aeron finds them by their ids, but they are not among the active members, from which it computes every quorum. */
+    /**
+     * The nodes that replicate without voting. Aeron finds them by their ids, but they are not among the active
+     * members, from which it computes every quorum.
+     */
     ClusterMember[] learners() {
         return learners;
     }
@@ -66,7 +69,10 @@ final class MemberListSwitch {
                 .toList();
     }
 
-    /** A known node keeps its streams, also when it changes from a learner to a member. */
+    /**
+     * Parses a member list, and reuses the objects of known nodes. A node therefore keeps its streams, also when it
+     * changes from a learner to a member.
+     */
     private static List<ClusterMember> parse(String description, List<ClusterMember> known) {
         return Stream.of(ClusterMember.parse(description))
                 .map(parsed -> known.stream()
@@ -77,7 +83,10 @@ final class MemberListSwitch {
                 .toList();
     }
 
-    /** A deposed leader could otherwise commit by old acknowledgements that were no quorum of the longer list. */
+    /**
+     * Discards the acknowledgements beyond the commit position, and makes this node send its own again. A deposed
+     * leader could otherwise commit with old acknowledgements that were no quorum of the previous, longer list.
+     */
     private void renewAcknowledgements() {
         long committed = context.commitPositionCounter().get();
         for (ClusterMember member : agent.activeMembers) {
@@ -104,7 +113,10 @@ final class MemberListSwitch {
         agent.checkFollowerForConsensusPublication(member.id() + idOffset);
     }
 
-    /** A leader that has left is followed no longer, and votes of the former list do not count towards a quorum of this one. */
+    /**
+     * Restarts the election if the leader has left the list, or if this node is collecting votes. Votes under the
+     * former list must not count towards a quorum of the new one.
+     */
     private void restartElectionIfVoid(List<ClusterMember> members) {
         if (agent.election instanceof CorrectedElection election) {
             boolean hasLeaderLeft = election.leaderMember != null && !members.contains(election.leaderMember);
