@@ -23,12 +23,12 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * Moves messages to a queue on another shard. One step of the bulk operation locks them as a handover's batch, and leaves the cursor where
- * it was. The client, or else the supervisor, carries the batch to its target. The repetition of that step then gets the outcome.
- * Event loop only.
+ * Moves messages to a queue on another shard. One step of the bulk operation locks them as a handover's transfer, and
+ * leaves the cursor where it was. The client, or else the supervisor, carries the transfer to its target. The
+ * repetition of that step then gets the outcome. Event loop only.
  */
 public final class CrossShardMover {
-    /** A command that has died never fetches its outcome. */
+    /** Limits the outcomes that are kept, because a command that has died never fetches its own. */
     private static final int MAX_OUTCOMES = 64;
 
     /** Each running command needs only its latest cursor. */
@@ -40,10 +40,10 @@ public final class CrossShardMover {
     private final Map<Step, Outcome> outcomes = new LinkedHashMap<>();
     private final Set<Position> positions = new LinkedHashSet<>();
 
-    /** The handover's side of the move. */
+    /** The part of the handover that sends the messages to the other shard. */
     public interface BatchSource {
         /**
-         * Locks messages as the open batch. There must be none.
+         * Locks messages as the shard's open transfer. No other transfer may be open.
          *
          * @param onSettled gets the reason of the target's refusal, or null if it has stored them
          */
@@ -66,8 +66,9 @@ public final class CrossShardMover {
     }
 
     /**
-     * The shard on which a message that is moved to a queue belongs. One without a group stays on this shard if it can. Until the queue's own
-     * move is assigned, that may be cancelled, so its sources take the message.
+     * The shard to which a message must go when it is moved to a queue. An ungrouped message stays on this shard if the
+     * queue has slots here. If the queue itself is moving, its old shards are used until that move is assigned, because
+     * it could still be cancelled.
      */
     public static int shardFor(ShardMembership shards, String queue, long group) {
         ShardRule rule = shards.map().ruleFor(queue, true);
@@ -89,7 +90,10 @@ public final class CrossShardMover {
         return request.targetShard() != BulkRequest.SAME_SHARD && shards.map() != null;
     }
 
-    /** Selects a request's messages by their groups. If no batch can be carried, a shard that has a part of the target keeps them all. */
+    /**
+     * Selects the message groups that belong on the request's target shard. If messages cannot be carried between
+     * shards, and this shard has a part of the target queue, all groups stay here.
+     */
     LongPredicate groupsOf(BulkRequest request, ConnectionAuthorizer user) {
         if (!namesShard(request)) {
             return group -> true;
@@ -139,7 +143,10 @@ public final class CrossShardMover {
                 : "without a working supervisor or the permission to administer the broker";
     }
 
-    /** Returns the result of a step whose batch is settled, or that must be repeated. Returns null if the step may open a batch. */
+    /**
+     * Returns the result of a step whose transfer is settled, or that must be repeated. Returns null if the step may
+     * open a transfer.
+     */
     BulkResult resultOf(MessageQueue queue, BulkRequest request, ConnectionAuthorizer user)
             throws RequestRejectedException {
         Outcome outcome = outcomes.remove(new Step(queue.number(), request));
@@ -160,9 +167,9 @@ public final class CrossShardMover {
     }
 
     /**
-     * Opens the batch of a step, and returns the response that makes the client repeat the step.
+     * Opens the transfer of a step, and returns the response that makes the client repeat the step.
      *
-     * @param result that of the step once the target has stored the batch
+     * @param result the step's result, which applies once the target has stored the transfer
      */
     BulkResult begin(
             MessageQueue queue,

@@ -34,7 +34,10 @@ import org.agrona.concurrent.EpochClock;
 
 /** Changes the shard map at an administrator's request. Event loop only. */
 public final class ShardMapHandler {
-    /** For messages that reach the sources after they were counted. They put the numbers, and so the arrival times, 10 ms ahead of the clock. */
+    /**
+     * Extra message numbers that a move's target reserves, for messages that reach the sources after the backlog was
+     * counted. Reserving them puts arrival times 10 ms ahead of the clock.
+     */
     private static final long SPARE_NUMBERS = 1_000_000;
 
     private final JournalEffectWriter effects;
@@ -68,7 +71,7 @@ public final class ShardMapHandler {
         this.isDurable = isDurable;
     }
 
-    /** Accepts the next version, or the current one again. */
+    /** Sets the shard map. It accepts the next version, or a repetition of the current one. */
     public void set(AdminRequest request, int shard, String text) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
         ShardMap map = request.get(() -> validate(shard, text));
@@ -119,7 +122,11 @@ public final class ShardMapHandler {
                 : !task.isEndedBy(map, map);
     }
 
-    /** @param task null for none */
+    /**
+     * Journals a new map together with the pending drain or cancellation.
+     *
+     * @param task null for none
+     */
     private void adopt(AdminRequest request, int shard, ShardMap map, ShardTask task) {
         ShardMap previous = shards.map();
         if (previous != null && mayEndMoves(previous, map)) {
@@ -148,8 +155,8 @@ public final class ShardMapHandler {
     }
 
     /**
-     * Begins the reconciliation of a {@linkplain ShardMembership#isRestored restored} shard with a map of any later version, or ends it.
-     * Only the client with the latest map can end it.
+     * Begins or ends the reconciliation of a {@linkplain ShardMembership#isRestored restored} shard. The map may skip
+     * versions. Only a client with the latest map can end the reconciliation.
      */
     public void reconcile(AdminRequest request, int shard, String text, boolean isEnd) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
@@ -179,7 +186,10 @@ public final class ShardMapHandler {
         request.doneWhenDurable();
     }
 
-    /** A destination that becomes partitioned counts against its creator's quota on all its shards, which know the rule by now. */
+    /**
+     * Tells the other shards who created each destination that a rule partitions, so that it counts against the
+     * creator's quota on all of them. They must already know the rule.
+     */
     private void shareCreators(ShardAccess mover, ShardRule rule) {
         if (!rule.isPartitioned() || !ShardSets.contains(rule.sources(), shards.shard())) {
             return;
@@ -217,7 +227,10 @@ public final class ShardMapHandler {
                 && (shards.arriving() == null || !rule.isSameMove(shards.arriving()));
     }
 
-    /** The backlog that the sources hand over must sort before all that this shard accepts from now on. The record precedes the map's. */
+    /**
+     * Reserves message numbers for the backlog that the sources will hand over, so that it sorts before every message
+     * that this shard accepts from now on. The reservation is journaled before the map.
+     */
     private void reserveNumbers(ShardMap map) {
         numbers.refine();
         long after = numbers.take();
@@ -234,8 +247,9 @@ public final class ShardMapHandler {
     }
 
     /**
-     * History stays on a shard that leaves a rule, where no reader looks for it. A transaction may commit there until the move ends, so the
-     * gap reaches up to now. Its records precede that of the map, and so are durable with it.
+     * Records a gap in the history of each destination that another shard has left, since no reader finds the history
+     * there. The gap reaches up to now, because transactions may commit there until the move ends. It is journaled
+     * before the map, and so is durable with it.
      */
     private void recordHistoryGaps(ShardMap previous, ShardMap next, int shard) {
         HistoryGaps gaps = history.gaps();
@@ -252,7 +266,10 @@ public final class ShardMapHandler {
         }
     }
 
-    /** A restored shard may skip any number of moves. */
+    /**
+     * Whether a move may have been completed between two maps. That includes any skipped versions, as on a restored
+     * shard.
+     */
     private boolean mayEndMoves(ShardMap previous, ShardMap next) {
         return next.version() > previous.version() + 1
                 || previous.moving() != null && next.moving() == null && !cancels(next);

@@ -142,7 +142,10 @@ public final class ShardAccess {
         return isReconciler;
     }
 
-    /** Rejects a change of a definition that could race with a reconciliation, or that comes from one that another has overtaken. */
+    /**
+     * Rejects a change of a definition on a restored shard unless this client reconciles it. It also rejects a
+     * reconciling client's change once another client has finished the reconciliation.
+     */
     public void checkDefinitionChange() throws RequestRejectedException {
         if (shards.isRestored() != isReconciler) {
             throw new RequestRejectedException(
@@ -151,7 +154,10 @@ public final class ShardAccess {
         }
     }
 
-    /** Leaves a tombstone if the client routes, and so makes the change on all shards. */
+    /**
+     * Records a tombstone for a deleted or changed definition, if the client routes and therefore makes the change on
+     * all shards.
+     */
     public void onDefinitionChanged(DefinitionKey key, DefinitionChange change) {
         if (isRouting && !isReconciler && shards.map() != null) {
             shards.changes().add(key, change);
@@ -212,7 +218,8 @@ public final class ShardAccess {
     /**
      * Like {@link #checkRead}, for a consumer.
      *
-     * @param keepsMessages whether it is of a queue or an existing durable subscription, for which a move's target keeps the new messages
+     * @param keepsMessages whether the consumer reads a queue or an existing durable subscription, whose new messages a
+     *     move's target keeps for it
      */
     void checkConsume(String name, boolean isQueue, boolean keepsMessages) throws RequestRejectedException {
         check(name, isQueue, keepsMessages);
@@ -248,12 +255,18 @@ public final class ShardAccess {
         return shards.map() != null && !isOnEveryShard(queue);
     }
 
-    /** Dead letters and check requests stay on the shard where they arise. */
+    /**
+     * Whether any shard may have messages of a queue. That holds for dead letters and transaction check requests, which
+     * stay where they arise.
+     */
     private boolean isOnEveryShard(String queue) {
         return policies.isForDeadLetters(queue) || queue.startsWith(TransactionStatusCheckProtocol.queueOf(""));
     }
 
-    /** The code is one that released clients know. */
+    /**
+     * The rejection for a destination that is not whole on this shard. It uses an error code that clients from before
+     * shards know.
+     */
     private RequestRejectedException notWhole(String name, int owners) {
         String problem = Integer.bitCount(owners) == 1
                 ? "destination is on another shard; connect there, or use a client that routes: "
@@ -263,8 +276,9 @@ public final class ShardAccess {
     }
 
     /**
-     * Whether another shard decides if the destination exists. A consumer that routes attaches to all, and so needs it here too. Any shard
-     * may have created a dead-letter queue, or the partitioned target of a route, without the home.
+     * Whether a destination that is missing here may exist on another shard, so that a routing consumer, which attaches
+     * to all shards, needs it here too. Normally the rule's home shard decides that. However, any shard may have
+     * created a dead-letter queue, or the partitioned target of a route.
      */
     boolean isHomeElsewhere(String name, boolean isQueue) {
         if (!isRouting || shards.map() == null || TemporaryDestinations.isTemporary(name)) {

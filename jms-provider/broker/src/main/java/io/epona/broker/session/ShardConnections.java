@@ -77,7 +77,10 @@ public final class ShardConnections {
         }
     }
 
-    /** Sends a message to another shard, through the next client that routes, since the last one may be unable to reach that shard. */
+    /**
+     * Sends a branch's resolution to another shard through a routing client. The clients take turns, since the last one
+     * may be unable to reach that shard.
+     */
     public void relay(BranchResolution resolution) {
         Stream.concat(connections.from(lastRelay + 1).stream(), connections.from(0).stream())
                 .filter(connection -> connection.clientSocket() != null

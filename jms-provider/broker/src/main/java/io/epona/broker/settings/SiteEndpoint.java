@@ -20,7 +20,7 @@ public record SiteEndpoint(
         List<EponaUri.Host> addresses, ClientTls tls, LoginMechanism mechanism, String user, PasswordSource password) {
     public static final int DEFAULT_PORT = 7666;
 
-    /** Asked at each login, so that a password can be changed without a restart. */
+    /** Supplies the password. It is read at each login, so that it can change without a restart. */
     @FunctionalInterface
     public interface PasswordSource {
         /** May block. */

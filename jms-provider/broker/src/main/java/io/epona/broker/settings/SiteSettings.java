@@ -3,8 +3,8 @@ package io.epona.broker.settings;
 /**
  * The settings of a broker or cluster that has a second site.
  *
- * @param startsAsStandby whether an empty data directory is seeded from the other site, and never starts a deployment; afterwards the
- *     journal records the role
+ * @param startsAsStandby whether an empty data directory is bootstrapped from the other site, and never starts a
+ *     deployment; afterwards the journal records the role
  * @param maxLagBytes how much of the log a primary keeps for a standby that is behind
  * @param historyMs for how long a standby keeps the log that the primary has dropped, to restore a point in time
  */

@@ -7,8 +7,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The site that responds at {@code site.partner}, of whichever deployment. Any site with a mistyped address may send requests here, so a request alone
- * starts, delays and fences no other deployment. Confined to the journal's owner.
+ * Tracks the site that responds at {@code site.partner}, whichever deployment it belongs to. Any site with a mistyped
+ * address may send requests here, so requests alone never make this site begin a deployment, wait for another or be
+ * fenced by it. Confined to the journal's owner.
  */
 final class DialedSite {
     private static final long TIMEOUT_NS = TimeUnit.MILLISECONDS.toNanos(PartnerSite.TIMEOUT_MS);
@@ -35,7 +36,7 @@ final class DialedSite {
         respondedNs = nanoTime.getAsLong();
     }
 
-    /** As last reported; 0 if it is unknown. */
+    /** The size of the dialed site's log as last reported; 0 if it is unknown. */
     long logLength() {
         return last.logLength();
     }
@@ -48,8 +49,9 @@ final class DialedSite {
     }
 
     /**
-     * Returns why a primary must ignore a requester, and ship nothing to it. A seed goes only to the site that has responded. A seeded standby
-     * has passed that check, so it still follows while only it can connect, unless another standby has responded.
+     * Returns why a primary must ignore a requesting site, and ship nothing to it. A bootstrap goes only to the site
+     * that responds at {@code site.partner}. An established standby has passed that check before, so it may follow even
+     * if the primary cannot connect to it, unless another standby responds there.
      *
      * @param lastFailure of the primary's own attempts to connect
      */
@@ -73,7 +75,7 @@ final class DialedSite {
                         && site.deploymentId() == store.state().deploymentId();
     }
 
-    /** {@link SiteState#NONE} unless it has responded recently. */
+    /** The dialed site's state; {@link SiteState#NONE} unless it has responded recently. */
     SiteState state() {
         return isRecent(respondedNs) ? last.state() : SiteState.NONE;
     }
@@ -82,17 +84,20 @@ final class DialedSite {
         return nanoTime.getAsLong() - ns < TIMEOUT_NS;
     }
 
-    /** Whether it is the primary of another deployment, and the two sites name each other, as after a restore. */
+    /**
+     * Whether the dialed site is the primary of another deployment, and the two sites name each other, as after a
+     * restore.
+     */
     boolean isRival() {
         return isForeignPrimary() && isMutual();
     }
 
-    /** Whether it also sends requests to this site. */
+    /** Whether the dialed site also sends requests to this site. */
     boolean isMutual() {
         return mutualSiteId == last.state().siteId() && isRecent(requestedNs);
     }
 
-    /** Whether it is the primary of another deployment, and has become that after this site's epoch began. */
+    /** Whether the dialed site is the primary of another deployment, and its epoch began after this site's. */
     boolean isLaterPrimary() {
         return isForeignPrimary() && last.state().epoch().startedAfter(store.epoch());
     }
@@ -103,7 +108,10 @@ final class DialedSite {
                 && !isOtherShard();
     }
 
-    /** Two shards whose partners are swapped name each other too. */
+    /**
+     * Whether the dialed site is a different shard. Two shards whose partners are swapped by mistake name each other,
+     * but are not rivals.
+     */
     private boolean isOtherShard() {
         ShardSiteStatus own = shard.status();
         return own.exists()

@@ -6,7 +6,7 @@ package io.epona.broker.site;
  * @param respondingMs for how long this node has been getting responses without a status; 0 with silence
  */
 public record LinkFailure(Kind kind, String reason, long respondingMs) {
-    /** In rising order of the evidence that the other site may be serving. */
+    /** The kinds of failure, in rising order of the evidence that the other site may be serving. */
     public enum Kind {
         SILENCE,
         /** Something has responded, such as a node that is recovering its journal, or has no leader. */

@@ -17,10 +17,16 @@ import java.util.function.Supplier;
  * Thread-safe.
  */
 public final class LocalSite implements AutoCloseable {
-    /** The time that a leader usually needs to stop its core or to hear of a stopping follower, and to have a mark committed. */
+    /**
+     * How long a stopping follower stays in its cluster. The leader usually needs that long to commit a last mark,
+     * after either stopping its core or hearing of the follower's stop.
+     */
     private static final long LINGER_MS = 1_000;
 
-    /** A shard's leader may have to do both. */
+    /**
+     * How long a stopping follower of a shard stays. A shard's leader may have to both hear of the stop and stop its
+     * core.
+     */
     private static final long SHARD_LINGER_MS = 2 * LINGER_MS;
 
     private final SiteSettings settings;
@@ -28,10 +34,13 @@ public final class LocalSite implements AutoCloseable {
     private final SiteDirectory directory;
     private final Supplier<Optional<String>> portProbe;
 
-    /** Null before the first agent, and between two. */
+    /** Runs the current agent; null before the first agent, and between two. */
     private volatile SiteAgentRunner runner;
 
-    /** The last attempt to reach the other site, so that a new leader need not wait for one. */
+    /**
+     * Replays the outcome of the last attempt to reach the other site to a new agent, so that a new leader need not
+     * wait for an attempt of its own.
+     */
     private volatile Consumer<SiteAgent> lastAttempt = agent -> {};
 
     private volatile SiteConfiguration configuration;
@@ -40,7 +49,7 @@ public final class LocalSite implements AutoCloseable {
     /** The users that the configuration has the hashes of; null at first. */
     private Users hashedUsers;
 
-    /** Whether the last attempt has found a standby. */
+    /** Whether the last attempt to reach the other site has found a standby. */
     private volatile boolean hasStandby;
 
     private volatile boolean isShard;
@@ -67,7 +76,10 @@ public final class LocalSite implements AutoCloseable {
         fileCheck = check;
     }
 
-    /** Checks this node's client ports, then its files, and returns the first problem, which a standby also reports. Empty like {@link #call}. */
+    /**
+     * Checks this node's client ports and reloaded files, and returns the first problem, which a standby also puts into
+     * its status. The result is empty if no agent responds, as in {@link #call}.
+     */
     public Optional<SiteProblem> checkHost() {
         String error = fileCheck.get();
         SiteProblem files = error.isEmpty() ? SiteProblem.NONE : SiteProblem.Kind.INVALID_FILE.with(error);
@@ -82,7 +94,7 @@ public final class LocalSite implements AutoCloseable {
         });
     }
 
-    /** The settings for an agent. A journal that was emptied for a seed must not start a deployment. */
+    /** The settings for an agent. A journal that was emptied for a bootstrap must not start a deployment. */
     public SiteSettings settings(boolean isJournalEmpty) {
         return isJournalEmpty && directory.wasEmptiedForSeed()
                 ? new SiteSettings(true, settings.maxLagBytes(), settings.historyMs())
@@ -211,7 +223,7 @@ public final class LocalSite implements AutoCloseable {
         });
     }
 
-    /** Ends the wait of a broker that does not serve. */
+    /** Stops the agent, which ends the wait of a broker that is not the primary. */
     @Override
     public synchronized void close() {
         isClosed = true;

@@ -6,15 +6,16 @@ import java.util.zip.CRC32C;
 /**
  * Consecutive records of the primary's log, possibly none. A chunk may end within a group.
  *
- * @param start what it follows: an earlier chunk, or else a mark, or else it begins a seed
- * @param seedSequence if it begins a seed, the mark that completes it
+ * @param start the point that the chunk follows: an earlier chunk if it names one, or else a mark. With neither, the
+ *     chunk begins a bootstrap
+ * @param seedSequence if it begins a bootstrap, the mark that completes it
  * @param records as {@link ShippedRecords} encodes them
  * @param checksum their CRC-32C
  * @param hasMore whether the primary has further durable records
  */
 public record LogChunk(
         SiteRequest.Fetch start, LogOffset end, long seedSequence, ByteBuffer records, int checksum, boolean hasMore) {
-    /** A view with a position of its own. */
+    /** Returns a view of the records that has its own buffer position. */
     @Override
     public ByteBuffer records() {
         return records.slice();

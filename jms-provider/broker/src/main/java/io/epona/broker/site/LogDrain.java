@@ -10,10 +10,16 @@ final class LogDrain {
 
     private static final AsyncLogger LOGGER = AsyncLogger.of(LogDrain.class);
 
-    /** A cluster's clients wait for the next leader meanwhile, which ships the rest. */
+    /**
+     * How long a cluster's leader drains its log. It is short because clients wait for the next leader meanwhile, and
+     * that leader ships the rest.
+     */
     private static final long CLUSTER_TIMEOUT_MS = 2_000;
 
-    /** A leader that is elected before the stopping followers have left would revoke the seal. */
+    /**
+     * How long a leader whose quorum is stopping waits before it steps down. A leader that was elected before those
+     * followers had left would revoke the {@link ShutdownSeal}.
+     */
     private static final long QUORUM_LOSS_MS = 5_000;
 
     private final SiteStore store;
@@ -38,7 +44,11 @@ final class LogDrain {
         siteJournal.sync();
     }
 
-    /** @param refusal of the standby's last fetch */
+    /**
+     * Ends the drain once the standby has the last mark, cannot get it, or has taken too long.
+     *
+     * @param refusal the reason why the standby's last fetch was refused, if any
+     */
     void tick(long elapsedMs, SiteProblem refusal) {
         long last = store.lastMark().sequence();
         if (isOver || store.role() != SiteRole.PRIMARY || partner.standbySequence(store.epoch()) == last) {
@@ -65,7 +75,10 @@ final class LogDrain {
         return isBeforeQuorumLoss;
     }
 
-    /** Whether such a leader has waited long enough, and must step down in case the quorum has survived. */
+    /**
+     * Whether a leader that has drained {@link #beforeQuorumLoss} has waited long enough, and must step down in case
+     * the quorum has survived.
+     */
     boolean mustRestart(long elapsedMs) {
         return isBeforeQuorumLoss && elapsedMs >= QUORUM_LOSS_MS;
     }

@@ -14,12 +14,12 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * On the standby: applies shipped records to the journal, and to the memory of a core whose recovery has not finished. A promotion only has to
- * finish it, whatever the size of the backlog.
+ * On the standby: applies shipped records to the journal, and to the memory of a core whose recovery has not finished.
+ * A promotion only has to finish it, whatever the size of the backlog.
  *
- * <p>The records up to a mark are applied together, so the state is always the primary's at some mark. A seed is applied group by group. One of several shards
- * spools the records instead, and applies them up to each cut.
- * Confined to the journal's owner.
+ * <p>The records up to a mark are applied together, so the state is always the primary's at some mark. A bootstrap is
+ * applied group by group. One of several shards spools the records instead, and applies them up to each cut. Confined
+ * to the journal's owner.
  */
 final class LogReceiver {
     /** The records that wait for their mark may take this fraction of the heap. */
@@ -30,7 +30,7 @@ final class LogReceiver {
     /** This fraction of a segment stays free for the records of a drop or a promotion. */
     private static final int MARGIN_DIVISOR = 16;
 
-    /** The agent takes no call while it applies this much of the spool. */
+    /** The bytes of the spool that one step applies. The agent takes no call during a step. */
     private static final int APPLY_STEP_LENGTH = 4 * 1024 * 1024;
 
     private final Journal journal;
@@ -49,7 +49,7 @@ final class LogReceiver {
     /** The spooled mark that was last found to have effects beyond the cut. */
     private long withheldSequence;
 
-    /** The disk space that the next records have not found; 0 if they have. */
+    /** The disk space for which the next records are waiting; 0 if they are not waiting. */
     private long neededLength;
 
     LogReceiver(
@@ -70,7 +70,7 @@ final class LogReceiver {
         return store.state().role() == SiteRole.SEEDING;
     }
 
-    /** Empty while the disk has no room for the records that would come. */
+    /** The next request for records; empty while the disk has no room for them. */
     Optional<SiteRequest.Fetch> nextFetch() {
         if (neededLength > 0 && !isSeeding()) {
             retention.dropUnneeded(lacksRoom());
@@ -82,13 +82,13 @@ final class LogReceiver {
         return isSeeding() ? MarkId.NONE : store.storedMark();
     }
 
-    /** Whether a chunk begins the seed again, which cannot be applied on top of the part that the journal has. */
+    /** Whether a chunk begins the bootstrap again, which cannot be applied on top of the part that the journal has. */
     boolean restartsSeed(LogChunk chunk) {
         return isSeeding() && hasPartialSeed && chunk.start().received().equals(LogOffset.NONE);
     }
 
     /**
-     * Applies what a chunk completes.
+     * Adds a chunk to the pending records, and applies or spools those that it completes.
      *
      * @param maxVersion the highest effects version that this site can store
      * @return false if the chunk is ignored, because it does not follow what this site has
@@ -189,7 +189,11 @@ final class LogReceiver {
         }
     }
 
-    /** Marks without effects may follow a cut, as the one that ends it does. An idle shard then has no lag, and needs no further cut. */
+    /**
+     * Reads the spooled records up to the next mark, and returns whether they may be applied. Beyond the cut, that
+     * holds only for marks without effects, such as the one that ends the cut. An idle shard therefore has no lag, and
+     * needs no further cut.
+     */
     private boolean readSpooled() {
         long next = store.lastMark().sequence() + 1;
         boolean isReleased = next <= cuts.limit();
@@ -208,7 +212,10 @@ final class LogReceiver {
         return true;
     }
 
-    /** Checked before a record is stored, so that this release can still open the journal. */
+    /**
+     * Rejects the current record if its version or type is unsupported. This precedes storing it, so that this release
+     * can still open the journal.
+     */
     private void check(int maxVersion) throws SiteProblemException {
         if (pending.version() > maxVersion) {
             throw new SiteProblemException(
@@ -219,8 +226,10 @@ final class LogReceiver {
     }
 
     /**
-     * An earlier mark is a repetition: the stream starts with the mark that it follows, and a cluster node that crashes within a batch appends all
-     * of it again. What lies between two copies of a mark has been applied, or follows again, and is skipped.
+     * Whether the current record is the next mark; throws if marks are missing. An earlier mark is a repetition: a
+     * stream starts with the mark that it follows, and a cluster node that crashes within a Raft entry appends all of
+     * it again. The records between two copies of a mark are skipped, because they have been applied or will follow
+     * again.
      */
     private boolean isNextMark() throws SiteProblemException {
         long sequence = pending.mark().sequence();
@@ -232,7 +241,10 @@ final class LogReceiver {
         return sequence == expected;
     }
 
-    /** An upper bound: a record that does not fit into the rest of a segment wastes that rest. */
+    /**
+     * An upper bound of the journal space that some records need. It allows for the rest of a segment that is wasted
+     * when a record does not fit.
+     */
     private long journalLength(ShippedRecords records, int start, int end) {
         long length = 0;
         int longest = 0;
@@ -257,7 +269,10 @@ final class LogReceiver {
         neededLength = 0;
     }
 
-    /** The journal watches the free space only while it is full, and a long interval may lack room before that. */
+    /**
+     * Whether the disk lacks room for the next records. For more than a segment it asks the file system, because the
+     * journal watches the free space only once it is full.
+     */
     private boolean lacksRoom() {
         return neededLength > journal.freeLength()
                 && (neededLength <= journal.segmentLength() || !journal.hasRoomFor(neededLength));

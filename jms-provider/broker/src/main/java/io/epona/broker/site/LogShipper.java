@@ -17,17 +17,20 @@ import java.util.function.LongSupplier;
 
 /** On the primary: reads the durable log for the standby, one bounded chunk at a time. Confined to the journal's owner. */
 final class LogShipper {
-    /** Clients wait while a chunk is read. */
+    /** The lower limit of a chunk's size budget. It is small because clients wait while a chunk is read. */
     private static final int MIN_CHUNK_LENGTH = 128 * 1024;
 
     private static final int MAX_CHUNK_LENGTH = 1024 * 1024;
 
-    /** A busy event loop reads one chunk in a duty cycle, which must outweigh what its clients append in one. */
+    /**
+     * A chunk's size budget grows by this multiple of what clients have appended since the last chunk. A busy event
+     * loop reads one chunk per duty cycle, and shipping must outpace the clients.
+     */
     private static final int RATE_FACTOR = 2;
 
     private static final int REMEMBERED_CHUNKS = 4096;
 
-    /** A mark waits this long for a client's fsync, before it gets one that clients would queue behind. */
+    /** How long a mark waits to share a client's fsync. An fsync of its own would delay the clients' next one. */
     private static final long SYNC_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final Journal journal;
@@ -39,10 +42,13 @@ final class LogShipper {
     private final long runId;
     private final JournalRecordView view = new JournalRecordView();
 
-    /** The ends of the last chunks. A read at any other position that a request names would look like damage. */
+    /**
+     * The end positions of the last chunks. A request may continue only at one of them, because a read at an arbitrary
+     * position would look like damage.
+     */
     private final Set<Long> chunkEnds = new LinkedHashSet<>();
 
-    /** Kept between chunks for its read buffer; null at its limit. */
+    /** The log cursor, which is kept between chunks to reuse its read buffer; null once it has reached its limit. */
     private JournalCursor cursor;
 
     private long awaitedPosition = -1;
@@ -177,7 +183,10 @@ final class LogShipper {
                 end < limit);
     }
 
-    /** Compaction must be free to drop the damage, after which a new seed succeeds. */
+    /**
+     * Returns the problem for a damaged log, and stops pinning the log. Compaction can then drop the damage, after
+     * which a new bootstrap succeeds.
+     */
     private SiteProblemException unreadable(JournalFailedException cause) {
         cursor = null;
         progress.forget();

@@ -34,21 +34,28 @@ final class MarkWriter {
     private final LongSupplier nanoTime;
     private final long runId;
 
-    /** The writer's length at the last mark. An earlier run may have left records after its last mark. */
+    /**
+     * The bytes that the effect writer had written at the last mark. Initially a mark is due, because an earlier
+     * incarnation may have left records after its last one.
+     */
     private long markedLength = DUE;
 
     private long markedNs;
 
     /**
-     * In a cluster, an indexed mark that follows the last drop in every node's log. Followers remove the dropped files once a later mark
-     * reports its acknowledgement, so an idle primary writes both marks.
+     * In a cluster, the sequence of an indexed mark that follows the last dropped segment in every node's log.
+     * Followers remove the dropped files once a later mark reports that the standby has acknowledged this one, so even
+     * an idle primary writes both marks.
      */
     private long afterDropSequence;
 
     private long shippedSequence;
     private boolean isSuspended;
 
-    /** Whether the last read had to wait for the end of a suspension. Another one would starve a standby whose fetches are rare. */
+    /**
+     * Whether the last read had to wait for the end of a suspension. Shipping is then not suspended again, which would
+     * starve a standby whose fetches are rare.
+     */
     private boolean isReadWaiting;
 
     /** The position of the mark that has ended the last suspension. */
@@ -73,7 +80,7 @@ final class MarkWriter {
         this.runId = runId;
     }
 
-    /** Takes over from the last run, or from the last leader. */
+    /** Restores the shipping state of the previous incarnation or leader from the last mark. */
     void recover() {
         shippedSequence = store.lastMark().maxStandbySequence();
         isSuspended = store.lastMark().shippedSequence() != 0;
@@ -83,7 +90,10 @@ final class MarkWriter {
         shippedSequence = Math.max(shippedSequence, sequence);
     }
 
-    /** Does nothing while all marks are shipped, so that an idle primary stays idle. */
+    /**
+     * Suspends shipping, and requests a mark that records the last shipped one. Does nothing if all marks are shipped,
+     * so that an idle primary stays idle.
+     */
     void suspendShipping() {
         if (!isSuspended
                 && !isReadWaiting
@@ -108,7 +118,10 @@ final class MarkWriter {
         }
     }
 
-    /** Admits a read once a crash cannot undo the end of the last suspension. Lack of room for that mark must not stop the replication, though. */
+    /**
+     * Whether the log may be read for the standby, which requires that the mark that ends the last suspension is
+     * durable. If the disk has no room for that mark, reads are allowed anyway, so that replication goes on.
+     */
     boolean admitRead(long durablePosition) {
         isReadWaiting = store.lastMark().shippedSequence() == 0 ? resumedPosition >= durablePosition : hasRoom();
         return !isReadWaiting;
@@ -120,7 +133,10 @@ final class MarkWriter {
         return store.lastMark().sequence() + 1;
     }
 
-    /** Called between groups, before each duty cycle flushes. */
+    /**
+     * Writes a mark if one was requested, or enough bytes or time have passed. Called between record groups, before
+     * each duty cycle flushes.
+     */
     void writeIfDue() {
         if (isSuspended && effects.reserve().isInUse()) {
             // The reserve has room for this mark now, and may have none when the standby returns.

@@ -16,7 +16,10 @@ public record NodeStop(long stopping, long reachable, int quorum) {
         return stopping != 0;
     }
 
-    /** Followers that reach no quorum are cut off, and the leader does not depend on them. */
+    /**
+     * Whether the stopping followers leave the cluster without a quorum. That is false if they reach no quorum
+     * themselves: they are then cut off, and the leader does not depend on them.
+     */
     boolean endsQuorum() {
         return Long.bitCount(reachable | stopping) >= quorum && Long.bitCount(reachable & ~stopping) < quorum;
     }

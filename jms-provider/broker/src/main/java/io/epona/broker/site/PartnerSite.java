@@ -16,13 +16,16 @@ final class PartnerSite {
     /** A site that refuses connections, and has sent no request for this long, is down. */
     private static final long STOPPED_MS = 500;
 
-    /** A follower has left its cluster this long after its last notice. */
+    /** The time after its last notice of a shutdown by which a follower has left its cluster. */
     private static final long NODE_STOP_NS = TimeUnit.SECONDS.toNanos(8);
 
-    /** By then the other followers find it unreachable, and it has not started again. */
+    /**
+     * How long a follower's notice of its shutdown is passed on. After that time the other followers find it
+     * unreachable, and it has not started again yet.
+     */
     private static final long NOTICE_NS = TimeUnit.SECONDS.toNanos(2);
 
-    /** By the bit of each node, the time of its last notice. */
+    /** The time of each node's last notice of its shutdown, by the node's bit in {@link NodeStop}. */
     private final Map<Long, Long> noticeNs = new HashMap<>();
 
     private final LongSupplier nanoTime;
@@ -35,12 +38,15 @@ final class PartnerSite {
     private boolean hasResponded;
     private boolean isRejecting;
 
-    /** Why the last attempt to reach it has failed, or what it has reached instead. */
+    /** Why the last attempt to reach the other site has failed, or has reached the wrong site. */
     private SiteProblem failure = SiteProblem.Kind.UNREACHABLE.with("");
 
-    /** When it has last responded, or has become reachable. */
+    /** When the other site has last responded, or has become reachable. */
     private long respondedNs;
-    /** Set while only its requests arrive. A standby then gets no records, and a primary could not follow after a switchover. */
+    /**
+     * The problem while the other site can connect to this one, but not the reverse. A standby then gets no records,
+     * and a primary could not follow after a switchover.
+     */
     private SiteProblem oneWay = SiteProblem.NONE;
 
     PartnerSite(LongSupplier nanoTime) {
@@ -93,7 +99,10 @@ final class PartnerSite {
         }
     }
 
-    /** On a standby, the recent notices as one. Followers that stop together do not know of each other. */
+    /**
+     * On a standby, merges the recent shutdown notices of the primary's followers, since followers that stop together
+     * do not know of each other.
+     */
     NodeStop nodeStop() {
         noticeNs.values().removeIf(timeNs -> nanoTime.getAsLong() - timeNs > NOTICE_NS);
         long stopping = noticeNs.keySet().stream().mapToLong(Long::longValue).sum();
@@ -115,7 +124,10 @@ final class PartnerSite {
         onAsked(attempt.reason());
     }
 
-    /** Whether it runs, but has a role that this site cannot learn. */
+    /**
+     * Whether the other site rejects this site's connections and sends no requests, so that it runs with an unknown
+     * role.
+     */
     boolean isRejecting() {
         return isRejecting && !isReachable();
     }
@@ -132,7 +144,7 @@ final class PartnerSite {
         failure = SiteProblem.Kind.UNREACHABLE.with(reason.isEmpty() ? "" : "cause=" + reason);
     }
 
-    /** Whether the last attempt to reach it has got a response. */
+    /** Whether the last attempt to reach the other site has got a response. */
     boolean hasResponded() {
         return hasResponded;
     }
@@ -141,7 +153,7 @@ final class PartnerSite {
         return hasBeenAsked;
     }
 
-    /** The last that was heard, or {@link SiteStatus#UNKNOWN}. */
+    /** The other site's last known status, or {@link SiteStatus#UNKNOWN}. */
     SiteStatus status() {
         return status;
     }
@@ -158,19 +170,19 @@ final class PartnerSite {
         return !isReachable() || !hasResponded && silentMs() >= STOPPED_MS;
     }
 
-    /** Whether it is reachable, and has this role. */
+    /** Whether the other site is reachable, and has this role. */
     boolean is(SiteRole role) {
         return isReachable() && status.role() == role;
     }
 
-    /** The last mark that it has applied or spooled; 0 unless it is a reachable standby of this epoch. */
+    /** The last mark that the other site has applied or spooled; 0 unless it is a reachable standby of this epoch. */
     long standbySequence(SiteEpoch epoch) {
         return is(SiteRole.STANDBY) && status.state().epoch().equals(epoch)
                 ? Math.max(status.mark().sequence(), status.shard().stored().sequence())
                 : 0;
     }
 
-    /** The problem that a standby reports, if only it can know that. */
+    /** The problem that the other site reports, except for the kinds that this site detects by itself. */
     SiteProblem ownProblem() {
         SiteProblem.Kind kind = status.problem().kind();
         return kind == SiteProblem.Kind.UNREACHABLE
@@ -180,7 +192,7 @@ final class PartnerSite {
                 : status.problem().ofOtherSite();
     }
 
-    /** The outcome of this site's own last attempt, whether or not the other site's requests arrive. */
+    /** The failure of this site's last attempt to reach the other, if any, even if the other site's requests arrive. */
     SiteProblem lastFailure() {
         return hasResponded ? SiteProblem.NONE : failure;
     }

@@ -19,7 +19,7 @@ import java.util.Set;
 
 /** On a shard's primary: writes the marks of cuts, and tells the standby which one is released. Confined to the journal's owner. */
 public final class PrimaryCuts {
-    /** Their hashes must fit into a frame. */
+    /** The maximum number of XA branches at a cut, whose hashes must fit into a frame. */
     private static final int MAX_BRANCHES = 40_000;
 
     private final SiteStore store;
@@ -30,7 +30,10 @@ public final class PrimaryCuts {
     private final PartnerSite partner;
     private final long runId;
 
-    /** It need not be durable: a standby that misses it gets the next. */
+    /**
+     * The last cut up to which the standby may apply its log. It need not be durable, because a standby that misses it
+     * gets the next.
+     */
     private ShardCut released = ShardCut.NONE;
 
     private boolean isExposed;
@@ -69,7 +72,10 @@ public final class PrimaryCuts {
                 && branches.all().size() <= MAX_BRANCHES;
     }
 
-    /** Whether a shutdown can end with a {@link ShutdownSeal}. A start could not revoke it over a link that is broken. */
+    /**
+     * Whether a shutdown can end with a {@link ShutdownSeal}. That needs a working link, over which the next start can
+     * revoke the seal.
+     */
     boolean maySealShutdown() {
         return isReady()
                 && mayJournalSeal()
@@ -87,7 +93,7 @@ public final class PrimaryCuts {
         isExposed = true;
     }
 
-    /** Whether the shard has been exposed since the last call. */
+    /** Returns whether {@link #onExposed} was called since the last call, and resets that flag. */
     boolean takeExposure() {
         boolean wasExposed = isExposed;
         isExposed = false;
@@ -100,7 +106,10 @@ public final class PrimaryCuts {
         return ShardCut.of(membership.map().shards(), store.state().cutPart(membership.shard(), sequence));
     }
 
-    /** Writes the last mark, and returns its contribution. The first cut of a run fences the XA branches that a restart had lost. */
+    /**
+     * Writes the last mark of a shutdown, and returns this shard's part of a cut at that mark. If this incarnation has
+     * released no cut yet, it first raises the {@link BackupFence} against XA branches that a restart has lost.
+     */
     ShardCut sealShutdown(long nowMs) {
         if (!released.isWhole()) {
             new BackupFence(membership, effects).beforeSnapshot(nowMs);
@@ -113,7 +122,10 @@ public final class PrimaryCuts {
         return partner.is(SiteRole.STANDBY);
     }
 
-    /** This shard's part of a cut at the mark that was just written. The shards resolve local transactions' branches by themselves. */
+    /**
+     * This shard's part of a cut at the mark that was just written, with its XA branches. The branches of local
+     * cross-shard transactions are left out, because the shards resolve those themselves.
+     */
     public ShardCut contribution() {
         Set<Long> prepared = new HashSet<>();
         Set<Long> unprepared = new HashSet<>();

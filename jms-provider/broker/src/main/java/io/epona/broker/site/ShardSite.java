@@ -75,7 +75,10 @@ final class ShardSite {
         this.nanoTime = nanoTime;
     }
 
-    /** A drained shard keeps its number, because the last cut may still have a mark of it. */
+    /**
+     * The broker's shard number, or {@link SiteMark#NO_SHARD} if it is not one of several shards. A drained shard keeps
+     * its number, because the last cut may still include it.
+     */
     static int numberOf(ShardMembership membership) {
         boolean isAlone = membership.map() == null
                 || membership.shard() == 0 && membership.map().addresses().size() == 1;
@@ -126,7 +129,10 @@ final class ShardSite {
         require(!exists(), "broker is one of several shards, which change their roles together");
     }
 
-    /** Called while the site does not serve, with the cut that its primary has released. */
+    /**
+     * Adopts the cut that the primary has released, and measures how long the standby has waited for one. Called while
+     * the site does not serve.
+     */
     void follow(ShardCut released) {
         if (!exists()) {
             waitedMs = 0;
@@ -146,12 +152,18 @@ final class ShardSite {
         waitedMs = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - cutNs);
     }
 
-    /** Cuts may take too long while the shards serve at different sites, so finishing needs only the standby. */
+    /**
+     * Whether this serving primary belongs to an interrupted switchover, which may be repeated without the usual
+     * checks. A reachable standby is enough, because cuts may take too long while the shards serve at different sites.
+     */
     boolean mustFinishSwitchover(SitePhase phase) {
         return phase == SitePhase.SERVING && change() == CutState.Change.SWITCHOVER && primary.hasStandby();
     }
 
-    /** A cut in this run has fenced the XA branches that a restart had lost, of which the seal knows nothing. */
+    /**
+     * Rejects a switchover until this incarnation has released a cut. That cut has ruled out the XA branches that a
+     * restart lost, which the switchover's last mark could not list.
+     */
     void checkSeal() throws RequestRejectedException {
         require(exists(), "broker is not one of several shards");
         require(
@@ -165,7 +177,10 @@ final class ShardSite {
         }
     }
 
-    /** After the switchover, this site is a standby at that cut. */
+    /**
+     * Releases the cut of a switchover to the standby, and journals it, because this site will be a standby at that
+     * cut.
+     */
     void release(ShardCut cut, SitePhase phase) throws RequestRejectedException {
         requireSealedAt(cut, phase);
         primary.release(cut);
@@ -216,7 +231,7 @@ final class ShardSite {
                 "standby is not frozen at this cut");
     }
 
-    /** Called just before a promotion, which discards the spool. */
+    /** Warns if the spool has records, which the coming promotion discards. */
     void logDiscardedRecords() {
         if (!store.spool().isEmpty()) {
             LOGGER.warn(
@@ -240,7 +255,10 @@ final class ShardSite {
         write(store.cutState().cut(), CutState.Change.NONE);
     }
 
-    /** Called before the core starts, after which the state is no longer that of a cut. A crash repeats it. */
+    /**
+     * Finishes a promotion, and forgets the cut, which no longer describes the state once the core runs. Called before
+     * the core starts, and again after a crash.
+     */
     void beforeServing(long nowMs) {
         if (isFrozen()) {
             finishPromotion(store.cutState().cut(), nowMs);
@@ -272,7 +290,10 @@ final class ShardSite {
         write(new CutState(ShardCut.NONE, CutState.Change.NONE, promotion, CutState.Seal.NONE));
     }
 
-    /** Otherwise a transaction manager that has logged the commit since the cut would commit only this shard's part. */
+    /**
+     * Rolls back an XA branch that only some shards had prepared at the cut. Otherwise a transaction manager that has
+     * since logged its commit would commit only this shard's part.
+     */
     private void rollBack(BranchXid xid, long nowMs) {
         LOGGER.warn(
                 "transaction is rolled back, only some of its shards had prepared it at the promoted cut: xid={}", xid);
@@ -283,14 +304,17 @@ final class ShardSite {
         memory.onRecord(view);
     }
 
-    /** A shard that is promoted alone may lack changes of the map and of definitions, like one that is restored alone. */
+    /**
+     * Flags a shard that is promoted alone as restored, so that it is reconciled. It may lack changes of the map and of
+     * definitions.
+     */
     private void markAsRestored() {
 
         membership.setRestoredFrom(store.lastMark().timeMs());
         membership.set(membership.shard(), membership.map(), newWriter());
     }
 
-    /** The core's writer is not open yet. */
+    /** Opens a writer for effects that precede the start of the core, whose own writer is not open yet. */
     private JournalEffectWriter newWriter() {
         JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC, versions);
         effects.open(journal);

@@ -6,13 +6,16 @@ import java.util.List;
 
 /** One shard's part in a change of the roles of all shards. Each step is done on all shards before the next. The ordinals are sent. */
 public enum ShardStep {
-    /** Changes nothing. */
+    /** Returns the status of the addressed site. */
     STATUS,
-    /** Likewise, at the primary. */
+    /** Returns the status of the addressed site's primary. */
     PRIMARY_STATUS,
-    /** Rejected if {@link #SEAL} would be. */
+    /** Checks the preconditions of {@link #SEAL}, and changes nothing. */
     CHECK_SWITCHOVER,
-    /** The primary stops its core. It serves again unless {@link #HAND_OVER} follows in time. */
+    /**
+     * The primary stops its core and writes a last mark, its <em>seal</em>. It serves again unless {@link #HAND_OVER}
+     * follows in time.
+     */
     SEAL,
     /** The sealed primary releases the cut of the seals to its standby. */
     RELEASE,
@@ -20,7 +23,10 @@ public enum ShardStep {
     HAND_OVER,
     /** The sealed primary serves again. */
     UNSEAL,
-    /** Rejected if {@link #FREEZE} would be, and whenever the primary responds. */
+    /**
+     * Checks the preconditions of {@link #FREEZE}, and changes nothing. It is rejected whenever the primary responds,
+     * even on a frozen standby.
+     */
     CHECK_PROMOTION,
     /** The standby stops following its primary, also after a restart. */
     FREEZE,
@@ -31,7 +37,7 @@ public enum ShardStep {
     /** The site forgets an unfinished change. */
     CANCEL;
 
-    /** Whether the standby that an operator has named passes it on to its primary. */
+    /** Whether the standby that an operator has named passes this step on to its primary. */
     public boolean isForPrimary() {
         return switch (this) {
             case PRIMARY_STATUS, CHECK_SWITCHOVER, SEAL, RELEASE, HAND_OVER, UNSEAL -> true;
@@ -39,7 +45,7 @@ public enum ShardStep {
         };
     }
 
-    /** Whether it changes nothing. */
+    /** Whether this step changes nothing. */
     public boolean isQuery() {
         return this == STATUS || this == PRIMARY_STATUS || this == CHECK_SWITCHOVER || this == CHECK_PROMOTION;
     }
@@ -54,7 +60,7 @@ public enum ShardStep {
     /**
      * Does this step, on the agent's thread.
      *
-     * @param cut that of {@link #RELEASE}, {@link #ADVANCE} and {@link #PROMOTE}
+     * @param cut the argument of {@link #RELEASE}, {@link #ADVANCE} and {@link #PROMOTE}
      */
     public Result runOn(SiteAgent agent, ShardCut cut) throws RequestRejectedException {
         ShardSite shard = agent.shard();
@@ -83,7 +89,10 @@ public enum ShardStep {
         return new Result(agent.status(), this == PROMOTE ? shard.branchesInDoubt() : List.of());
     }
 
-    /** A repeated command takes over the seal of one that has died. */
+    /**
+     * Checks a switchover and, for {@link #SEAL}, starts it. A shard that is already sealed passes, so that a repeated
+     * command continues the work of one that has died.
+     */
     private void seal(SiteAgent agent, ShardSite shard) throws RequestRejectedException {
         if (agent.phase() == SitePhase.STOPPING || agent.phase() == SitePhase.SEALED) {
             return;

@@ -11,7 +11,7 @@ import java.util.Arrays;
 
 /** A buffer of records in transit, each with its {@link RecordPrefix}, and a cursor. Not thread-safe. */
 public final class ShippedRecords {
-    /** The space that a large message has taken beyond this is freed. */
+    /** The buffer shrinks again after a large message has grown it beyond this capacity. */
     private static final int KEPT_CAPACITY = 2 * 1024 * 1024;
 
     private final NioBuffer buffer = new NioBuffer();

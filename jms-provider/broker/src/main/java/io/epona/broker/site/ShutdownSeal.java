@@ -9,24 +9,38 @@ import java.util.List;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The last mark of a shard that has shut down gracefully. Those of all shards are a cut, unless one shard has served beyond its seal, and has affected
- * another before that one's seal. Both sites journal it. Confined to the journal's owner.
+ * The <em>seal</em> of a shard: its last mark before a graceful shutdown. The seals of all shards form a cut, unless
+ * one shard has served again after its seal, and has affected another shard before that one stopped. Both sites journal
+ * the seal. Confined to the journal's owner.
  *
- * <p>A primary that starts again revokes the seal at its standby before it serves. If it cannot reach the standby, it first waits for a while, and then
- * tells its clients, which pass that on to the other shards. A shard is <em>exposed</em> when it hears so, or could have missed it. Seals are joined
- * only if no shard was exposed after another's wait could have ended.
+ * <p>A primary that starts again revokes the seal at its standby before it serves. If it cannot reach the standby, it
+ * first waits {@link #HOLD_MS}, and then tells its clients that it serves beyond its seal. They pass that on to the
+ * other shards. A shard is <em>exposed</em> when it gets that notice, or could have missed it. Seals form a cut only if
+ * no shard was exposed after another's wait could have ended.
  */
 public final class ShutdownSeal {
-    /** An exposure within this time of the first seal is harmless. */
+    /**
+     * An exposure within this time of the first seal is harmless, because no shard can have served beyond an unrevoked
+     * seal yet.
+     */
     private static final long MAX_SPREAD_MS = 60_000;
 
-    /** Allows for the delay of messages, and for clocks that are adjusted. */
+    /**
+     * How long after its seal a restarted primary waits if it cannot revoke the seal. The margin allows for delayed
+     * messages and adjusted clocks.
+     */
     private static final long HOLD_MS = MAX_SPREAD_MS + 30_000;
 
-    /** A start waits this long for a standby that responds, since clients never forget that it has served beyond its seal. */
+    /**
+     * How long a starting primary waits for a responding standby to revoke the seal. That is worth a wait, because
+     * clients never forget that a shard has served beyond its seal.
+     */
     private static final long REVOCATION_MS = 5_000;
 
-    /** A longer text might not fit into one record with a cut, so the standby keeps it only in memory. */
+    /**
+     * The maximum length of a seal's text that the standby journals. A longer one might not fit into one record with a
+     * cut, and is kept only in memory.
+     */
     private static final int MAX_JOURNALED_LENGTH = 16_000;
 
     private final SiteStore store;
@@ -34,7 +48,7 @@ public final class ShutdownSeal {
     private final PrimaryCuts cuts;
     private final EpochClock clock;
 
-    /** On a primary the seal that this run has written; on a standby the last that it has heard of. */
+    /** On a primary the seal that this incarnation has written; on a standby the last that it has heard of. */
     private Seal known;
 
     /** On a standby, the last mark at which the primary has been heard running. */
@@ -42,7 +56,10 @@ public final class ShutdownSeal {
 
     private long exposedMs;
 
-    /** A response before the first request is one that the node has got without an agent. */
+    /**
+     * Whether this agent has sent its status to the other site. Any earlier response answers a request from before the
+     * agent started, and cannot confirm a revocation.
+     */
     private boolean hasSentStatus;
 
     private boolean isRevoked;
@@ -84,7 +101,10 @@ public final class ShutdownSeal {
                 : "a shard may have served again without its standby, before shards " + exposed + " had stopped";
     }
 
-    /** A standby on an old disk snapshot may have a seal that the other shards' cuts have passed. */
+    /**
+     * Whether a standby has a usable seal. One that the other shards' cuts have passed, as on an old disk snapshot, is
+     * not usable.
+     */
     private static boolean isSealed(SiteStatus status, Collection<SiteStatus> standbys) {
         long id = status.state().deploymentId();
         ShardCut seal = status.shard().seal();
@@ -112,7 +132,10 @@ public final class ShutdownSeal {
         }
     }
 
-    /** Ends the primary's log with a seal, if it can. The next start finds that, since it precedes the mark. */
+    /**
+     * Ends the primary's log with a seal, if it can. The seal is journaled before its mark, so the next start finds it
+     * whenever that mark is durable.
+     */
     void write() {
         if (cuts.maySealShutdown()) {
             poll();
@@ -122,7 +145,10 @@ public final class ShutdownSeal {
         }
     }
 
-    /** The seal to report. It is there once its mark is durable, and until its revocation is. */
+    /**
+     * The seal to report, from the moment when its mark is durable until its revocation is durable; otherwise
+     * {@link Seal#NONE}.
+     */
     Seal durable() {
         boolean isGone = known.sequence() <= revokedSequence && siteJournal.isSettled();
         return !isGone && known.sequence() == siteJournal.durableStoredMark().sequence() ? known : Seal.NONE;
@@ -132,7 +158,10 @@ public final class ShutdownSeal {
         return timeMs == 0 ? 0 : clock.time() - timeMs;
     }
 
-    /** Notes a status of the partner, which may have been delayed. The seal of a switchover does not count, since it ends without a wait. */
+    /**
+     * On a standby, stores or revokes the seal according to the primary's status, which may have been delayed. The seal
+     * of a switchover is ignored, because the primary may serve again after it without waiting.
+     */
     void onStatus(SiteStatus primary) {
         if (store.role() != SiteRole.STANDBY || primary.role() != SiteRole.PRIMARY) {
             return;
@@ -163,21 +192,27 @@ public final class ShutdownSeal {
         isRevoked |= hasSentStatus && standby.shard().seal().equals(ShardCut.NONE);
     }
 
-    /** Whether a starting primary must wait. */
+    /** Whether a starting primary must wait, because its seal is not revoked yet. */
     boolean holds() {
         boolean isRecent = Math.abs(ageMs(journaled().timeMs())) < HOLD_MS;
         boolean isBeingRevoked = respondedMs != 0 && Math.abs(ageMs(respondedMs)) < REVOCATION_MS;
         return !isRevoked && journaled().exists() && (isRecent || isBeingRevoked);
     }
 
-    /** A run that has not ended with a seal may have been exposed until now. */
+    /**
+     * Restores the time of the last exposure. If the previous incarnation did not end with a seal, it may have been
+     * exposed until now.
+     */
     void beforeServing() {
         known = Seal.NONE;
         exposedMs = store.endsAtSeal() ? journaled().exposedMs() : clock.time();
         poll();
     }
 
-    /** Called regularly while the primary serves. */
+    /**
+     * Notes the time of a new exposure, and deletes the journaled seal once the standby has revoked or passed it.
+     * Called regularly while the primary serves.
+     */
     void poll() {
         if (cuts.takeExposure()) {
             exposedMs = clock.time();

@@ -133,7 +133,7 @@ public final class SiteAgent {
         return phase;
     }
 
-    /** For the core, which takes part in the cuts of all shards. */
+    /** The interface through which the core takes part in the cuts of all shards. */
     public PrimaryCuts cuts() {
         return shard.primary();
     }
@@ -183,9 +183,9 @@ public final class SiteAgent {
     }
 
     /**
-     * Called while no core runs: after each other call, and at least every 100 ms.
+     * Advances the agent while no core runs. It must be called after each other call, and at least every 100 ms.
      *
-     * @throws JournalOpenException if this site would have to be seeded and cannot be, or is behind its standby
+     * @throws JournalOpenException if this site would have to be bootstrapped and cannot be, or is behind its standby
      */
     public void tick() throws JournalOpenException {
         siteJournal.poll();
@@ -266,14 +266,14 @@ public final class SiteAgent {
         }
     }
 
-    /** Called by the core before each flush. A leader without a quorum could not mark what it has confirmed. */
+    /** Before each flush, writes a mark if a follower is stopping, since no mark can commit without a quorum. */
     public void beforeFlush() {
         if (journal.isReplicated() && role() == SiteRole.PRIMARY && partner.isNodeStopping()) {
             marks.writeLast();
         }
     }
 
-    /** Start times order the epochs of different deployments, so they rise even if the clock has gone back. */
+    /** The next epoch's start, which rises even if the clock goes back, because start times order deployments. */
     private long nextEpochStartMs() {
         return Math.max(clock.time(), epoch().startedMs() + 1);
     }
@@ -377,7 +377,7 @@ public final class SiteAgent {
         return responder.respond(request.fetch().get(), standby, buffer);
     }
 
-    /** A further response to the request that has got this chunk, which saves a round trip. */
+    /** Returns the response with the next chunk for the same request, which saves a round trip. */
     public SiteResponse nextResponse(LogChunk previous, ShippedRecords buffer) {
         return isShipping() ? responder.respondAfter(previous, buffer) : responder.respondWithoutChunk();
     }
@@ -466,7 +466,7 @@ public final class SiteAgent {
         return SiteProblem.NONE;
     }
 
-    /** A site that was emptied has another id, and one that runs on an older copy of its disk has another mark. */
+    /** Whether a switchover names this site. An emptied site has another id, and an older copy another mark. */
     private boolean grantsEpoch(SiteStatus heard) {
         SiteEpoch theirs = heard.state().epoch();
         return heard.role() == SiteRole.STANDBY
@@ -475,7 +475,10 @@ public final class SiteAgent {
                 && heard.mark().equals(store.lastMark().id());
     }
 
-    /** Another deployment's numbers and marks mean nothing here. Its start is kept, so that a promotion of this site is later still. */
+    /**
+     * Fences this site because another deployment has replaced it. Only that deployment's start time is adopted, so
+     * that a promotion of this site starts later still; its epoch numbers and marks mean nothing here.
+     */
     private void fenceAsReplaced(long startedMs) {
         LOGGER.error(
                 "site is fenced, the other site has replaced it with another deployment: since={}",
@@ -533,7 +536,7 @@ public final class SiteAgent {
         return shard.branchesInDoubt();
     }
 
-    /** Sets aside the journal of a fenced site, or of a standby that cannot follow, for a new seed. */
+    /** Sets aside the journal of a fenced site, or of a standby that cannot follow, for a new bootstrap. */
     public void reseed() throws RequestRejectedException {
         checks.checkReseed(phase, journal);
         transitionTo(SitePhase.RESEED);

@@ -28,7 +28,7 @@ public final class SiteAgentRunner implements AutoCloseable {
 
     private final SiteAgent agent;
 
-    /** Bounded by the number of callers, each of which waits for its call. */
+    /** The calls that wait for the agent. Each caller blocks, so their number bounds the queue. */
     private final BlockingQueue<PendingCall<?>> calls = new LinkedBlockingQueue<>();
 
     /** Held by a thread other than the event loop while it owns the journal. */
@@ -39,13 +39,13 @@ public final class SiteAgentRunner implements AutoCloseable {
     private volatile SiteStatus status = SiteStatus.UNKNOWN;
     private volatile boolean isClosed;
     private volatile boolean hasServed;
-    /** Empty while a core runs, whose event loop has its own probe. */
+    /** The time of the agent's last tick; empty while a core runs, whose event loop has its own liveness probe. */
     private volatile OptionalLong tickNs = OptionalLong.empty();
 
     /** A call to an agent. Any other exception than a rejection stops the broker. */
     @FunctionalInterface
     public interface Call<T> {
-        /** Must not block, or return null. */
+        /** Runs the call on the agent's thread. It must neither block nor return null. */
         T on(SiteAgent agent) throws RequestRejectedException;
     }
 
@@ -207,7 +207,11 @@ public final class SiteAgentRunner implements AutoCloseable {
         return phase != SitePhase.SERVING && !phase.isFinal() && !agent.isDrained();
     }
 
-    /** @param pending null for none, which returns false */
+    /**
+     * Runs a call, and returns whether there was one.
+     *
+     * @param pending null for none
+     */
     private boolean run(PendingCall<?> pending) {
         if (pending != null) {
             pending.run(agent);

@@ -60,7 +60,7 @@ final class SiteDiagnosis {
         streamProblem = problem;
     }
 
-    /** Anything that would keep the standby from taking over. */
+    /** The first problem that would keep the standby from taking over. */
     SiteProblem problem(SitePhase phase) {
         SiteProblem problem = dataProblem(phase).or(store.role() == SiteRole.STANDBY ? hostProblem : SiteProblem.NONE);
         if (problem.exists() || configuration.equals(partner.status().configuration())) {
@@ -70,7 +70,7 @@ final class SiteDiagnosis {
         return names.isEmpty() ? problem : SiteProblem.Kind.SETTINGS_DIFFER.with("settings=" + String.join(",", names));
     }
 
-    /** Likewise, apart from the configuration and this node's ports and files. */
+    /** Like {@link #problem}, but ignores the configuration and this node's ports and files. */
     SiteProblem dataProblem(SitePhase phase) {
         if (phase == SitePhase.WAITING && store.role() == SiteRole.NONE) {
             SiteProblem link = partner.problem();

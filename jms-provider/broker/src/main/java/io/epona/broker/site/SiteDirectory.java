@@ -9,14 +9,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 
-/** Empties a data directory for a seed. Its journal must be closed. Blocks. */
+/** Empties a data directory for a bootstrap. Its journal must be closed. Blocks. */
 final class SiteDirectory {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SiteDirectory.class);
     private static final String JOURNAL = "journal";
 
     private final Path data;
 
-    /** Holds the journals that were set aside. It is created first, and so also marks an empty journal as a standby's. */
+    /**
+     * The directory of the journals that were set aside. It is created before the journal is emptied, so its existence
+     * also shows that an empty journal is a standby's.
+     */
     private final Path aside;
 
     private final DurableFileOperations files = new DurableFileOperations();
@@ -30,14 +33,20 @@ final class SiteDirectory {
         return Files.isDirectory(aside);
     }
 
-    /** The result is a data directory that the offline tools can read. */
+    /**
+     * Moves the journal into a new directory below {@code reseeded}, which the offline tools can read as a data
+     * directory.
+     */
     void setJournalAside(long nowMs) throws IOException {
         Path target = aside.resolve(Instant.ofEpochMilli(nowMs).toString().replace(":", ""));
         moveJournalTo(target.resolve(JOURNAL));
         LOGGER.warn("journal is set aside for a new seed, delete it when it is no longer needed: directory={}", target);
     }
 
-    /** Renames it first, because a journal that lacks some of its files looks damaged. */
+    /**
+     * Deletes the journal of an incomplete bootstrap. It is renamed first, because a half-deleted journal would look
+     * damaged after a crash.
+     */
     void discardJournal() throws IOException {
         Path discarded = aside.resolve("incomplete-seed");
         delete(discarded);

@@ -15,7 +15,9 @@ import java.util.Queue;
 final class SiteJournal {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SiteJournal.class);
 
-    /** Compaction gives up other history at the same point. */
+    /**
+     * The disk counts as filling up below this many free segments. Compaction gives up other history at the same point.
+     */
     private static final int FREE_SEGMENTS = 3;
 
     private final Journal journal;
@@ -25,7 +27,9 @@ final class SiteJournal {
 
     private record Flushed(SiteState state, SiteMark mark, MarkId storedMark, CutState cutState, long end) {}
 
-    /** Called after recovery, which syncs all that it has read. */
+    /**
+     * Treats the store's present state as durable. It must be called after recovery, which syncs all that it has read.
+     */
     SiteJournal(Journal journal, SiteStore store) {
         this.journal = journal;
         this.store = store;
@@ -91,7 +95,10 @@ final class SiteJournal {
         return durable.cutState();
     }
 
-    /** Whether log that is not live should give way to new records. Queries the file system. */
+    /**
+     * Whether the disk is so full that log which is kept only for the standby or for history should be dropped. Queries
+     * the file system.
+     */
     boolean isFillingUp() {
         long wanted = (long) FREE_SEGMENTS * journal.segmentLength();
         // The capacity includes the dropped segments whose files are about to be removed.

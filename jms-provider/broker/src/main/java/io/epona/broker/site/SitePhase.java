@@ -18,9 +18,9 @@ public enum SitePhase {
     DEMOTED,
     /** The journal must be closed, and recovered by a new agent. */
     RESTART,
-    /** Likewise, after deleting the journal, which is an incomplete seed. */
+    /** Like {@link #RESTART}, but the journal is deleted first, because it is an incomplete bootstrap. */
     DISCARD,
-    /** Likewise, after setting the journal aside. */
+    /** Like {@link #RESTART}, but the journal is first set aside for a new bootstrap. */
     RESEED,
     /** The core has stopped for a shutdown, and the journal should stay open until the standby has the end of the log. */
     DRAINING;

@@ -51,7 +51,7 @@ public record SiteProblem(Kind kind, String detail) {
             this.text = text;
         }
 
-        /** As logs, JSON and metrics spell it. */
+        /** The name of this kind in logs, JSON and metrics. */
         public String label() {
             return name().toLowerCase(Locale.ROOT);
         }
@@ -65,7 +65,10 @@ public record SiteProblem(Kind kind, String detail) {
         return kind != Kind.NONE;
     }
 
-    /** Whether the standby cannot store the log. A shard's standby gets its next cut only by catching up, and an unfit one still protects the messages. */
+    /**
+     * Whether this problem keeps the standby from storing the log. A standby that lacks a cut must go on, since it gets
+     * one only by catching up. So must one that could not take over, since it still protects the messages.
+     */
     public boolean stopsReplication() {
         return switch (kind) {
             case NONE, NO_CUTS, SETTINGS_DIFFER, DAMAGED_JOURNAL, CANNOT_LISTEN, INVALID_FILE -> false;
@@ -78,12 +81,15 @@ public record SiteProblem(Kind kind, String detail) {
         return exists() ? this : other;
     }
 
-    /** This problem, as the other site passes it on. Only the cause of a failed connection does not tell whose it is. */
+    /**
+     * Rewords a problem that the other site has reported. Only a one-way link needs that, because its cause does not
+     * show which site failed to connect.
+     */
     SiteProblem ofOtherSite() {
         return kind == Kind.ONE_WAY ? kind.with("from=\"the other site\" " + detail) : this;
     }
 
-    /** Empty if there is no problem. */
+    /** The description for operators; empty if there is no problem. */
     public String message() {
         return detail.isEmpty() ? kind.text : kind.text + ": " + detail;
     }

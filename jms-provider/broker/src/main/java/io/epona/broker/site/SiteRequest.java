@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * The request with which one site polls the other. It may be lost or repeated.
  *
- * @param stop from a follower at the primary site; the standby passes it on to the leader
+ * @param stop the notice that followers at the primary site are shutting down; the standby passes it on to their leader
  */
 public record SiteRequest(SiteStatus status, Optional<Fetch> fetch, NodeStop stop) {
     /** Asks only for the other site's status. */
@@ -24,7 +24,7 @@ public record SiteRequest(SiteStatus status, Optional<Fetch> fetch, NodeStop sto
     /**
      * A standby's request for records.
      *
-     * @param after the last mark that it has applied or spooled; {@link MarkId#NONE} for a seed
+     * @param after the last mark that it has applied or spooled; {@link MarkId#NONE} for a bootstrap
      * @param received the end of the last chunk that it has accepted, if it can continue there
      */
     public record Fetch(MarkId after, LogOffset received) {}

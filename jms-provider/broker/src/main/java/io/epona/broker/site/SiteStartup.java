@@ -10,13 +10,18 @@ import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
 
 /**
- * Decides whether a primary, or a site without a role, may serve after its journal was opened. Confined to the journal's owner.
+ * Decides whether a primary, or a site without a role, may serve after its journal was opened. Confined to the
+ * journal's owner.
  *
- * <p>A journal without a role may be empty, restored, or new to sites, and cannot tell whether a silent partner serves. It therefore begins a deployment
- * only for a partner that asks it for a seed, or by force. One that is new to sites goes on serving until then, as it did without them.
+ * <p>A journal without a role may be empty, restored, or new to sites, and cannot tell whether a silent partner serves.
+ * It therefore begins a deployment only for a partner that asks it for a bootstrap, or by force. One that is new to
+ * sites goes on serving until then, as it did without them.
  */
 final class SiteStartup {
-    /** A cluster that has had no serving leader for longer may have been replaced meanwhile. */
+    /**
+     * The longest time without a serving leader that counts as a failover. After a longer outage, the other site may
+     * have been promoted.
+     */
     private static final long MAX_FAILOVER_MS = 60_000;
 
     private final boolean startsAsStandby;
@@ -32,13 +37,22 @@ final class SiteStartup {
     /** Whether a copy of this journal serves at the other site, so that this one must not. */
     private boolean isServedByCopy;
 
-    /** Whether another deployment has got its primary since this site's last mark. Its silence or restart does not end that. */
+    /**
+     * Whether the other site has become the primary of another deployment since this site's last mark. This stays set
+     * if the other site falls silent or restarts.
+     */
     private boolean mayBeReplaced;
 
-    /** Whether the last response came from a site that may have this one's data. Its silence does not end that. */
+    /**
+     * Whether the last response came from a site that may have the same data as this one. This stays set if that site
+     * falls silent.
+     */
     private boolean hasOtherClaimant;
 
-    /** The sign of life of a partner whose role is unknown. Its silence or restart does not end a rejection. */
+    /**
+     * The evidence that the other site runs although its role is unknown. A rejection is remembered even if that site
+     * falls silent or restarts.
+     */
     private LinkFailure.Kind signOfLife = LinkFailure.Kind.SILENCE;
 
     private boolean mayBeginDeployment;
@@ -93,7 +107,10 @@ final class SiteStartup {
                 && dialed.state().epoch().startedMs() >= store.lastMark().timeMs();
     }
 
-    /** A cluster whose last leader has served during the same failure is only failing over, which a broken link must not prevent. */
+    /**
+     * Notes whether a failed attempt shows that the other site runs. That is ignored if this cluster's last leader
+     * served during the same failure, because a broken link must not prevent a failover.
+     */
     void onUnreachable(LinkFailure failure, long nowMs) {
         long idleMs = Math.max(0, nowMs - store.lastMark().timeMs());
         if (isCluster && idleMs < Math.min(failure.respondingMs(), MAX_FAILOVER_MS)) {
@@ -119,7 +136,9 @@ final class SiteStartup {
         return mayBeginDeployment;
     }
 
-    /** @throws JournalOpenException if this site would have to be seeded and cannot be, or is behind its standby */
+    /**
+     * @throws JournalOpenException if this site would have to be bootstrapped and cannot be, or is behind its standby
+     */
     Decision decide() throws JournalOpenException {
         return store.role() == SiteRole.NONE ? decideWithoutRole() : decideAsPrimary();
     }
@@ -160,8 +179,8 @@ final class SiteStartup {
     }
 
     /**
-     * Whether this journal has changes that the standby lacks, despite a lower sequence. Either an older copy has been served on purpose, or an earlier
-     * release has dropped all marks while it ran without site settings.
+     * Whether this journal has changes that the standby lacks, although its last mark has a lower sequence. Either an
+     * older copy has served on purpose, or an earlier release has dropped all marks while it ran without site settings.
      */
     private boolean hasServedSince(SiteStatus standby) {
         SiteMark mark = store.lastMark();

@@ -10,12 +10,12 @@ import io.epona.protocol.shard.ShardCut;
  * A site's report to the other site and to operators.
  *
  * @param state always durable, since the other site acts on it
- * @param mark the last one; on a standby the last that it has durably applied, which this acknowledges
- * @param markTimeMs when the primary wrote that
+ * @param mark the site's last mark. A standby reports, and thereby acknowledges, the last that it has durably applied
+ * @param markTimeMs the time at which the primary wrote that mark
  * @param effectsVersion of a primary the active version, otherwise the highest that the site can store
  * @param lag as the primary has last measured it
  * @param silentMs the time since the other site was last heard, or since this one started
- * @param logLength the size of the log, which a seed copies; 0 from a release that does not report it
+ * @param logLength the size of the log, which a bootstrap copies; 0 from a release that does not report it
  */
 public record SiteStatus(
         SiteState state,
@@ -53,7 +53,7 @@ public record SiteStatus(
         public static final Lag NONE = new Lag(0, 0);
     }
 
-    /** The part that monitoring shows. */
+    /** The fields of this status that monitoring shows. */
     public SiteRow row() {
         return new SiteRow(
                 role().label(),
@@ -65,7 +65,10 @@ public record SiteStatus(
                 problem.message());
     }
 
-    /** Whether this standby of a shard can have the state of a cut. */
+    /**
+     * Whether this shard's standby can be promoted at a cut: it has stored the cut's mark, and applied no effect beyond
+     * it.
+     */
     public boolean canReach(ShardCut cut) {
         long id = state.deploymentId();
         return StandbyCuts.canReach(cut.sequenceOf(id), shard.cut().sequenceOf(id), mark, shard.stored());

@@ -21,14 +21,14 @@ final class StandbyCuts {
         return next.shard() != SiteMark.NO_SHARD || !store.spool().isEmpty();
     }
 
-    /** The last mark of a broker before it gets a second shard is a cut by itself. */
+    /** Adopts the first cut when a broker gets a second shard. Its last mark as the only shard is a cut by itself. */
     void beforeSpooling(SiteMark next) {
         if (next.shard() == 0 && store.spool().isEmpty() && store.lastMark().shard() == SiteMark.NO_SHARD) {
             adopt(alone(store.lastMark()));
         }
     }
 
-    /** So is each mark after the other shards are drained. */
+    /** Adopts a spooled mark as a cut if the broker is the only shard again, after the others were drained. */
     void onSpooled(SiteMark mark) {
         if (mark.shard() == SiteMark.NO_SHARD) {
             adopt(alone(mark));
@@ -56,7 +56,10 @@ final class StandbyCuts {
         return isInReach;
     }
 
-    /** Beyond a limit, only marks without effects are applied. Without one, as after a seed, the state is that of the applied mark. */
+    /**
+     * Whether a standby can have the state of the mark with this sequence. Marks beyond its limit have no effects, so
+     * its state is that of the limit. Without a limit, as after a bootstrap, it is that of the last applied mark.
+     */
     static boolean canReach(long sequence, long limit, MarkId applied, MarkId stored) {
         return sequence > 0 && sequence >= (limit == 0 ? applied.sequence() : limit) && sequence <= stored.sequence();
     }

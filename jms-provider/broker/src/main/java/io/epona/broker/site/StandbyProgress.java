@@ -24,14 +24,14 @@ final class StandbyProgress {
     private final long maxLagBytes;
     private final EpochClock clock;
 
-    /** A ring of this run's last marks, most of which the index lacks. */
+    /** A ring of this incarnation's last marks, most of which the index lacks. */
     private final MarkIndex.Entry[] recent = new MarkIndex.Entry[RECENT_MARKS];
 
     private long acknowledgedSequence;
     private long neededPosition = NONE;
     private long behindSinceMs;
 
-    /** The part of the lag that is left of a seed, and does not count against the limit. */
+    /** The part of the lag that is left of a bootstrap, and does not count against the limit. */
     private long seedLength;
 
     StandbyProgress(Journal journal, SiteJournal siteJournal, SiteStore store, long maxLagBytes, EpochClock clock) {
@@ -42,7 +42,10 @@ final class StandbyProgress {
         this.clock = clock;
     }
 
-    /** Takes over the pin of the last run, or of the last leader, before compaction starts. */
+    /**
+     * Pins the log that the previous incarnation or leader kept for the standby. It must be called before compaction
+     * starts.
+     */
     void recover() {
         behindSinceMs = clock.time();
         if (store.state().role() == SiteRole.NONE) {
@@ -64,7 +67,10 @@ final class StandbyProgress {
         }
     }
 
-    /** The mark from which the next run must keep the log; 0 for none. A seed may complete without a further mark, so it keeps all. */
+    /**
+     * The sequence of the mark from which the next incarnation must keep the log; 0 for none. During a bootstrap, that
+     * is the whole log, because the bootstrap may complete without a further mark.
+     */
     long keptSequence(long droppedSequence) {
         if (neededPosition == NONE || neededPosition < journal.oldestPosition()) {
             return 0;
@@ -89,7 +95,10 @@ final class StandbyProgress {
                 .filter(entry -> entry.mark().sequence() == sequence);
     }
 
-    /** The standby, whose log is known to be a prefix of this one, has this mark on its disk. */
+    /**
+     * Notes that the standby has a mark on its disk. The caller must have checked that the standby's log is a prefix of
+     * this one.
+     */
     void onAcknowledged(MarkId mark, long timeMs) {
         if (mark.sequence() != acknowledgedSequence) {
             long position = recent(mark.sequence())
@@ -113,21 +122,24 @@ final class StandbyProgress {
         onSeeded(journal.oldestPosition());
     }
 
-    /** A seed has reached this position. */
+    /** Notes that a bootstrap has reached this position, and pins the log from there. */
     void onSeeded(long position) {
         acknowledgedSequence = 0;
         neededPosition = position;
         updatePin();
     }
 
-    /** The other site needs nothing of this log. */
+    /** Releases the pin, because the other site needs nothing of this log. */
     void forget() {
         acknowledgedSequence = 0;
         neededPosition = NONE;
         store.pin(NONE);
     }
 
-    /** May query the file system. */
+    /**
+     * Pins the log that the standby needs, unless the lag is over its limit or the disk is filling up. May query the
+     * file system.
+     */
     void updatePin() {
         long length = lag().bytes();
         seedLength = Math.min(seedLength, length);
@@ -138,7 +150,7 @@ final class StandbyProgress {
         store.pin(isKept ? neededPosition : NONE);
     }
 
-    /** Without a standby, all of the log is unacknowledged. */
+    /** The standby's lag. Without a standby, the whole log counts as unacknowledged. */
     SiteStatus.Lag lag() {
         MarkIndex.Entry last = store.marks().last();
         if (acknowledgedSequence == last.mark().sequence()) {

@@ -19,7 +19,10 @@ final class StandbyRetention {
     private final SiteStore store;
     private final long historyMs;
 
-    /** The last indexed mark whose drop has been followed. A mark that reports a drop is always indexed. */
+    /**
+     * The sequence of the last indexed mark whose dropped segments this standby has dropped too. A mark that reports a
+     * drop is always indexed.
+     */
     private long followedSequence;
 
     StandbyRetention(Journal journal, SiteJournal siteJournal, SiteStore store, long historyMs) {
@@ -29,7 +32,10 @@ final class StandbyRetention {
         this.historyMs = historyMs;
     }
 
-    /** Called at a mark. History also gives way to records that have found no room. */
+    /**
+     * Drops the segments that the primary has dropped, once the history period has passed. It does not wait if the disk
+     * is filling up or new records lack room. Called at a mark.
+     */
     void dropUnneeded(boolean lacksRoom) {
         MarkIndex index = store.marks();
         for (Optional<MarkIndex.Entry> next = index.after(followedSequence);

@@ -15,7 +15,7 @@ public final class StandbyScrub {
     private static final long FIRST_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
     private static final long INTERVAL_NS = TimeUnit.DAYS.toNanos(1);
 
-    /** The agent takes no call while it reads this much. */
+    /** The bytes that one step verifies. The agent takes no call during a step. */
     private static final int STEP_LENGTH = 4 * 1024 * 1024;
 
     /** A requested pass satisfies further requests for this multiple of its duration, so a command that could not wait for it succeeds when it is repeated. */
@@ -35,7 +35,10 @@ public final class StandbyScrub {
     private boolean isRequested;
     private long validUntilNs;
 
-    /** The highest known; the problem ends when its segment is dropped, since the primary has then shipped intact copies. */
+    /**
+     * The highest position at which damage was found. The problem ends when its segment is dropped, since the primary
+     * has then shipped intact copies.
+     */
     private long damagedPosition = -1;
 
     StandbyScrub(Journal journal, LongSupplier nanoTime) {
@@ -63,7 +66,7 @@ public final class StandbyScrub {
         return isRequested;
     }
 
-    /** Only a standby is scrubbed here. A primary's core has its own scrub. */
+    /** Turns the scrub on for a standby, and off otherwise. A primary's core has its own scrub. */
     void setEnabled(boolean isStandby) {
         isEnabled = isStandby;
         if (!isEnabled) {
@@ -103,7 +106,10 @@ public final class StandbyScrub {
         cursor = new VerifyingJournalCursor(journal.fileCursor(position, end));
     }
 
-    /** Returns whether the pass continues after the limit. A damaged message in an intact record is the same at the primary, which quarantines it. */
+    /**
+     * Verifies the records up to a position, and returns whether more follow. A damaged message in an intact record is
+     * ignored, because the primary has the same damage and quarantines the message.
+     */
     private boolean check(long limit) {
         try {
             while (cursor.position() < limit) {

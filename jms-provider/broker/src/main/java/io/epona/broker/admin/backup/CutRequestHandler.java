@@ -22,10 +22,13 @@ import org.agrona.concurrent.EpochClock;
  * it first receives that token, from the supervisor or from a client, and then passes the token on ahead of its output. Event loop only.
  */
 public final class CutRequestHandler {
-    /** From the mark to the end of a cut. It bounds the pause of the connections whose output is held. */
+    /** The maximum time from a cut's mark to its end. It bounds the pause of the connections whose output is held. */
     private static final long LIMIT_MS = 500;
 
-    /** The first cut of a run {@linkplain BackupFence fences} the XA branches that clients have not replayed by then. */
+    /**
+     * The time from the broker's start to its first cut. It lets clients replay their XA branches, which the
+     * {@link BackupFence} rolls back after that cut.
+     */
     private static final long FIRST_CUT_DELAY_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final Optional<PrimaryCuts> site;
@@ -34,10 +37,13 @@ public final class CutRequestHandler {
     private final EpochClock clock;
     private final long startedNs;
 
-    /** Null unless a cut awaits its mark. Only one is armed or marked, so that the cuts of two supervisors have the same order on all shards. */
+    /**
+     * The cut that awaits its mark; null if there is none. Only one cut is armed or marked at a time, so that the cuts
+     * of two supervisors have the same order on all shards.
+     */
     private Armed armed;
 
-    /** Null unless a cut awaits its end. */
+    /** The cut that has its mark and awaits its end; null if there is none. */
     private Marked marked;
 
     private record Armed(long token, long expiryNs) {}

@@ -23,7 +23,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * The content of a batch: messages, a schedule or duplicate ids, as its scope says. It has none of them if the source cannot read them.
+ * The content of a transfer: messages, a schedule or duplicate ids, as its scope says. It has none of them if the
+ * source cannot read them.
  *
  * @param queue for a schedule or duplicate ids, their destination
  * @param entries of one priority, oldest first. A message with an external body is the only one
@@ -40,10 +41,13 @@ record BacklogBatch(
         List<UUID> undecidedIds) {
     static final int MAX_MESSAGES = 1_000;
 
-    /** A longer message, unless its body is external, can only be from an old journal. It stays where it is. */
+    /**
+     * The size of the largest message without an external body that can be handed over. A larger one can only come from
+     * an old journal, and stays on its shard.
+     */
     static final int MAX_INLINE_LENGTH = Protocol.MAX_FRAME_LENGTH + Protocol.MAX_HEADERS_LENGTH;
 
-    /** Allows for the other messages of the batch. */
+    /** The maximum size of an encoded transfer: the largest message, and room for the others. */
     static final int MAX_LENGTH = MAX_INLINE_LENGTH + Protocol.MAX_HEADERS_LENGTH;
 
     private static final int ID_LENGTH = 2 * Long.BYTES;
@@ -65,7 +69,7 @@ record BacklogBatch(
         return scope == HandoverScope.ALL;
     }
 
-    /** The reference to the body that follows the encoded batch; null for none. */
+    /** The reference to the body that follows the encoded transfer; null for none. */
     ExternalBody externalBody() {
         return entries.isEmpty() ? null : entries.get(0).message().externalBody();
     }
@@ -120,7 +124,7 @@ record BacklogBatch(
         }
     }
 
-    /** Returns null if the bytes are no valid batch. */
+    /** Returns null if the bytes are no valid transfer. */
     static BacklogBatch decode(byte[] bytes) {
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(bytes);
@@ -214,7 +218,7 @@ record BacklogBatch(
                 && encoded.end(EncodedMessage.MessagePart.BODY) == message.offset() + message.length();
     }
 
-    /** Requires an entry. */
+    /** The priority of the transfer's messages, of which there must be at least one. */
     int priority() {
         return entries.get(0).message().decode().priority();
     }

@@ -24,8 +24,8 @@ import java.util.function.BiFunction;
 import java.util.function.ObjLongConsumer;
 
 /**
- * A source's search for the batches of one move, or of its removal. It stays with a queue until that is complete or has to wait. It is
- * not journaled: a new search finds what is left.
+ * Finds the transfers that a source must hand over for one move, or for its own removal. It works on one queue until
+ * that is complete or blocked. The search is not journaled, because a new one finds whatever is left.
  */
 final class BacklogSearch {
     private final BacklogSelection selection;
@@ -36,11 +36,12 @@ final class BacklogSearch {
     private int waitingCount;
 
     private long lastStepNs;
-    /** The sweep of the open batch; null if this search has not found that. */
+    /** The sweep that found the open transfer; null if this search did not find it. */
     private QueueSweep current;
 
     /**
-     * A batch, or else what all remaining queues wait for. With neither, the search needs another step unless it is complete.
+     * The result of a step: the messages of a transfer, or else what all remaining queues wait for. If it has neither,
+     * the search is complete or needs another step.
      *
      * @param blocker empty for none
      */
@@ -69,7 +70,11 @@ final class BacklogSearch {
         }
     }
 
-    /** @param moving null if the shard is being removed */
+    /**
+     * The set of shards to which a queue's messages may have to go.
+     *
+     * @param moving null if the shard is being removed
+     */
     private static int targetsOf(QueueName queue, ShardMap map, ShardRule moving) {
         if (moving != null) {
             return moving.concerns(queue.destination(), !queue.isTopic()) ? moving.targets() : 0;
@@ -80,7 +85,10 @@ final class BacklogSearch {
         return ShardSets.of(ShardSets.lowest(map.shardsOf(queue.destination(), !queue.isTopic())));
     }
 
-    /** Whether this search serves a request. Any last message of the same move is as good as another. */
+    /**
+     * Whether this search can continue for a request, which needs the same scope and map version. The requests' last
+     * message numbers may differ.
+     */
     boolean isFor(BacklogSelection other) {
         return selection.scope() == other.scope() && selection.mapVersion() == other.mapVersion();
     }
@@ -93,7 +101,7 @@ final class BacklogSearch {
         return lastStepNs;
     }
 
-    /** Those that are not complete. */
+    /** The sweeps that are not complete yet. */
     List<QueueSweep> sweeps() {
         return List.copyOf(sweeps);
     }
@@ -138,7 +146,7 @@ final class BacklogSearch {
         return "backlog " + ShardBacklogReport.describe(queue) + " reason=\"" + reason + '"';
     }
 
-    /** @param refusal null if the target has stored the open batch */
+    /** @param refusal null if the target has stored the open transfer */
     void onSettled(Refusal refusal) {
         if (current != null && refusal == null) {
             current.onStored();

@@ -12,14 +12,14 @@ import io.epona.protocol.shard.BatchFragment;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
 
-/** Puts the fragments of one batch together on its target. An external body goes to the journal as it arrives. */
+/** Puts the fragments of one transfer together on its target. An external body goes to the journal as it arrives. */
 final class BatchAssembler {
     private final long batch;
     private final int headLength;
     private final int headChecksum;
     private final ByteArrayOutputStream head = new ByteArrayOutputStream();
     private int received;
-    /** Null until the head is complete. */
+    /** The decoded transfer; null until its head, which is everything but an external body, has arrived. */
     private BacklogBatch content;
 
     private ExternalBodyWriter writer;
@@ -30,7 +30,10 @@ final class BatchAssembler {
         this.headChecksum = fragment.headChecksum();
     }
 
-    /** A batch differs after a restart of its source, which loses the non-persistent messages. */
+    /**
+     * Whether a fragment belongs to this transfer. The checksum is compared too, because a restart of the source
+     * removes the non-persistent messages from a transfer.
+     */
     boolean isFor(BatchFragment fragment) {
         return batch == fragment.batch()
                 && headLength == fragment.headLength()
@@ -42,7 +45,7 @@ final class BatchAssembler {
         return received;
     }
 
-    /** The batch as the source has it; null while its head is incomplete. */
+    /** The transfer as the source has it; null while its head is incomplete. */
     BacklogBatch content() {
         return content;
     }
@@ -51,7 +54,7 @@ final class BatchAssembler {
         return content != null && received == length();
     }
 
-    /** Includes an external body once the head is complete. */
+    /** The transfer's size in bytes. It includes an external body only once the head has arrived. */
     int length() {
         return headLength
                 + (content == null || content.externalBody() == null
@@ -82,7 +85,10 @@ final class BatchAssembler {
         }
     }
 
-    /** The complete batch, in which a head refers to this shard's copy of its body. */
+    /**
+     * Returns the complete transfer. A message with an external body is rewritten to refer to this shard's copy of that
+     * body.
+     */
     BacklogBatch finish() throws RequestRejectedException {
         ExternalBody original = content.externalBody();
         if (original == null) {
@@ -106,7 +112,7 @@ final class BatchAssembler {
         return new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "batch is damaged");
     }
 
-    /** Leaves the body to the message that has it, or else to compaction. */
+    /** Releases the external body. Compaction removes it unless a stored message refers to it. */
     void close() {
         if (writer != null) {
             writer.close();

@@ -9,7 +9,7 @@ import io.epona.protocol.shard.BatchFragment;
 import io.epona.protocol.transport.FrameTail;
 import java.util.Arrays;
 
-/** Cuts a source's open batch into fragments. An external body is read from the journal for each. */
+/** Cuts a source's open transfer into fragments. An external body is read from the journal for each. */
 final class BatchReader {
     private final Batch batch;
     private final ExternalBodyStore bodies;
@@ -25,7 +25,7 @@ final class BatchReader {
         this.body = content.externalBody();
     }
 
-    /** The fragment at an offset; the first one if the batch has no such offset. */
+    /** The fragment at an offset; the first one if the transfer has no such offset. */
     BatchFragment read(int source, int offset, int maxLength) {
         int start = offset >= 0 && offset - head.length < (body == null ? 0 : body.length()) ? offset : 0;
         byte[] content = start < head.length

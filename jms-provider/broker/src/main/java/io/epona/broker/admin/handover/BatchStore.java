@@ -47,8 +47,8 @@ import java.util.LongSummaryStatistics;
 import java.util.Map;
 
 /**
- * Adds a batch to its queue on the target. The messages are journaled as relocations, like those of compaction, so they keep their delivery
- * counts and due times, and are not routed, counted as sent or retained again.
+ * Adds a transfer to its queue on the target. The messages are journaled as relocations, like those of compaction, so
+ * they keep their delivery counts and due times, and are not routed, counted as sent or retained again.
  */
 public final class BatchStore {
     private final DestinationRegistry destinations;
@@ -85,7 +85,7 @@ public final class BatchStore {
         this.catchUp = catchUp;
     }
 
-    /** Returns the queue of a batch, unless that cannot take it now. */
+    /** Returns the queue for a transfer, or throws if the queue cannot take the transfer now. */
     MessageQueue admit(ConnectionAuthorizer authorizer, BacklogBatch batch, long mapVersion)
             throws RequestRejectedException {
         QueueName name = batch.queue();
@@ -131,7 +131,10 @@ public final class BatchStore {
         return queue;
     }
 
-    /** A queue of dead letters may exist only where they arose. */
+    /**
+     * Finds a transfer's queue or subscription. A drain creates a missing queue, because a dead-letter queue may exist
+     * only on the drained shard.
+     */
     private MessageQueue queueOf(ConnectionAuthorizer authorizer, BacklogBatch batch) throws RequestRejectedException {
         QueueName name = batch.queue();
         if (!name.isTopic()) {
@@ -153,7 +156,10 @@ public final class BatchStore {
         return subscription.queue();
     }
 
-    /** An appended message would replace the target's value of its key, which is usually the newer one. The shards cannot tell for sure. */
+    /**
+     * Refuses a drained message if the queue already has a last value for its key. Appending it would replace that
+     * value, which is usually the newer one, although the shards cannot tell for sure.
+     */
     private void checkLastValue(MessageQueue queue, String destination, StoredMessage message)
             throws RequestRejectedException {
         String key = destinations
@@ -169,7 +175,10 @@ public final class BatchStore {
         }
     }
 
-    /** A limit that only holds back senders may be exceeded. A wildcard subscription has the limits of each topic. */
+    /**
+     * Refuses messages that would make a limit evict others. A limit that only holds back senders may be exceeded. In a
+     * wildcard subscription, each topic has its own limits.
+     */
     private void checkLimits(MessageQueue queue, String destination, LongSummaryStatistics sizes)
             throws RequestRejectedException {
         DestinationLimits limits =
@@ -191,7 +200,10 @@ public final class BatchStore {
         }
     }
 
-    /** Stores a batch that was just {@linkplain #admit admitted} in one record group with its outcome, or changes nothing and throws. */
+    /**
+     * Stores a transfer that was just {@linkplain #admit admitted} in one record group with its outcome, or changes
+     * nothing and throws.
+     */
     void store(BatchFragment fragment, BacklogBatch batch, MessageQueue queue) throws RequestRejectedException {
         int count = batch.entries().size();
         heap.charge(HeapBudget.Use.STORAGE, (long) ObjectSizeEstimates.ENTRY * count);

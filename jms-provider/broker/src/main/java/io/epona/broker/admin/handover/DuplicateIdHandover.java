@@ -33,12 +33,13 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Both sides of copying duplicate windows. An id does not tell its key, so every target gets a source's whole window: while the move is
- * closed, and again once it is assigned, for the ids of transactions that have committed late. Each copy also has the
- * {@link UndecidedIds} of the transactions that are still open, and another follows whenever those change.
+ * Copies the windows of duplicate ids from a move's source to its targets, and implements both sides. An id does not
+ * show its message's key, so every target gets a source's whole window: while the move is closed, and again once it is
+ * assigned, for the ids of transactions that have committed late. Each copy also has the {@link UndecidedIds} of the
+ * transactions that are still open, and another follows whenever those change.
  */
 final class DuplicateIdHandover {
-    /** They fill half of the longest batch. */
+    /** The maximum number of ids in a transfer. They fill half of its maximum size. */
     private static final int MAX_IDS = 500_000;
 
     /** The journal bytes of an id, with its share of a record's header. */
@@ -50,7 +51,10 @@ final class DuplicateIdHandover {
     private final DuplicateIdStore ids;
     private final Supplier<List<UndecidedIds.Id>> openTransactions;
 
-    /** The undecided ids when they were last listed. They only become fewer, since the source rejects the moving keys. */
+    /**
+     * The duplicate ids of open transactions when they were last listed. They only become fewer, since the source
+     * rejects sends of the moving keys.
+     */
     private Map<Copy, Set<UUID>> undecided = Map.of();
     /** The copies that no target has stored yet. */
     private final Set<Copy> pending = new LinkedHashSet<>();
@@ -59,7 +63,11 @@ final class DuplicateIdHandover {
     /** The version of the map for which {@link #pending} was listed. */
     private long mapVersion;
 
-    /** @param destination the number of a queue or topic */
+    /**
+     * The task of copying one destination's duplicate ids to one target shard.
+     *
+     * @param destination the number of a queue or topic
+     */
     record Copy(int destination, int target) {}
 
     DuplicateIdHandover(
@@ -74,7 +82,7 @@ final class DuplicateIdHandover {
     }
 
     /**
-     * The next copy, or else what is left.
+     * The next copy to make, or else a description of the copies that remain.
      *
      * @param copy null if none can be made now
      * @param blocker describes a copy that has to wait; empty if there is none
@@ -83,7 +91,9 @@ final class DuplicateIdHandover {
     record Step(Copy copy, String blocker, String omitted) {}
 
     /**
-     * @param targets the set of those that can get a batch
+     * Selects the next destination whose ids can be copied.
+     *
+     * @param targets the set of shards that can take a transfer
      * @param vetoes says why a destination's ids may not be taken now; null if they may
      */
     Step next(int targets, Function<QueueName, String> vetoes, long nowNs) {
@@ -119,7 +129,7 @@ final class DuplicateIdHandover {
         return destinations.policies().duplicateDetection(name.destination(), name.isTopic());
     }
 
-    /** @param refusal null if the target has stored the batch */
+    /** @param refusal null if the target has stored the transfer */
     void onSettled(Batch batch, Refusal refusal) {
         Copy copy = new Copy(batch.destination(), batch.target());
         if (batch.mapVersion() == mapVersion && refusal == null) {
@@ -129,7 +139,10 @@ final class DuplicateIdHandover {
         }
     }
 
-    /** Each phase of a move needs all copies. Changes of the undecided ids follow once no other copy can be made. */
+    /**
+     * Updates the pending copies. All are pending again in each phase of a move. Changes in the ids of open
+     * transactions are added once no other copy can be made.
+     */
     private void listCopies(int targets) {
         ShardMap map = shards.map();
         if (mapVersion != map.version()) {
@@ -181,7 +194,10 @@ final class DuplicateIdHandover {
         return found;
     }
 
-    /** A batch that was open at a restart is read before anything is listed. */
+    /**
+     * The ids of open transactions that belong in a copy. They are looked up if nothing has been listed yet, as for a
+     * transfer that was open at a restart.
+     */
     private List<UUID> undecidedOf(Copy copy) {
         Set<UUID> all = (mapVersion == 0 ? findUndecided() : undecided).getOrDefault(copy, Set.of());
         return all.stream().skip(Math.max(0, all.size() - UndecidedIds.MAX_IDS)).toList();
@@ -191,7 +207,7 @@ final class DuplicateIdHandover {
         return rule.concerns(name.destination(), !name.isTopic());
     }
 
-    /** Returns null if the destination has been deleted. */
+    /** The name of the queue or topic with this number; null if it has been deleted. */
     private QueueName nameOf(int destination) {
         MessageQueue queue = destinations.queueByNumber(destination);
         Topic topic = destinations.topicByNumber(destination);
@@ -201,7 +217,7 @@ final class DuplicateIdHandover {
         return topic == null ? null : QueueName.ofTopic(topic.name());
     }
 
-    /** Returns null if the destination has been deleted. */
+    /** Returns a destination's ids as the content of a transfer; null if the destination has been deleted. */
     LockedBatch lock(Copy copy) {
         QueueName name = nameOf(copy.destination());
         return name == null ? null : new Window(copy, name, this);
@@ -226,7 +242,7 @@ final class DuplicateIdHandover {
         }
     }
 
-    /** Adds ids in one record group with the batch's outcome, or changes nothing and throws. */
+    /** Adds ids in one record group with the transfer's outcome, or changes nothing and throws. */
     void store(BatchFragment fragment, BacklogBatch batch) throws RequestRejectedException {
         QueueName name = batch.queue();
         ShardRule rule = shards.arriving();

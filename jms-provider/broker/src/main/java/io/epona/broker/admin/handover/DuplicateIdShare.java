@@ -21,16 +21,21 @@ record DuplicateIdShare(int window, int room, int sourceCount, boolean hasOwnIds
         return Math.max(1, window / (sourceCount + (hasOwnIds ? 1 : 0)));
     }
 
-    /** @param ids oldest first, like the result */
+    /**
+     * Selects the source's latest ids that fit its share of the target's window, or of the free room if that is more.
+     *
+     * @param ids oldest first, like the result
+     */
     List<UUID> ofFirstCopy(List<UUID> ids) {
         return latest(ids, Math.max(room / sourceCount, share()));
     }
 
     /**
-     * Selects the ids that the source has got since the first copy, or that this has left out, while the target is taking sends. The
-     * target may know any of them from a resend. Those before the oldest that it knows may have been displaced, and only fill its room.
+     * Selects the ids that the target still lacks at the second copy, when it is already taking sends. They are new on
+     * the source, or the first copy left them out. The target may know any id from a resend. Ids before the oldest one
+     * that it knows may have been displaced, so they are added only if there is free room.
      *
-     * <p>If it knows none, the source had none at the first copy, or the target's window has since been replaced.
+     * <p>If the target knows no id, either the source had none at the first copy, or newer ids have displaced them all.
      */
     List<UUID> ofSecondCopy(List<UUID> ids, Predicate<UUID> isKnown) {
         List<UUID> fromOldestKnown =

@@ -19,12 +19,21 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Describes a source's search for operators: how much is left, why it waits, and for whom. It changes nothing. Event loop only. */
+/**
+ * Describes a source's handover for operators: how much is left, why it waits, and for whom. It changes nothing. Event
+ * loop only.
+ */
 public final class HandoverProgress {
-    /** A client that waits asks for a batch several times a second. Without one, an obstacle may be long gone. */
+    /**
+     * The age at which a search's obstacles are no longer reported. A waiting client advances the search several times
+     * a second, so older obstacles may be long gone.
+     */
     private static final long STALE_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** Finding the holder of a message takes a pass over all consumers. */
+    /**
+     * Limits how many blocked queues are described, because finding the holder of a message takes a pass over all
+     * consumers.
+     */
     private static final int MAX_DESCRIBED = 5;
 
     private final HandoverSource source;
@@ -60,7 +69,7 @@ public final class HandoverProgress {
                 : work.stalls(ShardRule.onFirstShard(about.substring(ShardBacklogRow.STALLS.length())));
     }
 
-    /** There are none unless messages are being handed over. */
+    /** The rows with the handover's progress and obstacles; empty unless messages are being handed over. */
     private List<ShardBacklogRow> searchRows() {
         BacklogSearch search = source.search();
         if (search == null
@@ -81,7 +90,10 @@ public final class HandoverProgress {
         return List.copyOf(rows);
     }
 
-    /** An exact count would read each message twice, so this assumes that a queue's messages are spread evenly over the slots that it still has. */
+    /**
+     * Estimates how many messages remain to be handed over, assuming that a queue's messages are spread evenly over the
+     * slots that it still has. An exact count would read each message twice.
+     */
     private long estimateLeft(List<QueueSweep> sweeps) {
         ShardRule rule = shards.map().moving();
         if (rule == null) {

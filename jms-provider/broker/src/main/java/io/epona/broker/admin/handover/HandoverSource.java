@@ -44,11 +44,12 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Gives messages, schedules and duplicate ids away. It has at most one open batch, which stays locked, also through a restart, until a client brings the
- * target's decision. Every client is offered that batch, so it does not matter how many there are, or when one stops.
+ * Hands messages, schedules and duplicate ids over to other shards. It has at most one open transfer, which stays
+ * locked, also through a restart, until a client brings the target's decision. Every client is offered that transfer,
+ * so it does not matter how many there are, or when one stops.
  */
 public final class HandoverSource implements CrossShardMover.BatchSource {
-    /** Each fits into one frame. */
+    /** The maximum size of a transfer's fragment, which must fit into one frame. */
     private static final int FRAGMENT_LENGTH = 192 * 1024;
 
     static final String NOT_DURABLE = "subscription is not durable";
@@ -67,9 +68,9 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
     private final DeliveryRecall recall;
     private final HoldSurvey survey;
     private final int fragmentLength;
-    /** Null if no batch is open, or if its content was gone after a restart. */
+    /** The content of the open transfer; null if none is open, or if its content was gone after a restart. */
     private LockedBatch locked;
-    /** Null until the open batch is first read. */
+    /** Null until the open transfer is first read. */
     private BatchReader reader;
 
     private BacklogSearch search;
@@ -78,15 +79,18 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
     /** The version of the map for which the last search has ended. */
     private long sweptVersion;
 
-    /** Null unless this process has opened the batch for another queue. */
+    /**
+     * The target queue of the open transfer; null unless this incarnation has opened it to move messages between
+     * queues.
+     */
     private OtherQueue otherQueue;
 
     private record OtherQueue(QueueName name, Consumer<String> onSettled) {}
 
     /**
-     * Locks the messages of a recovered batch.
+     * Locks the messages of a recovered transfer.
      *
-     * @param undecidedIds lists those of all open transactions
+     * @param undecidedIds lists the duplicate ids of all open transactions
      * @param frameLimit the longest frame that a broker takes unfragmented
      */
     public HandoverSource(
@@ -130,7 +134,10 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
         return queue == null ? null : new LockedMessages(batch, queue, deliveries, effects);
     }
 
-    /** Applies a target's receipt, and offers the next fragment of the open batch or of a new one; or reports the remaining keys. */
+    /**
+     * Applies a target's receipt, and offers the next fragment of the open transfer or of a new one; or reports the
+     * remaining keys.
+     */
     public void take(AdminRequest request, BacklogSelection selection, BacklogReceipt receipt)
             throws RequestRejectedException {
         request.check(() -> request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER));
@@ -174,8 +181,8 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
     }
 
     /**
-     * The name of another queue is not journaled, so such a batch is empty after a restart. The target then repeats its decision if it has
-     * made one, and otherwise refuses the batch.
+     * Reads the open transfer. A transfer to another queue is empty after a restart, because that queue's name is not
+     * journaled. The target then repeats its decision if it has made one, and otherwise refuses the transfer.
      */
     private BacklogBatch contentOf(Batch batch) {
         if (batch.scope() != HandoverScope.OTHER_QUEUE) {
@@ -222,7 +229,7 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
         shards.supervised().setHasMovedMessages(false);
     }
 
-    /** @param refusal null if the batch is stored */
+    /** @param refusal null if the transfer is stored */
     private void onSettled(ConnectionAuthorizer authorizer, Batch batch, Refusal refusal) {
         if (batch.scope() == HandoverScope.SCHEDULES) {
             scheduleRefusal = refusal;
@@ -240,7 +247,7 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
         }
     }
 
-    /** Opens the next batch. The result counts only if there is none. */
+    /** Opens the next transfer if possible. The returned offer applies only if none was opened. */
     private BacklogOffer openNext(AdminRequest request, BacklogSelection selection) throws RequestRejectedException {
         if (selection.scope() == HandoverScope.OPEN_BATCH) {
             return BacklogOffer.COMPLETE;
@@ -305,7 +312,10 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
         return BacklogOffer.SEARCHING;
     }
 
-    /** The client knows why a target is not ready, and so whether to wait for the ids that are omitted. */
+    /**
+     * Opens the next transfer of duplicate ids. Ids for targets that are not ready are reported as omitted, since only
+     * the client knows whether to wait for those targets.
+     */
     private BacklogOffer openDuplicateIds(ConnectionAuthorizer authorizer, BacklogSelection selection) {
         DuplicateIdHandover.Step step = duplicateIds.next(
                 effects.versions().allows(EffectType.HANDOVER_TAKEN) ? selection.targets() : 0,
@@ -368,7 +378,10 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
         return veto(authorizer, queue.fullName(), target, selection);
     }
 
-    /** Null unless a client has begun to take the messages, and some are left. It may be that of an earlier map. */
+    /**
+     * The search for messages to hand over; null unless one has begun and is incomplete. It may belong to an earlier
+     * map.
+     */
     BacklogSearch search() {
         return search;
     }

@@ -25,13 +25,16 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Receives batches, and stores or refuses each for good. A refusal is journaled like a success, so that a fragment which another client
- * brings late cannot store what the source has unlocked.
+ * Receives transfers, and stores or refuses each for good. A refusal is journaled like a success, so that a fragment
+ * which another client brings late cannot store what the source has unlocked.
  */
 public final class HandoverTarget {
     static final String DISK_FULL = "target's disk is full";
 
-    /** Takes the message numbers ten seconds ahead of the clock. */
+    /**
+     * Limits the message numbers that are reserved for a move. This many put arrival times ten seconds ahead of the
+     * clock.
+     */
     private static final long MAX_EXPECTED = 1_000_000_000;
 
     private final ExternalBodyStore bodies;
@@ -63,7 +66,8 @@ public final class HandoverTarget {
     }
 
     /**
-     * Takes a fragment. Without one, it says whether it would take a batch, and any content is a source's remaining keys.
+     * Receives a fragment of a transfer. A fragment with the transfer number 0 instead asks whether this shard is ready
+     * for transfers, and any content in it reports a source's remaining keys.
      *
      * @param expected how many messages the next move may bring; 0 if that is not known
      */
@@ -133,7 +137,7 @@ public final class HandoverTarget {
         }
     }
 
-    /** Returns whether the batch is now stored, and throws to refuse it. */
+    /** Returns whether the transfer is now stored, and throws to refuse it. */
     private boolean add(ConnectionAuthorizer authorizer, BatchFragment fragment, BatchAssembler assembler)
             throws RequestRejectedException {
         assembler.add(fragment.content(), bodies);

@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 
-/** Releases on a move's target what the sources' {@linkplain HoldSurvey surveys} no longer list. Event loop only. */
+/**
+ * On a move's target, releases the held keys that the sources' {@linkplain HoldSurvey surveys} no longer list. Event
+ * loop only.
+ */
 public final class HoldRelease {
     private final ShardMembership shards;
     private final OpenWork work;
@@ -32,7 +35,10 @@ public final class HoldRelease {
         this.deliveries = deliveries;
     }
 
-    /** Applies a source's reports, unless they are for another map. */
+    /**
+     * Releases held keys according to a source's reports of its remaining keys. Reports for another map version are
+     * ignored.
+     */
     void apply(BatchFragment reports) throws RequestRejectedException {
         ShardRule rule = shards.arriving();
         if (rule == null
@@ -53,7 +59,7 @@ public final class HoldRelease {
         ids.keySet().stream().filter(queue -> queue.consumerCount() > 0).forEach(deliveries::schedule);
     }
 
-    /** Called when a batch was added to a queue. */
+    /** Called when a transfer was added to a queue. */
     void onStored(MessageQueue queue) {
         deliveries.hold().onStored(queue);
     }

@@ -29,9 +29,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Works out on a move's source which keys the targets must still hold. A queue is held whole while the source
- * has anything of it, but keeps a consumer waiting only until a deadline. The hold then backs off to the keys whose order depends on it.
- * Event loop only.
+ * On a move's source, works out which keys the targets must still hold. At first a whole queue is held while the source
+ * has any of its moving messages. If a consumer is waiting after a deadline, the hold narrows to the keys whose order
+ * is at stake. Event loop only.
  */
 public final class HoldSurvey {
     private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(2);
@@ -67,7 +67,8 @@ public final class HoldSurvey {
     }
 
     /**
-     * Returns the encoded reports. Before the move is assigned there are none, and it recalls the prefetched messages instead.
+     * Returns the encoded keys that remain on this source, by queue. Before the move is assigned, it returns nothing,
+     * and recalls prefetched messages instead.
      *
      * @param isSwept whether the handover has taken all moving messages of a queue
      */
@@ -171,8 +172,9 @@ public final class HoldSurvey {
     }
 
     /**
-     * The numbers of the messages in flight that later ones would overtake on a single broker too, unless they have a group: those that one
-     * of several consumers is working on, and those of a branch in doubt.
+     * The numbers of the messages in flight that need no hold if they have no group, because later messages would
+     * overtake them on a single broker too. They are those that one of several consumers is working on, and those of an
+     * XA branch in doubt.
      */
     private Set<Long> overtakable(MessageQueue queue, List<Receiver> receivers) {
         Set<Long> numbers = new HashSet<>();

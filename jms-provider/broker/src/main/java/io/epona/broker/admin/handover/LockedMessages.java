@@ -20,13 +20,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The messages of a source's open batch. They are in flight, so nothing delivers, expires or purges them. */
+/** The messages of a source's open transfer. They are in flight, so nothing delivers, expires or purges them. */
 final class LockedMessages implements LockedBatch {
     private final Batch batch;
     private final MessageQueue queue;
     private final DeliveryScheduler deliveries;
     private final JournalEffectWriter effects;
-    /** A restart loses the non-persistent ones. */
+    /** The locked messages. After a restart, the non-persistent ones are missing. */
     private final List<Locked> messages = new ArrayList<>();
 
     private record Locked(QueueEntryChunk chunk, int handle, long dueMs) {
@@ -110,7 +110,10 @@ final class LockedMessages implements LockedBatch {
         effects.messagesRemoved(queue.number(), removed);
     }
 
-    /** A checkpoint or compaction may have recorded the messages without their due times. */
+    /**
+     * Returns the messages to their queue. Their due times are journaled again, because a checkpoint or compaction may
+     * have recorded the locked messages without them.
+     */
     private void unlock() {
         RequeuedMessages delayed = new RequeuedMessages();
         for (Locked locked : messages) {

@@ -23,8 +23,9 @@ import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 
 /**
- * Reports the queues whose messages this shard could not hand over in a planned move. The subject is the map with which that would start.
- * A full scan would read each message twice, so it examines only about the first thousand of each queue. It changes nothing.
+ * Reports the queues whose messages this shard could not hand over in a planned move. The report's argument is the map
+ * with which the move would start. A full scan would read each message twice, so it examines only about the first
+ * thousand of each queue. It changes nothing.
  */
 public final class MoveCheckReport implements Report<ShardBacklogRow> {
     /** The maximum destination numbers examined for one page. */
@@ -86,7 +87,7 @@ public final class MoveCheckReport implements Report<ShardBacklogRow> {
         return queue.messageCount() > 0 && rule.concerns(name.destination(), !name.isTopic());
     }
 
-    /** Returns null if it finds none. */
+    /** Returns why a queue's messages could not be handed over; null if the scan finds no reason. */
     private String obstacle(ReportAuthorizer authorizer, MessageQueue queue, MovingKeys keys, QueueScanBudget budget) {
         if (!authorizer.has(Permission.ADMINISTER, ConnectionAuthorizer.scopeOf(queue))) {
             return HandoverSource.NOT_ALLOWED;

@@ -151,7 +151,10 @@ public final class OpenWork {
         return rows;
     }
 
-    /** An older client returns no prefetched message, and would take a target's later ones before it. */
+    /**
+     * Whether a consumer belongs to an older client and has messages in flight. Such a client cannot return prefetched
+     * messages, and would deliver the target's later messages before them.
+     */
     private static boolean keepsPrefetched(Receiver receiver) {
         QueueConsumer consumer = receiver.consumer();
         return receiver.isOpen()

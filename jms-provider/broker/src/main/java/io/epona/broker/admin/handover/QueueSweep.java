@@ -15,26 +15,29 @@ import java.util.List;
 import java.util.function.ObjLongConsumer;
 
 /**
- * Finds the batches of one queue for one target. For a move it goes from the tail to the head, and never passes a message that may be for
- * the target. So the messages of a key that are left always precede those that the target has.
+ * Finds the transfers of one queue for one target. For a move it goes from the tail to the head, and never passes a
+ * message that may be for the target. So the messages of a key that are left always precede those that the target has.
  */
 final class QueueSweep {
     static final String UNKNOWN_KEY = "a message has neither a group nor an id, and must be consumed";
     static final String TOO_LONG = "a message is too long, and must be consumed";
 
-    /** No message is added to a batch that has this many bytes. */
+    /** No message is added to a transfer that has this many bytes. */
     private static final int BATCH_LENGTH = 512 * 1024;
 
     private final MessageQueue queue;
     private final int target;
     private final QueuedMessageReader reader;
-    /** Null if all messages go to the target, oldest first. */
+    /**
+     * Finds each message's target shard. Null when a shard is removed, where all messages go to one target, oldest
+     * first.
+     */
     private final MovingKeys keys;
 
     private final ObjLongConsumer<MessageQueue> onInFlight;
 
     private ReverseQueueIterator position;
-    /** Where the sweep continues once the target has stored the last batch. */
+    /** Where the sweep continues once the target has stored the last transfer. */
     private ReverseQueueIterator afterBatch;
 
     private final List<TakenMessage> found = new ArrayList<>();
@@ -44,7 +47,8 @@ final class QueueSweep {
     private long stoppedAt;
 
     /**
-     * The next batch. If that is empty and there is no obstacle, the sweep needs another step unless it is complete.
+     * The messages of the next transfer. If there are none and there is no obstacle, the sweep is complete or needs
+     * another step.
      *
      * @param obstacle why the next message cannot be taken; null if it can
      */
@@ -78,7 +82,7 @@ final class QueueSweep {
         return keys == null ? queue.messageCount() : position.countRemaining();
     }
 
-    /** That of the last step. */
+    /** The reason why the last step could not take a message; null if there was none. */
     String obstacle() {
         return obstacle;
     }
@@ -133,7 +137,7 @@ final class QueueSweep {
         return queue.messageCount() == 0;
     }
 
-    /** Returns false if the message cannot join this batch. */
+    /** Returns false if the message cannot join this transfer. */
     private boolean tryAdd(QueueEntryChunk chunk, int index, int priority, String veto) {
         if (veto != null) {
             obstacle = veto;
@@ -162,7 +166,7 @@ final class QueueSweep {
         return true;
     }
 
-    /** Called when the target has stored the last batch. */
+    /** Called when the target has stored the last transfer. */
     void onStored() {
         if (keys != null) {
             position = afterBatch;

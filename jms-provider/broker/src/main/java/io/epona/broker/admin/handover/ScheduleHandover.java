@@ -20,8 +20,8 @@ import io.epona.protocol.wire.HandoverScope;
 import java.util.List;
 
 /**
- * Both sides of a schedule's move. The source suspends it while its batch is open, and the target continues after the last due time that
- * was served, so each still yields one message.
+ * Moves a schedule between shards, and implements both sides. The source suspends the schedule while its transfer is
+ * open, and the target continues after the last due time that was served, so each due time yields exactly one message.
  */
 public final class ScheduleHandover {
     private final ShardMembership shards;
@@ -59,7 +59,7 @@ public final class ScheduleHandover {
         return new QueueName(schedule.destination(), !schedule.isForQueue(), "", "");
     }
 
-    /** Returns null if there is no schedule with this number. */
+    /** Returns the schedule with this number as the content of a transfer; null if there is none. */
     LockedBatch lock(long number) {
         return scheduler.schedules().all().stream()
                 .filter(schedule -> schedule.number() == number)
@@ -114,7 +114,10 @@ public final class ScheduleHandover {
                 && known.body().equals(copy.body());
     }
 
-    /** Adds the schedule, unless it is here already, in one record group with the batch's outcome; or changes nothing and throws. */
+    /**
+     * Adds the schedule, unless it is here already, in one record group with the transfer's outcome; or changes nothing
+     * and throws.
+     */
     void store(BatchFragment fragment, BacklogBatch batch) throws RequestRejectedException {
         BacklogBatch.Schedule copy = batch.schedule();
         if (copy == null || copy.lastDueMs() <= 0) {

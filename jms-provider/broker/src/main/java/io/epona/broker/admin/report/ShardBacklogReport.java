@@ -133,7 +133,10 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
         return rule.concerns(target.nameText(), target.isQueue());
     }
 
-    /** The messages that a branch has consumed stay in their queues, and count as their backlog. */
+    /**
+     * Whether an XA branch has sent to a rule's destinations. Messages that it has consumed are ignored here, because
+     * they still count as the backlog of their queues.
+     */
     private boolean sendsTo(ShardRule rule, XaBranchWork work) {
         boolean[] isFound = {false};
         work.forEachSent((message, send) -> isFound[0] = isFound[0]
@@ -144,14 +147,17 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
                         .anyMatch(part -> concerns(rule, part));
     }
 
-    /** A recovered message that cannot be read may be for any destination. */
+    /** Whether a recovered message may be for a rule's destinations. One that cannot be read may be for any. */
     private static boolean concerns(ShardRule rule, StoredMessage message) {
         EncodedMessage encoded = new EncodedMessage();
         return !encoded.wrap(message.buffer(), message.offset(), message.length())
                 || rule.concerns(encoded.text(EncodedMessage.MessagePart.DESTINATION), encoded.isForQueue());
     }
 
-    /** So may recovered sends whose destination has been deleted, which the commit finds by name. */
+    /**
+     * Whether a large transaction's sends may be for a rule's destinations. If their destination was deleted, they may
+     * be for any, because the commit looks it up by name.
+     */
     private boolean concerns(ShardRule rule, LargeTransaction.DestinationSends part) {
         if (part.sendDestination() != null) {
             return concerns(rule, part.sendDestination());

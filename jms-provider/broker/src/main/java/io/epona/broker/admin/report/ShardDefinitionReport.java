@@ -22,8 +22,9 @@ import io.epona.protocol.shard.ShardRule;
 import java.util.Map;
 
 /**
- * Reports the definitions that shards have in common, and then the tombstones. It leaves out the destinations that were created by use
- * and have no properties, since each shard creates and deletes those by itself.
+ * Reports the definitions that shards have in common, and then the tombstones, which record deletions and
+ * redefinitions. It leaves out the destinations that were created by use and have no properties, since each shard
+ * creates and deletes those by itself.
  */
 public final class ShardDefinitionReport implements Report<ShardDefinitionRow> {
     /** The maximum destination numbers examined for one page. */
@@ -69,7 +70,10 @@ public final class ShardDefinitionReport implements Report<ShardDefinitionRow> {
         }
     }
 
-    /** A restored shard copies what it reads here, so a crash must not undo that. */
+    /**
+     * Returns true, because a restored shard copies the reported definitions, and a crash of this shard must not undo
+     * them.
+     */
     @Override
     public boolean awaitsDurability() {
         return true;
@@ -156,7 +160,10 @@ public final class ShardDefinitionReport implements Report<ShardDefinitionRow> {
                 : 0;
     }
 
-    /** A string's own hash is linear, so two small differences would often cancel out in a sum. */
+    /**
+     * Hashes a definition so that the hashes can be summed. A string's own hash is linear, so two small differences
+     * would often cancel out.
+     */
     private static int mix(String text) {
         return Long.hashCode(text.hashCode() * 0x9E3779B97F4A7C15L);
     }

@@ -25,7 +25,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.agrona.concurrent.EpochClock;
 
-/** Reports this broker as a shard, in one row. The map is empty if it is none. */
+/** Reports this broker's state as a shard, in one row. The row's map is empty if the broker is not a shard. */
 public final class ShardReport implements Report<ShardRow> {
     private static final Pattern CHECK = Pattern.compile(ShardRow.CHECK + "(\\d{1,18}) (epona(\\+tls)?://[^?\\s]+)");
 

@@ -64,7 +64,7 @@ public final class ShardMembership implements JournaledState {
         expectedShard = number;
     }
 
-    /** The sign that this broker should be a shard and is none; empty if there is no such sign. */
+    /** Describes the evidence that this broker should be a shard although it has no map; empty if there is none. */
     public String whyMissing() {
         if (map == null && expectedShard >= 0) {
             return "clients expect shard " + expectedShard + " at its address";
@@ -88,12 +88,12 @@ public final class ShardMembership implements JournaledState {
         supervised.setRestored(isRestored());
     }
 
-    /** Rises with the first backup in each run of the broker; 1 before any. */
+    /** The backup generation, which starts at 1 and rises with the first backup in each incarnation of the broker. */
     public long backupEpoch() {
         return backupEpoch;
     }
 
-    /** Changes the epoch and journals it. The broker must be a shard. */
+    /** Changes the backup generation and journals it. The broker must be a shard. */
     public void setBackupEpoch(long epoch, JournalEffectWriter effects) {
         backupEpoch = epoch;
         set(shard, map, effects);
@@ -108,7 +108,7 @@ public final class ShardMembership implements JournaledState {
         return map;
     }
 
-    /** The last map that a crash cannot undo, which alone clients may learn; null if there is none. */
+    /** The last map that a crash cannot undo; null if there is none. Clients must not learn a later one. */
     public ShardMap durableMap() {
         return durableMap;
     }
@@ -136,7 +136,10 @@ public final class ShardMembership implements JournaledState {
         map = newMap;
     }
 
-    /** The earliest version from which no shard's address has changed, as far as the journal goes back; 0 if this is not a shard. */
+    /**
+     * The earliest map version since which no shard's address has changed, as far as the journal goes back; 0 if this
+     * broker is not a shard.
+     */
     public long addressesSince() {
         return addressesSince;
     }
@@ -163,7 +166,7 @@ public final class ShardMembership implements JournaledState {
         return incoming;
     }
 
-    /** The moving rule, if this shard holds the keys that it gains by it; otherwise null. */
+    /** The rule that is moving, if this shard gains slots in that move and holds their messages; otherwise null. */
     public ShardRule arriving() {
         ShardRule moving = map == null ? null : map.moving();
         return moving != null && moving.holdsDeliveryOn(shard) ? moving : null;

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 final class AgentSearch implements AutoCloseable {
     private static final long POLL_MS = 100;
     private static final long RECONNECT_MS = 250;
-    /** Each attempt adds a line to the other site's log. */
+    /** The pause after a rejected connection. It is long because each attempt adds a line to the other site's log. */
     private static final long REFUSED_MS = 2_000;
 
     private final SiteEndpoint site;

@@ -10,7 +10,7 @@ import java.util.function.Function;
 
 /** Encodes the fields of a frame, or of a block within it. Fields are only ever added at the end of a block. */
 final class BlockWriter {
-    /** Not joined, because one of them may be as long as the longest record. */
+    /** The encoded fields. They are not copied into one buffer, because one may be as large as the largest record. */
     private final List<ByteBuffer> parts = new ArrayList<>();
 
     private int length;
@@ -49,7 +49,7 @@ final class BlockWriter {
         return this;
     }
 
-    /** An absent block is an empty one. */
+    /** Appends an optional block, and encodes an absent one as empty. */
     BlockWriter optional(Optional<BlockWriter> block) {
         return block(block.orElseGet(BlockWriter::new));
     }

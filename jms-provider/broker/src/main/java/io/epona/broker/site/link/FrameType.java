@@ -15,17 +15,17 @@ enum FrameType {
     NO_AGENT,
     REPLICATE,
     STATUS,
-    /** From an operator, to the site that is to become the primary. */
+    /** An operator asks a standby to become the primary without loss. */
     SWITCH_OVER,
-    /** From that site, to the primary. */
+    /** The standby that has got {@link #SWITCH_OVER} asks the primary to give up its role. */
     HAND_OVER,
     PROMOTE,
     RESEED,
     /** The report {@code cluster}, since a standby's leader has no client port. */
     CLUSTER,
-    /** From an operator, to one shard of the site that is to become the primary. */
+    /** An operator sends a step to one shard of the site that is to become the primary. */
     SHARD_STEP,
-    /** From that site, to the primary. */
+    /** A standby passes a {@link #SHARD_STEP} on to its primary. */
     RELAYED_SHARD_STEP,
     /** The report {@code membership}. */
     MEMBERSHIP,

@@ -4,7 +4,10 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteEndpoint;
 import java.io.IOException;
 
-/** A connection to a site for a series of requests, during which clients wait. It is opened again after a failure. One thread at a time. */
+/**
+ * A connection to a site that stays open for a series of requests, because clients are paused during them. It is opened
+ * again after a failure. One thread at a time.
+ */
 final class KeptConnection implements AutoCloseable {
     /** The agent may take this long to accept a call. */
     private static final long CALL_MS = 10_000;

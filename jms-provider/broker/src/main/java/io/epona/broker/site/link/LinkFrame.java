@@ -15,14 +15,14 @@ import java.util.zip.CRC32C;
 
 /** A frame of the site link. Its length and protocol id are where the wire protocol has them, so each port recognizes the other's peers. */
 record LinkFrame(FrameType type, BlockReader body) {
-    /** Enough for a login with the longest token. */
+    /** The maximum size of a frame before the login, which allows for the longest token. */
     static final int MAX_LOGIN_LENGTH = 20 * 1024;
 
     static final int MAX_REQUEST_LENGTH = 1 << 20;
-    /** A chunk may end with the longest record. */
+    /** The maximum size of a response, which allows for a chunk that ends with the largest record. */
     static final int MAX_RESPONSE_LENGTH = JournalRecordFormat.MAX_BODY_LENGTH + MAX_REQUEST_LENGTH;
 
-    /** Rises only with a change that older releases cannot ignore. */
+    /** The version of the link's protocol. It rises only with a change that older releases cannot ignore. */
     private static final short VERSION = 1;
 
     private static final short PROTOCOL_ID = 0x5345;
@@ -95,7 +95,7 @@ record LinkFrame(FrameType type, BlockReader body) {
         return ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Without it, a damaged length would stall the reader until its timeout. */
+    /** The checksum of a frame's header. Without it, a damaged length would stall the reader until its timeout. */
     private static short headerChecksum(ByteBuffer header) {
         return (short) checksum(header, HEADER_LENGTH - Short.BYTES);
     }

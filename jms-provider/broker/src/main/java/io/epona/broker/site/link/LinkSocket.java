@@ -41,7 +41,7 @@ final class LinkSocket implements AutoCloseable {
     private OutputStream out;
     private long timeoutMs;
     private boolean isLoggedIn;
-    /** Null while nothing is awaited. */
+    /** The deadline of the login, or of the current read or write; null while nothing is awaited. */
     private volatile Deadline deadline;
 
     private volatile boolean isTimedOut;
@@ -76,7 +76,8 @@ final class LinkSocket implements AutoCloseable {
     }
 
     /**
-     * Starts TLS if the peer does. One that does not can then still be told that it must.
+     * Starts TLS if the peer's first bytes are a TLS handshake. Otherwise the socket stays plain, so that the peer can
+     * be told that TLS is required.
      *
      * @param tls null for none
      */
@@ -197,7 +198,10 @@ final class LinkSocket implements AutoCloseable {
         return socket.isClosed();
     }
 
-    /** Never blocks, as closing the TLS layer would. Frames have lengths, so a peer notices a truncation. */
+    /**
+     * Closes the socket without closing the TLS layer, which could block. Frames have lengths, so the peer still
+     * notices a truncation.
+     */
     @Override
     public void close() {
         try {

@@ -53,7 +53,7 @@ final class LinkThreads implements AutoCloseable {
         threads.removeIf(thread -> !thread.isAlive());
     }
 
-    /** Returns false, at once, if the thread is interrupted. */
+    /** Sleeps for a time. Returns false, at once, if the thread is interrupted. */
     static boolean pause(long durationMs) {
         Deadline end = Deadline.in(durationMs);
         while (!end.hasPassed() && !Thread.currentThread().isInterrupted()) {

@@ -33,13 +33,16 @@ final class RoleCommands {
         return new ShardStepHandler(site, caller, partner, threads);
     }
 
-    /** Checks a standby's ports and files first, so that an operator sees the effect of a repair at once. */
+    /**
+     * Returns the site's status. A standby's ports and files are checked first, so that an operator sees the effect of
+     * a repair at once.
+     */
     SiteStatus status() throws NoAgentException {
         site.checkHostOfStandby();
         return site.query(SiteAgent::status).orElseThrow(NoAgentException::new);
     }
 
-    /** Makes this site the primary, unless it is, so that a repeated command does not switch back. */
+    /** Makes this site the primary. Does nothing if it already is, so that a repeated command does not switch back. */
     RoleChange switchOver(SiteCaller caller, Deadline deadline) throws NoAgentException, RequestRejectedException {
         SiteStatus before = status();
         if (before.phase().isTransient()) {
@@ -144,7 +147,10 @@ final class RoleCommands {
         return before;
     }
 
-    /** A serving agent takes calls only once the client ports are open. A first role is journaled after that. */
+    /**
+     * Waits until the site serves and has a role, or until the deadline, and returns its status. A serving agent
+     * responds only once the client ports are open, and a site's first role is journaled after that.
+     */
     private SiteStatus awaitServing(Deadline deadline) {
         SiteStatus status;
         do {

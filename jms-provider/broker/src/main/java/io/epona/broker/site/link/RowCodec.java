@@ -9,7 +9,7 @@ import java.util.Map;
 
 /** Encodes the rows of a report. Each value has its column's name, so that releases may differ in their columns. */
 final class RowCodec {
-    /** The ordinals are sent. */
+    /** The type of a column's value. The ordinals are sent. */
     private enum ValueType {
         NUMBER,
         FLAG,

@@ -65,7 +65,7 @@ public final class SiteAdmin {
         return SiteCodec.roleChange(call(FrameType.PROMOTE, new BlockWriter().number(timeoutMs)));
     }
 
-    /** Sets the site's journal aside, and starts a seed. Returns the status before that. */
+    /** Sets the site's journal aside, and starts a bootstrap. Returns the status before that. */
     public SiteStatus reseed() throws IOException, RequestRejectedException {
         return SiteCodec.status(call(FrameType.RESEED, new BlockWriter()));
     }

@@ -26,7 +26,7 @@ import org.agrona.concurrent.SystemEpochClock;
 final class SiteAuthenticator {
     private final Supplier<Users> users;
     private final boolean requiresTls;
-    /** Guarded by itself. */
+    /** Delays the logins of addresses that have failed. Access must be synchronized on this object. */
     private final LoginFailureBackoff backoff = new LoginFailureBackoff(SystemEpochClock.INSTANCE);
 
     SiteAuthenticator(Supplier<Users> users, boolean requiresTls) {

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 /** An authenticated peer of the site port. Each check uses the current users, so a revocation applies to the next request. */
 final class SiteCaller {
     private final Supplier<Users> users;
-    /** As at the login; null if anonymous. */
+    /** The user as it was defined at the login; null if the peer is anonymous. */
     private final User loggedIn;
 
     private final String address;
@@ -36,7 +36,7 @@ final class SiteCaller {
         require(Users::administersBroker, Permission.ADMINISTER, "this request requires administer on the broker");
     }
 
-    /** The other site copies the whole journal, as a backup does. */
+    /** Requires the permissions of a backup, because the other site also copies the whole journal. */
     void requirePartner() throws RequestRejectedException {
         Users known = users.get();
         User user = current(known);

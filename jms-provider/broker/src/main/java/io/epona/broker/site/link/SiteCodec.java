@@ -25,7 +25,9 @@ import java.util.Optional;
 
 /** Encodes and decodes the messages of the agents. Each is a block of its own, so that each can get further fields. */
 final class SiteCodec {
-    /** The first release with sites rejects a frame with a later kind. */
+    /**
+     * The last kind of problem that all releases with sites know. The first of them rejects a frame with a later kind.
+     */
     private static final SiteProblem.Kind LAST_COMMON_PROBLEM = SiteProblem.Kind.PROMOTION_UNFINISHED;
 
     private SiteCodec() {}
@@ -194,7 +196,10 @@ final class SiteCodec {
         return new MarkId(in.number(), in.number());
     }
 
-    /** A later kind follows a substitute with the same message, which a reader takes if it does not know the kind. */
+    /**
+     * Encodes a problem. A kind that older releases lack is preceded by a substitute with the same message, which those
+     * releases read instead.
+     */
     private static BlockWriter encode(SiteProblem problem) {
         BlockWriter out = new BlockWriter();
         if (problem.kind().compareTo(LAST_COMMON_PROBLEM) > 0) {

@@ -25,7 +25,10 @@ import javax.net.ssl.SSLException;
 
 /** The requesting side of a connection to one node's site port. Blocks. Confined to one thread, but any may close it. */
 final class SiteConnection implements AutoCloseable {
-    /** A node that is silent for this long may have lost power, and another may lead by now. */
+    /**
+     * The timeout of a read or write. A node that is silent for this long may have lost power, and another may lead by
+     * now.
+     */
     private static final long TIMEOUT_MS = 5_000;
 
     private final LinkSocket socket;
@@ -54,7 +57,10 @@ final class SiteConnection implements AutoCloseable {
         maxLength = LinkFrame.MAX_RESPONSE_LENGTH;
     }
 
-    /** The node must prove that it knows the user, since its responses can fence this site. */
+    /**
+     * Logs in with SCRAM, and verifies that the node knows the user's password too, since its responses can fence this
+     * site.
+     */
     private void authenticate(BlockWriter login, ScramClient scram, String password)
             throws IOException, RequestRejectedException {
         try {
@@ -85,7 +91,7 @@ final class SiteConnection implements AutoCloseable {
                 : LinkFailure.Kind.SILENCE;
     }
 
-    /** Allows for commands that take this long. */
+    /** Extends the timeout of reads and writes by the time that a command may take. */
     void extendTimeout(long durationMs) {
         socket.setTimeout(TIMEOUT_MS + durationMs);
     }

@@ -22,7 +22,7 @@ import javax.net.ssl.SSLException;
 /** Sends this site's requests to the other site, and passes the responses to the agent. Runs on its own thread until that is interrupted. */
 final class SiteDialer implements Runnable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SiteDialer.class);
-    /** A primary's start waits for the first attempt. */
+    /** The time limit of the first attempt to reach the other site, for which a starting primary waits. */
     private static final long FIRST_ATTEMPT_MS = 3_000;
 
     private static final long BUSY_MS = 20;
@@ -32,7 +32,10 @@ final class SiteDialer implements Runnable {
     private final LocalSite site;
     private final SiteEndpoint partner;
     private final LinkThreads threads;
-    /** Records are acknowledged by a later request, once they are durable. */
+    /**
+     * The end of the period of frequent requests after records have arrived. Only a later request can acknowledge them,
+     * once they are durable.
+     */
     private Deadline busyUntil = Deadline.in(0);
 
     /** Since when the other site has been responding without a status. */
@@ -111,7 +114,10 @@ final class SiteDialer implements Runnable {
         return last.status().phase().isTransient() || isBusy ? BUSY_MS : IDLE_MS;
     }
 
-    /** Ends early with a new phase or a follower's shutdown, of which the other site must learn. */
+    /**
+     * Sleeps until the next request. It returns early if the phase changes or this follower begins to shut down, since
+     * the other site must learn of that.
+     */
     private void pause(long durationMs, SitePhase reported) {
         for (long leftMs = durationMs; leftMs > 0; leftMs -= IDLE_MS) {
             if (!LinkThreads.pause(Math.min(leftMs, IDLE_MS))

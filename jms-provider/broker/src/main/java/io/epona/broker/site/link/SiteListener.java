@@ -19,13 +19,22 @@ import javax.net.ssl.SSLContext;
 
 /** Accepts connections on the site port, and serves each on a thread of its own. A rejected request ends its connection. Thread-safe. */
 final class SiteListener {
-    /** Beyond this, the oldest is closed, so that idle sockets cannot lock out the other site. */
+    /**
+     * The maximum number of connections that have not logged in. Beyond it the oldest is closed, so that idle sockets
+     * cannot lock out the other site.
+     */
     static final int MAX_LOGINS = 32;
-    /** Half of them are reserved for administrators, of which the other site is one. */
+    /**
+     * The maximum number of authenticated connections. Half are reserved for administrators, of which the other site is
+     * one.
+     */
     static final int MAX_SESSIONS = 64;
 
     private static final AsyncLogger LOGGER = AsyncLogger.of(SiteListener.class);
-    /** Also counts the threads of closed sockets, which may wait out a login's backoff. */
+    /**
+     * The maximum number of connection threads. It includes those of closed sockets that still wait out a login's
+     * backoff.
+     */
     private static final int MAX_THREADS = 2 * MAX_SESSIONS;
 
     private static final long TIMEOUT_MS = 30_000;
@@ -51,7 +60,7 @@ final class SiteListener {
         this.newSession = newSession;
     }
 
-    /** Returns when the port is closed. */
+    /** Accepts connections until the port is closed. */
     void acceptFrom(ServerSocket port) {
         while (!port.isClosed()) {
             try {

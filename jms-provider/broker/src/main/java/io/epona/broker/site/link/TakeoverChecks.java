@@ -11,7 +11,10 @@ final class TakeoverChecks {
     private static final long POLL_MS = 50;
     private static final long FIRST_ATTEMPT_TIMEOUT_MS = 8_000;
 
-    /** Less than the time for which a command waits for one shard. */
+    /**
+     * How long a shard's switchover waits for the scrub. It must be less than the time for which the command waits for
+     * that shard.
+     */
     private static final long SCRUB_TIMEOUT_MS = 10_000;
 
     private TakeoverChecks() {}
@@ -38,7 +41,7 @@ final class TakeoverChecks {
         beforeSwitchover(site, Deadline.in(SCRUB_TIMEOUT_MS));
     }
 
-    /** Likewise, until a deadline. */
+    /** Blocks while the standby verifies its journal, and rejects the switchover if that takes beyond the deadline. */
     static void beforeSwitchover(LocalSite site, Deadline deadline) throws NoAgentException, RequestRejectedException {
         site.run(agent -> agent.scrub().request());
         while (site.query(agent -> agent.scrub().isRequested()).orElseThrow(NoAgentException::new)) {

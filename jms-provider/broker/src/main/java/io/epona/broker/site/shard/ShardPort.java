@@ -5,11 +5,12 @@ import io.epona.broker.site.ShardStep;
 import io.epona.protocol.shard.ShardCut;
 import java.io.IOException;
 
-/** An operator's way to one shard of a site. One thread at a time. */
+/** A command's connection to one shard of a site. One thread at a time. */
 @FunctionalInterface
 public interface ShardPort {
     /**
-     * Blocks until that site has done a step, or its primary if the step {@linkplain ShardStep#isForPrimary is for that}.
+     * Blocks until the shard has done a step. A step that {@linkplain ShardStep#isForPrimary is for the primary} is
+     * passed on to it.
      *
      * @throws IOException if the outcome is unknown
      */

@@ -59,7 +59,7 @@ public final class ShardRounds {
         return statuses;
     }
 
-    /** Every shard gets the step, even if another fails. */
+    /** Does a step on all shards in parallel, and waits for them. Every shard gets the step, even if another fails. */
     Map<ShardPort, ShardStep.Result> run(
             Collection<ShardPort> shards, ShardStep step, Function<ShardPort, ShardCut> cuts)
             throws IOException, RequestRejectedException {
@@ -115,7 +115,7 @@ public final class ShardRounds {
         return await(shards, ShardStep.STATUS, "all shards to serve", status -> status.phase() == SitePhase.SERVING);
     }
 
-    /** Returns false instead if the command has taken as long as a limit, or as its timeout. */
+    /** Sleeps and returns true, unless the command has already taken as long as the limit or its timeout. */
     boolean pause(long pauseMs, long limitMs) {
         boolean hasTime =
                 TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - startedNs) < Math.min(limitMs, timeoutMs);
@@ -125,7 +125,10 @@ public final class ShardRounds {
         return hasTime;
     }
 
-    /** The statuses before a change, of which a site that does not respond is a rejection. */
+    /**
+     * Fetches the shards' statuses before a change. It rejects the command if a site does not respond, is no shard, or
+     * has the same shard number as another.
+     */
     Map<ShardPort, SiteStatus> survey(Collection<ShardPort> shards) throws RequestRejectedException {
         Map<ShardPort, SiteStatus> statuses;
         try {
@@ -161,7 +164,10 @@ public final class ShardRounds {
         }
     }
 
-    /** Limits at the last mark that each standby has stored, which are not consistent with each other. A fenced site applies nothing more. */
+    /**
+     * Returns the limits for promoting each standby alone, at the last mark that it has stored. Unlike a real cut,
+     * these marks are not consistent with each other. A fenced site applies nothing more.
+     */
     static ShardCut alone(Collection<SiteStatus> standbys) {
         List<ShardCut.Part> parts = standbys.stream()
                 .map(status -> status.state()

@@ -17,11 +17,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Forces the promotion of all shards' standbys at the last cut that any of them knows to be released, or at their {@link ShutdownSeal}s.
- * All have stored that, and none has passed it.
+ * Forces the promotion of all shards' standbys at the last cut that any of them knows to be released, or at their
+ * {@link ShutdownSeal}s. Every standby has stored that cut, and none has passed it.
  *
- * <p>They are frozen first, so that a primary that returns cannot take one further. None is promoted before all are at the cut, so a repetition
- * only has to promote those that are still frozen. Single use; blocks.
+ * <p>The standbys are frozen first, which means that they stop following, so that a returning primary cannot advance
+ * one. None is promoted before all are at the cut, so a repetition only has to promote those that are still frozen.
+ * Single use; blocks.
  */
 public final class ShardedPromotion {
     private static final String ALONE = "; --alone promotes them all the same, and may tear transactions";

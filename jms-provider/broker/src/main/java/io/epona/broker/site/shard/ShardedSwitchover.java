@@ -19,7 +19,10 @@ import java.util.Map;
  * those that are left report the switchover as unfinished. Single use; blocks.
  */
 public final class ShardedSwitchover {
-    /** Long enough for the first cut after a restart or switchover. */
+    /**
+     * How long the command waits for the shards to be ready, which allows for the first cut after a restart or
+     * switchover.
+     */
     private static final long READY_TIMEOUT_MS = 10_000;
 
     private static final long RETRY_MS = 500;
@@ -141,7 +144,10 @@ public final class ShardedSwitchover {
                 + status.shard().number());
     }
 
-    /** Returns what to add to the error. */
+    /**
+     * Lets the sealed primaries serve again. Returns a warning to append to the error if that fails, and otherwise an
+     * empty string.
+     */
     private String unseal(List<ShardPort> standbys) {
         try {
             rounds.run(standbys, ShardStep.UNSEAL);

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * The message numbers that this shard has reserved for the backlog of a move, and the outcome of each source's last batch. A source has
- * one batch at a time, so that is enough to recognize every repetition. Event loop only.
+ * The message numbers that this shard has reserved for the backlog of a move, and the outcome of each source's last
+ * transfer. A source has one transfer at a time, so that is enough to recognize every repetition. Event loop only.
  */
 public final class IncomingHandover implements JournaledState {
     private static final long UNRECORDED = Long.MAX_VALUE;
@@ -26,7 +26,7 @@ public final class IncomingHandover implements JournaledState {
     private final Map<Integer, LastBatch> bySource = new TreeMap<>();
     private long expected;
     private long mapVersion;
-    /** The range is {@code (after, last]}. Its numbers are used from the top down. */
+    /** The reserved range of message numbers is {@code (after, last]}. Its numbers are used from the top down. */
     private long after;
 
     private long lastFree;
@@ -64,7 +64,7 @@ public final class IncomingHandover implements JournaledState {
         recordedAt = write(effects);
     }
 
-    /** Replaces the range, for the move that has reached this version of the map. */
+    /** Reserves a new range of message numbers, for the move that has reached this version of the map. */
     public void reserve(long version, long afterNumber, long lastNumber, JournalEffectWriter effects) {
         expected = 0;
         mapVersion = version;
@@ -74,27 +74,30 @@ public final class IncomingHandover implements JournaledState {
         recordedAt = write(effects);
     }
 
-    /** The version of the map with which the range was reserved; 0 if there has never been one. */
+    /** The version of the map with which the range of message numbers was reserved; 0 if there has never been one. */
     public long mapVersion() {
         return mapVersion;
     }
 
-    /** The number before the range. */
+    /** The message number just before the reserved range. */
     public long after() {
         return after;
     }
 
-    /** The last number of the range. */
+    /** The last message number of the reserved range. */
     public long last() {
         return last;
     }
 
-    /** The highest number of the range that no message has. All lower ones are free too. */
+    /** The highest number of the reserved range that no message has. All lower ones are free too. */
     public long lastFree() {
         return lastFree;
     }
 
-    /** The outcome of a fragment's batch. One that is older than the source's last has been settled, and counts as refused. */
+    /**
+     * The outcome of a fragment's transfer. One that is older than the source's last has been settled, and counts as
+     * refused.
+     */
     public BatchOutcome outcomeOf(BatchFragment fragment) {
         LastBatch known = bySource.get(fragment.source());
         if (known == null
@@ -106,7 +109,7 @@ public final class IncomingHandover implements JournaledState {
     }
 
     /**
-     * Journals the outcome of a batch, in the record group of its messages.
+     * Journals the outcome of a transfer, in the record group of its messages.
      *
      * @param usedCount how many numbers of the range they have taken
      */

@@ -13,7 +13,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The batch that this shard has taken for another, until it learns whether that has stored it. Event loop only. */
+/**
+ * The transfer that this shard has locked for another shard, until it learns whether that shard has stored it. Event
+ * loop only.
+ */
 public final class OutgoingHandover implements JournaledState {
     private static final Batch NONE = new Batch(0, 0, 0, 0, HandoverScope.OPEN_BATCH, List.of());
 
@@ -23,7 +26,7 @@ public final class OutgoingHandover implements JournaledState {
     private final Map<Integer, Integer> pauses = new HashMap<>();
 
     /**
-     * @param number greater than that of any earlier batch
+     * @param number greater than that of any earlier transfer
      * @param destination the number of the messages' queue, or of the destination with the duplicate ids
      * @param messages oldest first; for a schedule, one with its number
      */
@@ -38,23 +41,23 @@ public final class OutgoingHandover implements JournaledState {
     /** @param dueMs its due time, which a locked queue entry does not keep */
     public record TakenMessage(long number, long dueMs) {}
 
-    /** Null if there is none. */
+    /** The open transfer; null if there is none. */
     public Batch open() {
         return open.number() == 0 ? null : open;
     }
 
-    /** Whether the open batch is the schedule with this number, which therefore must not send. */
+    /** Whether the open transfer is the schedule with this number, which therefore must not send. */
     public boolean hasSchedule(long number) {
         return open.scope() == HandoverScope.SCHEDULES && open.messages().get(0).number() == number;
     }
 
-    /** The number of the open batch if it has messages of this queue; otherwise 0. */
+    /** The number of the open transfer if it has messages of this queue; otherwise 0. */
     public long batchOf(int queue) {
         boolean hasMessages = open.scope() != HandoverScope.SCHEDULES && open.scope() != HandoverScope.DUPLICATE_IDS;
         return hasMessages && open.destination() == queue ? open.number() : 0;
     }
 
-    /** Opens no further batch of a queue until {@link #resume} has been called as often. */
+    /** Opens no further transfer of a queue until {@link #resume} has been called as often. */
     public void pause(int queue) {
         pauses.merge(queue, 1, Integer::sum);
     }
@@ -67,7 +70,11 @@ public final class OutgoingHandover implements JournaledState {
         return pauses.containsKey(queue);
     }
 
-    /** @param batch null once it is settled */
+    /**
+     * Sets and journals the open transfer.
+     *
+     * @param batch null once it is settled
+     */
     public void set(Batch batch, JournalEffectWriter effects) {
         open = batch == null ? NONE : batch;
         recordedAt = write(effects);

@@ -16,7 +16,7 @@ public final class PendingShardTask implements JournaledState {
     private ShardTask durableTask;
     private long recordedAt;
 
-    /** Null for none. */
+    /** The pending task, which may not be durable yet; null for none. */
     public ShardTask get() {
         return task;
     }
@@ -27,7 +27,7 @@ public final class PendingShardTask implements JournaledState {
     }
 
     /**
-     * Journals a change, in the record group of the map's. {@link #onDurable} must follow.
+     * Sets and journals the task, in the same record group as the map. {@link #onDurable} must follow.
      *
      * @param next null for none
      */

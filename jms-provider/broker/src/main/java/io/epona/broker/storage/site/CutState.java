@@ -11,10 +11,11 @@ import org.agrona.DirectBuffer;
 /**
  * The journaled state of a shard's site that concerns all shards.
  *
- * @param cut on a standby, it has applied no effect beyond this
+ * @param cut on a standby, the cut beyond which it has applied no effect
  * @param change the change that a command has begun, and has not finished on this shard
- * @param promotion the last one of this site, which clients must learn for as long as a replaced primary may serve
- * @param seal that of the primary's last graceful shutdown, until the standby knows that it has started again
+ * @param promotion this site's last promotion, which clients must learn for as long as a replaced primary may serve
+ * @param seal the end of the log at the primary's last graceful shutdown, until the standby knows that the primary has
+ *     started again
  */
 public record CutState(ShardCut cut, Change change, ShardPromotion promotion, Seal seal) {
     public static final CutState NONE = new CutState(ShardCut.NONE, Change.NONE, ShardPromotion.NONE, Seal.NONE);
@@ -25,7 +26,7 @@ public record CutState(ShardCut cut, Change change, ShardPromotion promotion, Se
     /** A change of the roles of all shards. The ordinals are stored. */
     public enum Change {
         NONE,
-        /** Other shards may have switched over already. */
+        /** A switchover is unfinished, and other shards may have switched over already. */
         SWITCHOVER,
         /** Other shards may have been promoted already, so this standby must not follow its primary any further. */
         PROMOTION

@@ -36,17 +36,17 @@ public final class LogSpool {
         return index.isEmpty();
     }
 
-    /** The last mark; {@link MarkId#NONE} if it is empty. */
+    /** The last spooled mark; {@link MarkId#NONE} if the spool is empty. */
     MarkId last() {
         return last;
     }
 
-    /** The shard that its marks name, or {@link SiteMark#NO_SHARD}. */
+    /** The shard number in the spooled marks, or {@link SiteMark#NO_SHARD}. */
     public int shard() {
         return shard;
     }
 
-    /** From where the journal must be kept; {@link Long#MAX_VALUE} if it is empty. */
+    /** The position from which the journal must be kept for the spool; {@link Long#MAX_VALUE} if the spool is empty. */
     public long startPosition() {
         return isEmpty() ? Long.MAX_VALUE : index.firstEntry().getValue();
     }
@@ -77,7 +77,7 @@ public final class LogSpool {
         return buffer;
     }
 
-    /** Ignores further fragments, and repetitions. */
+    /** Indexes the first fragment of a new mark. Further fragments and repeated marks are ignored. */
     void add(MarkId mark, int markShard, long position) {
         if (mark.sequence() > last.sequence()) {
             last = mark;
@@ -88,7 +88,9 @@ public final class LogSpool {
         }
     }
 
-    /** Reads the records up to a mark that it has, from the mark before. */
+    /**
+     * Reads the spooled records from the previous mark up to the mark with this sequence, which the spool must have.
+     */
     public void read(long sequence, Journal journal, Consumer<byte[]> fragments) {
         JournalRecordView view = new JournalRecordView();
         LogSpooledDecoder effect = new LogSpooledDecoder();

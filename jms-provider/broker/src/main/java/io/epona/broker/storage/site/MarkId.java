@@ -4,7 +4,7 @@ package io.epona.broker.storage.site;
  * Identifies a mark, and with it all of the log before it.
  *
  * @param sequence counts the deployment's marks from 1
- * @param runId random for each run of a primary, so that histories which have diverged differ in it
+ * @param runId random for each incarnation of a primary, so that histories which have diverged differ in it
  */
 public record MarkId(long sequence, long runId) {
     /** Before all marks. */

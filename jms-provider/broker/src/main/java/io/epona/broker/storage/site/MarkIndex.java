@@ -11,7 +11,7 @@ import java.util.TreeMap;
 
 /** The positions of the last mark and of the indexed ones, about 16 in a segment. Confined to the journal's owner. */
 public final class MarkIndex {
-    /** By sequence. The first entry may lie before the start of the log. */
+    /** The indexed marks by sequence. The first entry may lie before the start of the log. */
     private final TreeMap<Long, Entry> entries = new TreeMap<>();
 
     private Entry last = Entry.NONE;
@@ -22,8 +22,9 @@ public final class MarkIndex {
     }
 
     /**
-     * A cluster node that crashes within a batch appends all of it again. A repeated mark moves, like the live records before it. Otherwise it could be
-     * reported as dropped before they were copied, and the other site would drop its only copy.
+     * Notes a mark's position. A cluster node that crashes within a Raft entry appends all of it again, and a repeated
+     * mark then takes its later position, as the live records before it do. Otherwise the mark could be reported as
+     * dropped before those records were copied, and the other site would drop its only copy.
      */
     void add(SiteMark mark, long position) {
         if (mark.sequence() > last.mark().sequence()) {

@@ -5,7 +5,7 @@ import java.util.Comparator;
 /**
  * The time in which one site is the primary. Each switchover and each forced promotion starts the next.
  *
- * @param number from 1; sites that have never met may each use a number, and then the later start wins
+ * @param number counts from 1. If two sites that have not met use the same number, the epoch with the later start wins
  * @param forced the last forced promotion, in this epoch or an earlier one
  */
 public record SiteEpoch(long number, long primarySiteId, long startedMs, ForcedPromotion forced) {
@@ -25,7 +25,9 @@ public record SiteEpoch(long number, long primarySiteId, long startedMs, ForcedP
         public static final ForcedPromotion NONE = new ForcedPromotion(0, MarkId.NONE);
     }
 
-    /** Orders the epochs of two deployments, whose numbers are unrelated. */
+    /**
+     * Whether this epoch began after another. That orders the epochs of two deployments, whose numbers are unrelated.
+     */
     public boolean startedAfter(SiteEpoch other) {
         return startedMs == other.startedMs ? primarySiteId > other.primarySiteId : startedMs > other.startedMs;
     }

@@ -8,14 +8,15 @@ import io.epona.buffer.NioBuffer;
 import org.agrona.DirectBuffer;
 
 /**
- * A record that the primary writes between two groups. Positions differ between sites and between nodes, and marks do not.
+ * A numbered position in the replicated log, which the primary writes between two record groups. Byte positions differ
+ * between sites and between nodes, but marks are the same everywhere.
  *
  * @param timeMs by the primary's clock
  * @param droppedSequence from this mark on, the log before the mark with that sequence is not needed; 0 for none
  * @param acknowledgedSequence the mark from which the primary keeps the log for its standby; 0 for none
  * @param isIndexed whether it has an entry in the {@link MarkIndex}
  * @param shard the primary's number if it is one of several shards; otherwise {@link #NO_SHARD}
- * @param shippedSequence if the primary ships nothing until a later mark, the highest that it may have shipped; otherwise 0
+ * @param shippedSequence while shipping is suspended, the last mark that may have been shipped; otherwise 0
  */
 public record SiteMark(
         MarkId id,

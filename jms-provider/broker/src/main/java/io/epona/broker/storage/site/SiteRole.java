@@ -36,7 +36,7 @@ public enum SiteRole {
         };
     }
 
-    /** As logs, JSON and metrics spell it. */
+    /** The name of this role in logs, JSON and metrics. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

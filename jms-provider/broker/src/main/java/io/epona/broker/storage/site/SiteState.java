@@ -12,9 +12,10 @@ import org.agrona.DirectBuffer;
 /**
  * The durable identity and role of a site.
  *
- * @param deploymentId shared by a primary and its standby; 0 until the standby is seeded
- * @param siteId random, and new with each seeding
- * @param restorableSequence on a standby, the first mark up to which its log is a consistent state; the promotion of a fenced site sets it to the last mark
+ * @param deploymentId shared by a primary and its standby; 0 until the standby is bootstrapped
+ * @param siteId random, and new with each bootstrap
+ * @param restorableSequence on a standby, the first mark up to which its log is a consistent state; the promotion of a
+ *     fenced site sets it to the last mark
  */
 public record SiteState(long deploymentId, long siteId, SiteRole role, SiteEpoch epoch, long restorableSequence) {
     public static final SiteState NONE = new SiteState(0, 0, SiteRole.NONE, SiteEpoch.NONE, 0);
@@ -34,7 +35,7 @@ public record SiteState(long deploymentId, long siteId, SiteRole role, SiteEpoch
     /**
      * The state after a forced promotion.
      *
-     * @param otherNumber that of the other site's last known epoch
+     * @param otherNumber the number of the other site's last known epoch
      */
     public SiteState promoted(MarkId last, long otherNumber, long nowMs) {
         // A fenced site has gone its own way since the promotion that fenced it.

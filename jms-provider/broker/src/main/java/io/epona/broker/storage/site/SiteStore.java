@@ -64,7 +64,10 @@ public final class SiteStore implements JournaledState {
         return marks.last().mark();
     }
 
-    /** Whether the site was promoted by force, and has written no mark since. A formerly fenced site has marks after the common one. */
+    /**
+     * Whether the site was promoted by force, and has written no mark since. For a formerly fenced site, that counts
+     * from its own last mark, which lies after the last mark that both sites had.
+     */
     public boolean isNewlyForced() {
         SiteEpoch.ForcedPromotion forced = state.epoch().forced();
         return forced.timeMs() != 0
@@ -82,7 +85,7 @@ public final class SiteStore implements JournaledState {
         return spool.isEmpty() ? lastMark().id() : spool.last();
     }
 
-    /** The one that was appended last, which may not be durable yet. */
+    /** The cut state that was appended last, which may not be durable yet. */
     public CutState cutState() {
         return cutState;
     }
@@ -93,15 +96,20 @@ public final class SiteStore implements JournaledState {
                 && cutState.seal().sequence() == lastMark().sequence();
     }
 
-    /** From where compaction must keep the log for the standby; {@link Long#MAX_VALUE} for nowhere. */
+    /**
+     * The position from which compaction must keep the log for the standby; {@link Long#MAX_VALUE} if it need keep
+     * nothing.
+     */
     public long pinnedPosition() {
         return pinnedPosition;
     }
 
     /**
-     * On a follower, which knows the leader's pin only from the marks: a position at or before the standby's mark, or {@link Long#MAX_VALUE}.
+     * The position from which a follower must keep the log for the standby, or {@link Long#MAX_VALUE}. A follower knows
+     * the leader's pin only from the marks, so the result may lie before the standby's mark.
      *
-     * @param logStart a last mark before it is stale, because the leader runs without site settings
+     * @param logStart the start of the log. A last mark before it is stale, because the leader runs without site
+     *     settings
      */
     public long acknowledgedPosition(long logStart) {
         long sequence = lastMark().acknowledgedSequence();
@@ -117,9 +125,10 @@ public final class SiteStore implements JournaledState {
     }
 
     /**
-     * Appends a mark for a primary that runs without its site settings, so that the sequence does not fall behind the standby's.
+     * Appends a mark for a primary that runs without its site settings, so that the sequence does not fall behind the
+     * standby's.
      *
-     * @param nowMs also serves as the id of the run
+     * @param nowMs the current time, which also serves as the id of this incarnation
      */
     public void continueMarks(long nowMs, Journal journal) {
         SiteMark last = lastMark();
@@ -131,7 +140,10 @@ public final class SiteStore implements JournaledState {
         pinnedPosition = position;
     }
 
-    /** During recovery: a standby's log must end at a mark, because it resumes there, and a loss report starts there. */
+    /**
+     * Whether recovery must keep a record of this type only together with the records that follow it. A standby's log
+     * must end at a mark, because replication resumes there, and a loss report starts there.
+     */
     public boolean joinsNextGroup(int type) {
         return state.role() == SiteRole.STANDBY && isShipped(type) && type != SiteMark.TYPE;
     }
@@ -156,7 +168,7 @@ public final class SiteStore implements JournaledState {
         }
     }
 
-    /** No group may be open. */
+    /** Appends the next cut state. No record group may be open. */
     public void append(CutState next, Journal journal) {
         int version = next.seal().exists() ? EffectsSchemaVersions.SITE_LOG_ENDS : SINCE_VERSION;
         cutRecordedAt = append(CutState.TYPE, version, next.encode(), true, journal);

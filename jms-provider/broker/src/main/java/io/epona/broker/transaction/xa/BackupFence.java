@@ -9,19 +9,23 @@ import io.epona.protocol.XidFormat;
 /**
  * Keeps a branch from committing if a restart had lost it when the shards were backed up. Event loop only.
  *
- * <p>Otherwise: 1. Another shard prepares the branch. 2. This one restarts. 3. A backup finds the branch prepared, and open
- * nowhere. 4. The client replays and prepares it here, and its transaction manager logs the commit. 5. After a restore,
- * that commits only the other shard's part.
+ * <p>Otherwise: 1. Another shard prepares the branch. 2. This one restarts. 3. A backup finds the branch prepared, and
+ * open nowhere. 4. The client replays and prepares it here, and its transaction manager logs the commit. 5. After a
+ * restore, that commits only the other shard's part.
  *
- * <p>The shard may restart again before step 4. So the first snapshot of each run journals a new <em>epoch</em>, and a replay names
- * the epoch in which its part was started. Later snapshots of a run need none: they have every branch that the run has started.
+ * <p>The shard may restart again before step 4. So the first snapshot of each incarnation journals a new backup
+ * <em>generation</em>, and a replay names the generation in which its part was started. Later snapshots need no new
+ * generation, because they have every branch that the incarnation has started.
  */
 public final class BackupFence {
     private final ShardMembership membership;
     private final JournalEffectWriter effects;
     private boolean hasSnapshot;
 
-    /** It lags behind {@link #hasSnapshot} if a cluster activates the effects version between two snapshots. */
+    /**
+     * Whether this incarnation has journaled a new backup generation. That may follow its first snapshot, if a cluster
+     * activates the necessary effects version only afterwards.
+     */
     private boolean hasNewEpoch;
 
     public BackupFence(ShardMembership membership, JournalEffectWriter effects) {
@@ -29,7 +33,10 @@ public final class BackupFence {
         this.effects = effects;
     }
 
-    /** Called before this shard takes its snapshot for a backup of all shards, so that the epoch is durable with it. */
+    /**
+     * Journals a new backup generation if this incarnation has none yet. Called before this shard's snapshot for a
+     * backup of all shards, so that the generation is durable with it.
+     */
     public void beforeSnapshot(long nowMs) {
         if (!hasNewEpoch && effects.versions().allows(EffectsSchemaVersions.BACKUP_EPOCHS)) {
             // A client may learn an epoch that a crash undoes, and a counter would then repeat it.
@@ -39,7 +46,7 @@ public final class BackupFence {
         hasSnapshot = true;
     }
 
-    /** Positive. Clients get it in each response to an XA request. */
+    /** The current backup generation, which is positive. Clients get it in each response to an XA request. */
     public long epoch() {
         return membership.backupEpoch();
     }
@@ -47,7 +54,7 @@ public final class BackupFence {
     /**
      * Whether a replayed branch that the broker does not have may be missing from a backup.
      *
-     * @param startEpoch 0 if the client does not know it
+     * @param startEpoch the backup generation in which the branch was started; 0 if the client does not know it
      */
     boolean excludes(XaParticipantSession session, BranchXid xid, long startEpoch) {
         // The only start of a local transaction's branch is sent as a replay. The shards decide it by themselves.

@@ -21,7 +21,10 @@ final class CrossShardCompleter {
         this.holds = holds;
     }
 
-    /** Held keys do not delay the prepare, because the prepares on several shards could wait for each other. */
+    /**
+     * Prepares a cross-shard branch. It does not wait for held keys, because the prepares on several shards could then
+     * wait for each other.
+     */
     XaBranchResult prepare(XaBranch branch, XaCompleteRequest request) {
         XaBranchResult rejection = completer.checkPreconditions(branch, request.parts());
         if (rejection != null) {
@@ -30,7 +33,10 @@ final class CrossShardCompleter {
         return completer.recordPrepare(branch, number -> branch.prepare(number, store.nowMs(), request.shards()));
     }
 
-    /** Nothing is decided yet, so the coordinator rolls back if an earlier transaction still holds a key. */
+    /**
+     * Commits the coordinator's branch, which decides the transaction. If an earlier transaction still holds one of its
+     * keys, it rolls back instead.
+     */
     XaBranchResult decide(XaBranch branch) {
         if (!completer.hasRoom(branch)) {
             return completer.retryOnFullDisk();
@@ -46,7 +52,10 @@ final class CrossShardCompleter {
         return XaBranchResult.OK;
     }
 
-    /** A participant that cannot commit yet stays prepared, and the coordinator repeats its decision. */
+    /**
+     * Commits a participant's branch after the coordinator's decision. If it cannot commit yet, it stays prepared, and
+     * the coordinator repeats the decision.
+     */
     XaBranchResult follow(XaBranch branch) {
         if (!completer.hasRoom(branch)) {
             return completer.retryOnFullDisk();

@@ -35,14 +35,14 @@ public final class CrossShardKeyHolds {
     private final SendKeyReader reader;
     private final UndecidedIds ids;
     private final MessageNumberSequence numbers;
-    /** In the order of their prepares. */
+    /** The branches that hold keys, in the order of their prepares. */
     private final List<Hold> holds = new ArrayList<>();
 
     private final class Hold {
         private final XaBranch branch;
         private final DestinationSendGate gate;
         private BooleanSupplier isStillPreparing;
-        /** Null until a request may have to wait. */
+        /** The keys to which the branch has sent; null until a request needs them. */
         private SendKeys keys;
 
         private boolean isReleased;
@@ -93,8 +93,9 @@ public final class CrossShardKeyHolds {
     }
 
     /**
-     * Called after a request to prepare a branch. Of two shards, this one is prepared last. With more, another may still wait for
-     * a full destination, and the client repeats the request once all are prepared. Older clients do not.
+     * Makes a prepared branch hold its keys once all its shards are prepared. With two shards that is now, since this
+     * one is prepared last. With more, another shard may still wait for a full destination, so the hold begins when the
+     * client repeats the request or disconnects. Older clients do not repeat it.
      */
     void onPrepare(XaBranch branch, BooleanSupplier isClientConnected) {
         Hold known = find(branch);
@@ -158,8 +159,9 @@ public final class CrossShardKeyHolds {
     }
 
     /**
-     * The gate that a branch must wait for, or null. A prepared branch has arrived with its prepare, any other with the first call.
-     * For a prepared branch the caller has its commit, which proves that all shards are prepared, so it holds its keys while it waits.
+     * The gate that a branch must wait for, or null. A prepared branch is ordered by its prepare, and any other by the
+     * first call of this method. For a prepared branch this is called at its commit, which proves that all shards are
+     * prepared, so the branch holds its own keys while it waits.
      */
     DestinationSendGate gateFor(XaBranch branch) {
         Hold own = find(branch);

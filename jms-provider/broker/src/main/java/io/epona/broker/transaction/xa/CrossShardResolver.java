@@ -65,7 +65,10 @@ public final class CrossShardResolver {
         this.relay = relay;
     }
 
-    /** Called when the broker starts serving, and whenever it has prepared a cross-shard transaction. */
+    /**
+     * Schedules a search for overdue transactions. Called when the broker starts serving, and whenever it has prepared
+     * a cross-shard transaction.
+     */
     public void watch() {
         if (!isScheduled && membership.map() != null) {
             isScheduled = true;
@@ -136,7 +139,7 @@ public final class CrossShardResolver {
         }
     }
 
-    /** The application has asked to commit, so its messages are not to blame. */
+    /** Rolls a branch back without counting a failed delivery, because the application had asked to commit. */
     private void rollBack(XaBranch branch) {
         branch.work().markUncounted();
         complete(BranchVerb.ROLLBACK, branch);
@@ -185,7 +188,11 @@ public final class CrossShardResolver {
         return branch != null && branch.isCoordinatedBy(shard) && shard != membership.shard();
     }
 
-    /** A deposed leader may lack the transaction because its successor has prepared it. It cannot make a record durable. */
+    /**
+     * Builds a response. For an unknown transaction it first appends a record, which must be durable before the
+     * response is sent. That silences a deposed leader, which may lack the transaction because its successor has
+     * prepared it.
+     */
     private BranchResolution respond(ResolutionStep step, int to, BranchXid xid) {
         if (store.outcomes().find(xid) == null) {
             store.forgetOutcome(xid, effects);
