@@ -17,7 +17,10 @@ record AnnouncedEpoch(long deploymentId, long number, long forcedMs) {
                 : new AnnouncedEpoch(welcome.deploymentId(), welcome.siteEpoch(), welcome.forcedPromotionMs());
     }
 
-    /** Two sites that were both promoted may have the same number. A client must not alternate between them. */
+    /**
+     * Whether another epoch supersedes this one. Two promoted sites may have the same number, so the time of the
+     * promotion breaks a tie, and clients do not alternate between them.
+     */
     boolean isBefore(AnnouncedEpoch other) {
         return number < other.number || number == other.number && forcedMs < other.forcedMs;
     }

@@ -10,8 +10,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The latest site epochs that a runtime has seen. They are not a factory's, since the resource adapter creates one for each connection.
- * They count per URI, so that a copy of a site that was promoted for a drill does not supersede the original. Thread-safe.
+ * The latest site epochs that a client runtime has seen. A connection factory could not keep them, since the resource
+ * adapter creates one for each connection. They are kept per URI, so that a copy of a site that was promoted for a
+ * drill does not supersede the original. Thread-safe.
  */
 final class KnownEpochs {
     private final Map<Key, AnnouncedEpoch> epochs = new ConcurrentHashMap<>();
@@ -32,7 +33,10 @@ final class KnownEpochs {
         }
     }
 
-    /** Returns once all connections have left the replaced primaries. Event loop. */
+    /**
+     * Records the primaries that a promotion of shards has replaced, and makes all connections leave them before it
+     * returns. Event loop only.
+     */
     void add(String entryAddress, ShardPromotion promotion) {
         boolean isNew = false;
         for (ShardCut.Part part : promotion.cut().parts()) {

@@ -10,7 +10,10 @@ import java.util.concurrent.TimeUnit;
  * not wait for them, so that an application with a connection per message is not delayed each time. Thread-safe.
  */
 public final class SilentShards {
-    /** Short-lived connections may all close before they reach a shard that has recovered, so a record expires. */
+    /**
+     * How long a shard is remembered as silent. The entry must expire, because short-lived connections may all close
+     * before they notice that the shard has recovered.
+     */
     private static final long RETENTION_NS = TimeUnit.SECONDS.toNanos(15);
 
     private final Map<Shard, Long> noticedNs = new ConcurrentHashMap<>();

@@ -16,7 +16,7 @@ final class SiteTracker {
     private final ShardListener shards;
     private final Consumer<ErrorCodeAndText> leave;
 
-    /** Null before the first handshake. */
+    /** The epoch of the connection's site; null before the first handshake. */
     private volatile AnnouncedEpoch current;
 
     /** @param leave closes the link, and discards its unread frames */
@@ -42,7 +42,9 @@ final class SiteTracker {
                 : null;
     }
 
-    /** The same for the current site, whose successor another connection may have found. */
+    /**
+     * Why the current site must no longer be used, as when another connection has found its successor; usually null.
+     */
     ErrorCodeAndText refusal() {
         return refusalOf(current);
     }
@@ -55,7 +57,10 @@ final class SiteTracker {
         known.add(entryAddress, promotion);
     }
 
-    /** Called before any connection of the runtime uses a promoted shard. */
+    /**
+     * Closes the link if a promotion has replaced its site. Called before any connection of the runtime uses a promoted
+     * shard.
+     */
     void leaveIfReplaced(ShardPromotion promotion) {
         if (isReplaced(current)) {
             leave.accept(refusal());
@@ -63,7 +68,7 @@ final class SiteTracker {
         }
     }
 
-    /** The last forced promotion of the current site. The handshake must be complete; any thread. */
+    /** The time of the last forced promotion of the current site. The handshake must be complete; any thread. */
     long forcedMs() {
         return current.forcedMs();
     }

@@ -16,7 +16,10 @@ final class AccessComparison {
 
     private AccessComparison() {}
 
-    /** Values for an error's text, each after a space. It leaves out what a broker is too old to report, or does not show to this user. */
+    /**
+     * Describes the differing settings and users, as {@code key=value} pairs that each follow a space. It leaves out
+     * what a broker is too old to report, or does not show to this user.
+     */
     static String describe(AdminSession joiner, AdminSession member) throws JMSException {
         List<String> own = hashesOf(joiner);
         List<String> others = hashesOf(member);

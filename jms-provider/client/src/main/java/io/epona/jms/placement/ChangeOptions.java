@@ -12,7 +12,7 @@ import java.util.function.Consumer;
  * @param progress receives a line for each step, and about every second during a wait
  */
 public record ChangeOptions(Duration timeout, boolean isForced, boolean allowsCutOff, Consumer<String> progress) {
-    /** Waits without a limit. */
+    /** Options that report the progress, have no timeout and force nothing. */
     public static ChangeOptions reportingTo(Consumer<String> progress) {
         return new ChangeOptions(Duration.ZERO, false, false, progress);
     }

@@ -88,7 +88,10 @@ final class ConsumerCheck {
         return found;
     }
 
-    /** An older shard does not report which clients have turned routing off. */
+    /**
+     * Whether a consumer uses AMQP, STOMP or a client from before shards. This is the fallback for an older shard,
+     * which does not report whether a client routes.
+     */
     private static boolean isGatewayOrOld(AdminSession shard, ConsumerRow consumer) throws JMSException {
         if (!consumer.protocol().isEmpty() && !consumer.protocol().equals(NATIVE_PROTOCOL)) {
             return true;

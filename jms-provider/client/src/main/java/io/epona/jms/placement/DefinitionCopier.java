@@ -54,7 +54,10 @@ final class DefinitionCopier {
                 + row.selector();
     }
 
-    /** The target would not keep the subscription's messages. Nothing tells which definition is the newer, so neither is replaced. */
+    /**
+     * Fails if a target has another definition of a subscription, and so would not keep its messages. Neither
+     * definition is replaced, because nothing shows which is newer.
+     */
     private void requireNoOtherDefinition(AdminSession target) throws JMSException {
         for (ShardDefinitionRow found : ShardDefinitions.subscriptionsOf(target)) {
             String wanted = definitionOf(subscriptions.getOrDefault(found.key(), found));
@@ -75,7 +78,7 @@ final class DefinitionCopier {
         }
     }
 
-    /** Runs the {@link #check} before it changes anything. */
+    /** Copies the missing definitions to the targets, after a {@link #check} of all of them. */
     void copyTo(List<AdminSession> targets) throws JMSException {
         check(targets);
         for (AdminSession target : targets) {
@@ -84,8 +87,9 @@ final class DefinitionCopier {
     }
 
     /**
-     * Like {@link #copyTo}, but does not undo a deletion that is passing through the shards. If the tombstone is that of an earlier
-     * definition, {@link MissingDefinitionCopier} makes the copy once the move needs it.
+     * Like {@link #copyTo}, but skips definitions that a target has deleted, so that it does not undo a deletion in
+     * progress. If that deletion was of an earlier definition, {@link MissingDefinitionCopier} makes the copy once the
+     * move needs it.
      */
     void copyUnlessDeleted(List<AdminSession> targets, ShardMap map) throws JMSException {
         check(targets);

@@ -48,7 +48,7 @@ final class DefinitionReconciler {
         this.report = report;
     }
 
-    /** It can be repeated after a failure. */
+    /** Reconciles the subscriptions, the destinations and then their properties. It can be repeated after a failure. */
     void run() throws JMSException {
         Map<DefinitionKey, Map<String, String>> properties = new LinkedHashMap<>();
         // A topic can be deleted only after its subscriptions.
@@ -101,7 +101,10 @@ final class DefinitionReconciler {
         }
     }
 
-    /** Whether a source with slots of its topic lacks a subscription. A copy on shard 0 would tell clients that all have it. */
+    /**
+     * Whether a subscription is missing on a source that has slots of its topic. It must then not be copied to shard 0,
+     * whose copy tells clients that all shards have it.
+     */
     private boolean isIncomplete(ShardDefinitionRow subscription) {
         return ShardSets.list(map.shardsOf(subscription.topic(), false)).stream()
                 .map(sourcesByShard::get)

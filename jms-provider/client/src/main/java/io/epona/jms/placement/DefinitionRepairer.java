@@ -29,18 +29,23 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Repairs what an interrupted change has left of the definitions of destinations on several shards. A change of a whole destination needs
- * no repair, since it has reached that one shard or not; and a client that cannot route may make it there alone.
+ * Repairs the definitions of destinations on several shards after an interrupted change. A whole destination needs no
+ * repair: its only shard either has the change or not, and a client that cannot route may change it there alone.
  *
- * <p>No shard can tell an interrupted change from a slow one. So a repair waits until the difference has stood for a while, and must
- * be harmless even then. Where a subscription or destination can get messages, it is only added, which undoes a partial deletion, or the copy is
- * taken back. Properties are set only if the tombstone is still the one that was read, and a subscription is replaced only if nobody has opened it since. For one thread; methods block.
+ * <p>No shard can tell an interrupted change from a slow one. A repair therefore waits until the difference has lasted
+ * a while, and must be harmless even if the change goes on. On a shard where a definition can get messages, a repair
+ * only adds it, which undoes a partial deletion, or removes a copy that it has added itself. Properties are set only if
+ * they have not changed since they were read, and a subscription is replaced only if nobody has opened it since. For
+ * one thread; methods block.
  */
 final class DefinitionRepairer {
     private static final AsyncLogger LOG = AsyncLogger.of(DefinitionRepairer.class);
     private static final long INTERVAL_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** The hashes leave out declared destinations without properties, so the shards are also listed this often. */
+    /**
+     * How often the definitions are listed although the shards' hashes agree. The hashes leave out declared
+     * destinations without properties.
+     */
     private static final long LISTING_INTERVAL_NS = TimeUnit.MINUTES.toNanos(1);
 
     /** Tombstones of different shards that are closer than this may be of the same change. */
@@ -103,7 +108,10 @@ final class DefinitionRepairer {
         }
     }
 
-    /** The hashes spare the shards a listing. A restored shard is reconciled instead. */
+    /**
+     * Whether the shards' definitions must be listed and compared, which equal hashes usually make unnecessary. It is
+     * false while a restored shard awaits its reconciliation.
+     */
     private boolean mayDiffer(boolean hasDiffered) throws JMSException {
         Set<Long> hashes = new HashSet<>();
         for (int shard : map.addresses().keySet()) {
@@ -181,8 +189,9 @@ final class DefinitionRepairer {
     }
 
     /**
-     * A call succeeds only with the definition of shard 0, which is changed last, or with one that all shards of its topic have. Any other is that
-     * of a call which has failed, and is undone with its messages. If both kinds exist, either may be in use, and only an empty one is replaced.
+     * The repairs for a subscription with different definitions. An application can only have opened the definition of
+     * shard 0, which is changed last, or one that all shards of its topic have. Any other stems from a failed call, and
+     * is undone with its messages. If both valid kinds exist, either may be in use, so only empty copies are replaced.
      */
     private List<Repair> redefinitionRepairs(DefinitionKey key, List<ShardDefinitionRow> variants) {
         ShardDefinitions first = definitions.get(0);
@@ -220,7 +229,10 @@ final class DefinitionRepairer {
                 shard);
     }
 
-    /** Whether a deletion has overtaken the copies, which must then not bring the definition back. */
+    /**
+     * Whether a definition has been deleted everywhere except where this repairer has copied it. Those copies must not
+     * bring it back.
+     */
     private boolean hasOnlyCopiesLeft(DefinitionKey key) {
         return copies.containsKey(key)
                 && definitions.keySet().stream()
@@ -238,13 +250,19 @@ final class DefinitionRepairer {
                 shard);
     }
 
-    /** The shard has no slots of the topic, or only a copy that a deletion has overtaken. It rejects this if the subscription is in use. */
+    /**
+     * Deletes a leftover subscription from a shard that has no slots of its topic, or only this repairer's copy. The
+     * shard rejects that if the subscription is in use.
+     */
     private void deleteIfEmpty(DefinitionKey key, int shard) throws JMSException {
         shards.on(shard).call(SubscriptionRequests.delete(key.clientId(), key.name(), false));
         LOG.info("finished an interrupted deletion: {} shard={}", key.describe(), shard);
     }
 
-    /** Treats a partial deletion like that of a subscription. A destination that each shard deletes when it is idle needs no repair. */
+    /**
+     * The repairs for a queue or topic. A partial deletion is undone or finished like that of a subscription. A
+     * destination that each shard deletes by itself when it is idle needs no repair.
+     */
     private List<Repair> destinationRepairs(DefinitionKey key) {
         List<Integer> deleted = shardsWhere(shard -> shard.hasDeleted(key));
         List<Integer> holders = shardsWhere(shard -> shard.has(key));
@@ -305,7 +323,10 @@ final class DefinitionRepairer {
         LOG.warn("copied a destination after an interrupted change: {} shard={}", key.describe(), shard);
     }
 
-    /** A client sets properties in ascending order, so the lowest shard with a tombstone has every change that any has. */
+    /**
+     * The repairs for differing properties. They are taken from the lowest shard that has recorded a change, because
+     * clients change the shards in ascending order.
+     */
     private List<Repair> propertyRepairs(DefinitionKey key) {
         ShardDefinitions source = definitions.values().stream()
                 .filter(shard -> shard.changedMs(key) != 0)

@@ -20,7 +20,7 @@ final class DirectLinks implements AutoCloseable {
         this.connection = connection;
     }
 
-    /** Connects on first use. */
+    /** Returns a session with the broker at an address, and connects on first use. */
     AdminSession at(String address) throws JMSException {
         if (!sessions.containsKey(address)) {
             sessions.put(address, new AdminSession(link(address).openSession(false)));
@@ -28,7 +28,10 @@ final class DirectLinks implements AutoCloseable {
         return sessions.get(address);
     }
 
-    /** Equal for two addresses only if they lead to the same process. */
+    /**
+     * The id of the broker incarnation at an address. Two addresses have the same id only if they lead to the same
+     * process.
+     */
     long runIdAt(String address) throws JMSException {
         return link(address).brokerRunId();
     }

@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 
 /** The result of the checks that precede a change. For one thread. */
 public final class Findings {
-    /** A change that runs reports this many cases of each problem. */
+    /** The maximum number of cases of each problem that a change reports. A dry run reports all. */
     private static final int MAX_LINES = 10;
 
     private final Map<String, Set<String>> cutOff = new LinkedHashMap<>();

@@ -18,7 +18,10 @@ import java.util.stream.Collectors;
 
 /** Gives the targets of a move the destinations and durable subscriptions that a source has, although the move's first copy lacks them. */
 final class MissingDefinitionCopier {
-    /** A definition that is being deleted is also missing on some shards, but only briefly. */
+    /**
+     * How long a definition must be missing before it is copied. One that is being deleted is also missing on some
+     * shards, but only briefly.
+     */
     private static final long DELAY_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final ShardFanOut shards;
@@ -42,7 +45,10 @@ final class MissingDefinitionCopier {
         this.nanoTime = nanoTime;
     }
 
-    /** Copies a definition for whose lack a target refuses a batch. Returns the blockers of the handover's step that it was given. */
+    /**
+     * Copies a definition if the first blocker says that a target refuses a transfer for lack of it. Returns the
+     * blockers unchanged.
+     */
     List<String> repair(List<String> blockers) throws JMSException {
         String blocker = blockers.isEmpty() ? "" : blockers.get(0);
         boolean isQueue = blocker.contains(BacklogReceipt.NO_SUCH_QUEUE);
@@ -87,7 +93,7 @@ final class MissingDefinitionCopier {
         return List.of();
     }
 
-    /** Whether the same definitions have been missing throughout the delay. If so, that starts again. */
+    /** Whether the same definitions have been missing throughout the delay. If so, the delay starts again. */
     private boolean hasLasted(List<String> missing) {
         if (!missing.equals(lastMissing)) {
             lastMissing = missing;

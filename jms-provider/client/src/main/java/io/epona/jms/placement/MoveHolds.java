@@ -37,7 +37,10 @@ final class MoveHolds {
         return lines;
     }
 
-    /** Recalls the prefetched messages of a closed move. For an assigned one, releases what the sources have no more of. */
+    /**
+     * In a closed move, makes the sources recall prefetched messages. In an assigned move, tells the targets which keys
+     * the sources still have, so that they release the others.
+     */
     void survey(ShardMap map) throws JMSException {
         BacklogSelection selection = new BacklogSelection(HandoverScope.REMAINING_KEYS, 0, map.version(), 0);
         for (AdminSession source : supporting(map.moving().sources())) {

@@ -23,7 +23,7 @@ final class ShardAddition implements AutoCloseable {
     private final ShardState first;
     private final ShardMap known;
 
-    /** For the waits that end by themselves, to which the command's timeout does not apply. */
+    /** An editor without the command's timeout, for the waits that end by themselves. */
     private final ShardMapEditor waits;
 
     /** The shard that has the address already, as after an interrupted add; -1 for none. */
@@ -85,7 +85,7 @@ final class ShardAddition implements AutoCloseable {
         return findings.under(options);
     }
 
-    /** Returns the shard's number. */
+    /** Checks and adds the shard, or finishes an interrupted addition, and returns the shard's number. */
     int run(ShardMapEditor editor) throws JMSException {
         check().enforce(options.progress());
         int shard = existing < 0 ? join(editor) : existing;

@@ -50,7 +50,7 @@ public final class ShardChanges {
         }
     }
 
-    /** Makes the new broker at the address of a shard that has lost its data that shard. */
+    /** Replaces a shard that has lost its data by the new broker at its address. */
     public void replace(int shard) throws JMSException {
         try (DirectLinks links = new DirectLinks(connection)) {
             new ShardRepair(connection, shards, links).replace(shard);
@@ -73,7 +73,10 @@ public final class ShardChanges {
         }
     }
 
-    /** The console has no TLS of its own, so the stored address must say whether the port needs it. */
+    /**
+     * Validates an address, and returns it as the map stores it. The scheme must say whether the port needs TLS,
+     * because the console's connections cannot tell otherwise.
+     */
     private String canonical(String address) throws JMSException {
         boolean isTcp = ShardMapEditor.valid(() -> EponaUri.parse(address).address()) != null;
         if (!isTcp || address.contains("?") || shards.map() == null && connection.address() == null) {

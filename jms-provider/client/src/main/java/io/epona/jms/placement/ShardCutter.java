@@ -26,19 +26,25 @@ public final class ShardCutter implements AutoCloseable {
     private static final long POLL_MS = 50;
     private static final long MAX_BACKOFF_MS = 5_000;
 
-    /** A single failure is usually a failover, or a cut that has expired. */
+    /**
+     * The number of consecutive failures at which the first warning is logged. A single failure is usually a failover,
+     * or a cut that has expired.
+     */
     private static final int LOGGED_FAILURE = 3;
 
-    /** About a minute of failures. */
+    /** The number of failures between two warnings, which is about a minute's worth. */
     private static final int LOG_INTERVAL = 12;
 
     private final SupervisedShard local;
     private final ShardSupervisor.Connector connector;
 
-    /** By address. */
+    /** The connection to each shard, by address. */
     private final Map<String, ShardFanOut> connections = new LinkedHashMap<>();
 
-    /** By address, the responses at the end of the cut that is not released yet. Empty if there is none. */
+    /**
+     * The shards' responses to the last step of the cut that awaits its release, by address; empty if there is no such
+     * cut.
+     */
     private Map<String, CutProgress> ended = Map.of();
 
     private ShardCut cut = ShardCut.NONE;
@@ -95,7 +101,10 @@ public final class ShardCutter implements AutoCloseable {
         }
     }
 
-    /** Every shard has just responded, so no cut begins while one is down. */
+    /**
+     * Takes a new cut if one is needed, or releases the last once all standbys have stored it. Every shard has just
+     * responded to a poll, so no cut begins while one is down.
+     */
     private void advance(Map<String, CutProgress> polled) throws JMSException {
         if (!polled.values().stream().allMatch(CutProgress::isReady) || !isSameRun(ended, polled)) {
             ended = Map.of();

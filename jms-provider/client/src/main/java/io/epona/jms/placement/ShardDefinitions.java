@@ -28,7 +28,10 @@ final class ShardDefinitions {
 
     private ShardDefinitions() {}
 
-    /** Blocks. An older shard has no tombstones, and all its destinations count as declared. */
+    /**
+     * Reads a shard's definitions, and blocks. An older shard reports no tombstones, and all its destinations count as
+     * declared.
+     */
     static ShardDefinitions read(AdminSession shard) throws JMSException {
         ShardDefinitions read = new ShardDefinitions();
         if (shard.session().protocolVersion() >= Protocol.RECONCILE_VERSION) {
@@ -87,7 +90,7 @@ final class ShardDefinitions {
         return subscriptions.containsKey(key) || destinations.containsKey(key);
     }
 
-    /** Null if the shard lacks it. */
+    /** A subscription's definition; null if the shard lacks it. */
     ShardDefinitionRow subscription(DefinitionKey key) {
         return subscriptions.get(key);
     }
@@ -97,7 +100,7 @@ final class ShardDefinitions {
         return useStamps.getOrDefault(key, 0L);
     }
 
-    /** Empty if the shard lacks the destination. */
+    /** A destination's properties; empty if the shard lacks the destination. */
     Map<String, String> properties(DefinitionKey key) {
         return destinations.getOrDefault(key, Map.of());
     }

@@ -31,10 +31,10 @@ import java.util.stream.Stream;
  * all progress. So it may stop at any point, and any number of clients may run it at once. For one thread; methods block.
  */
 public final class ShardHandover {
-    /** How long a step goes on starting new batches. */
+    /** How long a step goes on starting new transfers. */
     private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** Starts the first line of a step that has run out of time, and waits for nothing. */
+    /** The prefix of a step's first line if the step has only run out of time, and is not blocked. */
     static final String IN_PROGRESS = ShardBacklogRow.HANDOVER + " ";
 
     private final ShardFanOut shards;
@@ -47,7 +47,7 @@ public final class ShardHandover {
         this.nanoTime = nanoTime;
     }
 
-    /** Whether a shard knows the requests. */
+    /** Whether a shard's release supports handovers. */
     static boolean isSupportedBy(AdminSession shard) throws JMSException {
         if (shard.session().protocolVersion() == 0) {
             // A shard that was never reached must not pass for an old one.
@@ -56,7 +56,7 @@ public final class ShardHandover {
         return HandoverRequests.VERSION.isMetBy(shard.session().protocolVersion());
     }
 
-    /** Tells the targets of a fenced rule for how many messages they must reserve numbers. */
+    /** Tells a move's targets, while its senders are paused, for how many messages they must reserve numbers. */
     void announce(ShardRule rule) throws JMSException {
         long expected = 0;
         for (int source : ShardSets.list(rule.sources())) {
@@ -69,7 +69,10 @@ public final class ShardHandover {
         }
     }
 
-    /** Whether the shards of a move, and shard 0 whose supervisor may finish it, are ready, and the schedule's name is free on its new shard. */
+    /**
+     * Whether a schedule can move. Its name must be free on the new shard. The move's shards must be ready for a
+     * handover, and so must shard 0, whose supervisor may finish the move.
+     */
     boolean canMove(ScheduleRow schedule, ShardRule rule) throws JMSException {
         for (int shard : ShardSets.list(rule.shards() | ShardSets.of(0))) {
             if (!whyNotReady(shards.on(shard)).isEmpty()) {
@@ -163,7 +166,10 @@ public final class ShardHandover {
                 && shards.on(shard).session().protocolVersion() >= Protocol.ACROSS_SHARDS_VERSION;
     }
 
-    /** A target may be full of messages that it holds until the move ends, so it puts the ids of late commits into its disk's reserve. */
+    /**
+     * Whether a target takes the duplicate ids of late commits although its disk is full. It uses its reserve for them,
+     * because the messages that fill it may be held until the move ends.
+     */
     private static boolean takesLateIds(AdminSession target, String problem) throws JMSException {
         return problem.equals(BacklogReceipt.DISK_FULL)
                 && target.session().protocolVersion() >= Protocol.LATE_IDS_VERSION;
@@ -185,8 +191,8 @@ public final class ShardHandover {
     }
 
     /**
-     * After a move, finishes the batch that a client has left open on a shard, and hands over the schedules that do not belong there.
-     * A forced move or a restore may leave either behind.
+     * After a move, finishes the transfer that a client has left open on a shard, and hands over the schedules that do
+     * not belong there. A forced move or a restore may leave either behind.
      *
      * @return what keeps schedules on the shard; empty if none is left
      */
@@ -218,7 +224,10 @@ public final class ShardHandover {
                 .toList();
     }
 
-    /** The rule's home recognizes a schedule that it has already, but not one that another shard of the rule has. */
+    /**
+     * Describes a copy of a leaving schedule on another shard of its rule, which blocks the handover. The rule's home
+     * shard, which receives the schedule, can recognize only its own copy.
+     */
     private List<String> conflicts(ScheduleRow schedule, ShardRule rule, AdminSession source) throws JMSException {
         for (int shard : ShardSets.list(rule.finalShards() & ~ShardSets.of(rule.home()))) {
             for (ScheduleRow other : shards.on(shard).rows(ReportType.SCHEDULES, "")) {
@@ -232,7 +241,7 @@ public final class ShardHandover {
     }
 
     /**
-     * Carries a shard's open batch, if it has one, until the shard has settled it.
+     * Carries a shard's open transfer, if it has one, until the shard has settled it.
      *
      * @return why this client cannot do that; otherwise empty
      */
@@ -242,7 +251,10 @@ public final class ShardHandover {
                 .blocker();
     }
 
-    /** Leaves no batch open that it could finish. */
+    /**
+     * Carries transfers until the source is complete or blocked, or the step's time is up. Even then it finishes the
+     * open transfer if it can.
+     */
     private BacklogOffer carry(ShardMap map, AdminSession source, BacklogSelection wanted) throws JMSException {
         long startNs = nanoTime.getAsLong();
         BacklogSelection selection = wanted;

@@ -34,10 +34,13 @@ import java.util.function.Supplier;
  * so any client can continue where another has stopped, or beside it: each next version is the same for all. For one thread; methods block.
  */
 final class ShardMapEditor {
-    /** How long senders wait at the fence for a connection that does not confirm it. That one's sends are then rejected. */
+    /**
+     * How long senders are paused for a connection that does not confirm the new map. That connection's sends are then
+     * rejected.
+     */
     private static final long FENCE_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** How long senders wait for a target that cannot take the duplicate ids, before the move backs off. */
+    /** How long senders wait for a target that cannot take the duplicate ids, before the move is cancelled. */
     private static final long CLOSED_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** The advice in the error of a timeout. */
@@ -56,7 +59,7 @@ final class ShardMapEditor {
     private final SessionLink link;
     private final SessionLock lock;
     private final ChangeOptions options;
-    /** While a change is being finished, its last map that shard 0 has; otherwise null. */
+    /** The last map that shard 0 has accepted, while a change is being finished; otherwise null. */
     private ShardMap accepted;
     /** Whether shard 0 has rejected the last map, since another client was first. */
     private boolean hasLostRace;
@@ -96,7 +99,7 @@ final class ShardMapEditor {
         }
     }
 
-    /** The state of shard 0, which has a map. */
+    /** Reads the state of shard 0, and fails if the broker has no shards. */
     ShardState first() throws JMSException {
         ShardState state = ShardState.read(shards.on(0));
         if (state.map() == null) {
@@ -156,7 +159,10 @@ final class ShardMapEditor {
         }
     }
 
-    /** Makes a change to a map of shard 0, and returns the next one. That is another client's if it was first. */
+    /**
+     * Applies a change to a map of shard 0, and returns the next map. If another client has changed the map first, it
+     * returns that client's map.
+     */
     ShardMap attempt(ShardMap map, Change change) throws JMSException {
         accepted = map;
         try {
@@ -168,7 +174,7 @@ final class ShardMapEditor {
         }
     }
 
-    /** Returns the newer map that explains a failure, and throws that if there is none. */
+    /** Returns the newer map that explains a failure. If there is none, it throws the failure. */
     private ShardMap successorOf(ShardMap known, JMSException failure) throws JMSException {
         if (Thread.currentThread().isInterrupted() || !shards.isReachable(0)) {
             throw failure;
@@ -233,7 +239,9 @@ final class ShardMapEditor {
         }
     }
 
-    /** Shard 0 is first, and rejects the map if another client has changed it meanwhile. */
+    /**
+     * Gives all shards a map. Shard 0 gets it first, and rejects it if another client has changed the map meanwhile.
+     */
     void publish(ShardMap map) throws JMSException {
         offer(map);
         long startNs = lock.nowNs();
@@ -295,7 +303,10 @@ final class ShardMapEditor {
         }
     }
 
-    /** A schedule sends on its own shard, and leaves that only in the handover of a source. */
+    /**
+     * Rejects a change that would strand a schedule on a shard that leaves the rule. A schedule sends on its own shard,
+     * and can leave it only by a handover from a move's source.
+     */
     void checkSchedules(ShardRule rule, int leavingShards) throws JMSException {
         for (int shard : ShardSets.list(leavingShards)) {
             for (ScheduleRow schedule : shards.on(shard).rows(ReportType.SCHEDULES, "")) {
@@ -346,7 +357,10 @@ final class ShardMapEditor {
         return map;
     }
 
-    /** Until the fence, a client that cannot route may create a subscription on a source alone. It would miss what the targets accept. */
+    /**
+     * Copies new subscriptions from the sources to the targets. Until the senders are paused, a client that cannot
+     * route may create one on a source alone, and it would miss the messages that the targets accept.
+     */
     private void copySubscriptions(ShardRule rule) throws JMSException {
         for (int source : ShardSets.list(rule.isForQueues() ? 0 : rule.sources())) {
             await(
@@ -356,8 +370,9 @@ final class ShardMapEditor {
     }
 
     /**
-     * The targets need the duplicate ids before senders reach them. The schedules must stop before their source's backlog is taken, and
-     * precede any backlog, which could fill the target's disk with held messages.
+     * Hands over what the move's phase requires. Duplicate ids go first, before senders reach the targets. Schedules
+     * follow, because they must stop sending before their source's backlog is taken, and before any backlog can fill a
+     * target's disk with held messages.
      */
     private void handOver(ShardMap map) throws JMSException {
         boolean isClosed = map.moving().phase() == MovePhase.CLOSED;
@@ -380,7 +395,10 @@ final class ShardMapEditor {
         }
     }
 
-    /** Like {@link #await}, while applications wait too: an assigned move releases what it can, and a closed one has a deadline. */
+    /**
+     * Like {@link #await}, for the phases in which applications wait too. An assigned move releases held keys
+     * meanwhile, and a closed move is cancelled at a deadline.
+     */
     private void awaitHandover(ShardMap map, String what, Blockers blockers) throws JMSException {
         long startNs = lock.nowNs();
         await(what, () -> {
@@ -397,7 +415,10 @@ final class ShardMapEditor {
         });
     }
 
-    /** Cancels a closed move, which lets its senders go on, and throws. The move back of a cancel is not undone in turn. */
+    /**
+     * Cancels a closed move, which lets its senders go on, and throws. Does nothing if the move is itself the reversal
+     * of a cancelled one.
+     */
     private void backOff(ShardMap map, String reason) throws JMSException {
         if (isMovingBack || first().task() instanceof ShardTask.Cancel) {
             return;
@@ -409,18 +430,27 @@ final class ShardMapEditor {
         throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "move has backed off, since senders wait: " + reason);
     }
 
-    /** Only the end of the hold may give a full target room. The schedules are postponed until then, and follow the move. */
+    /**
+     * Hands over schedules, and returns what blocks that. A full target does not block, because it may get room only
+     * when the hold ends. The schedules are then postponed, and follow after the move.
+     */
     private List<String> handOverSchedules(ShardMap map, AdminSession source) throws JMSException {
         List<String> lines = handover.step(map, source, HandoverScope.SCHEDULES, 0);
         return !lines.isEmpty() && ShardHandover.isFull(shards.on(map.moving().home())) ? List.of() : lines;
     }
 
-    /** It names nothing that the source has, since a step may be slow, or carry another client's batch, although there is nothing of its kind. */
+    /**
+     * The progress text for a handover. It does not say what is being handed over, since a step may be slow or carry
+     * another client's transfer even if the source has nothing of the requested kind.
+     */
     private static String unfinished(AdminSession source) {
         return "shard " + source.shard() + " has not finished its handover";
     }
 
-    /** A target without the ids would accept a resend, so only a forced move goes on without them. */
+    /**
+     * Copies a source's duplicate ids to the targets. A target without them would accept a resend, so only a forced
+     * move goes on if that is blocked.
+     */
     private void copyDuplicateIds(ShardMap map, AdminSession source) throws JMSException {
         MissingDefinitionCopier definitions = new MissingDefinitionCopier(shards, map.moving(), source, lock::nowNs);
         awaitHandover(map, unfinished(source), () -> {
@@ -434,8 +464,9 @@ final class ShardMapEditor {
     }
 
     /**
-     * A transaction that has sent before the slots were closed numbers its messages when it commits, and a catch-up may number its
-     * copies as it makes them. The last number that counts is therefore known only after both.
+     * Hands over a source's backlog, and waits until none is left. It first waits for open transactions and catch-ups,
+     * because their messages may get numbers after the move was closed, and the backlog's last number is unknown until
+     * then.
      */
     private void awaitDrained(ShardMap map, AdminSession source) throws JMSException {
         String what = "shard " + source.shard() + " has earlier messages";

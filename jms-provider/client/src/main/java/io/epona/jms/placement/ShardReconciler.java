@@ -26,7 +26,7 @@ import java.util.function.Consumer;
  * rejects all other changes, so none can succeed in between. Several clients may do this at once. For one thread; methods block.
  */
 final class ShardReconciler {
-    /** An attempt fails if another client has overtaken it. */
+    /** The limit of failed attempts. An attempt may fail merely because another client has overtaken it. */
     private static final int MAX_FAILURES = 3;
 
     private final ShardedConnection connection;
@@ -43,7 +43,10 @@ final class ShardReconciler {
      * @param emptyCount how many of those have responded, but without a map
      */
     private record Survey(ShardMap newest, List<Member> members, List<String> problems, int emptyCount) {
-        /** Whether the current map may be only on a shard that has not responded. A shard that serves cannot skip versions later. */
+        /**
+         * Whether the current map may exist only on a shard that has not responded. A restored shard must then wait,
+         * because it cannot skip map versions once it serves.
+         */
         boolean mayLackCurrentMap() {
             return where(false).isEmpty() && problems.size() > emptyCount;
         }
@@ -66,8 +69,8 @@ final class ShardReconciler {
     }
 
     /**
-     * Like {@link #run}, unless the connection's own links show that no shard is restored. It then waits for its links to the shards
-     * that have responded, which a restored shard has rejected so far.
+     * Like {@link #run}, but does nothing if the connection's links show that no shard is restored. After a
+     * reconciliation, it waits for those links to connect, since a restored shard has rejected them so far.
      */
     void runForCommand(ShardFanOut shards, ShardMapEditor editor) throws JMSException {
         connection.awaitFirstAttempts();
@@ -85,7 +88,7 @@ final class ShardReconciler {
                         .toList());
     }
 
-    /** Changes nothing if no shard is restored. Returns the numbers of the shards that have responded. */
+    /** Reconciles every restored shard, if there is any, and returns the numbers of the shards that have responded. */
     List<Integer> run() throws JMSException {
         for (int failures = 0; ; ) {
             try (DirectLinks links = new DirectLinks(connection)) {
@@ -117,7 +120,10 @@ final class ShardReconciler {
         }
     }
 
-    /** Shard 0 is first, since that changes the map of the others. If all were restored, the latest backup is their source. */
+    /**
+     * Selects the next shard to reconcile. Shard 0 goes first, since its reconciliation changes the other shards' map.
+     * If all shards were restored, the one with the latest backup goes first, and is the source for the rest.
+     */
     private static Member next(Survey survey) {
         return survey.where(false).isEmpty()
                 ? survey.members.stream()
@@ -195,8 +201,9 @@ final class ShardReconciler {
     }
 
     /**
-     * Deletes the schedules that have moved to another shard since the backup, or were created there again. Only a copy that belongs
-     * on its shard counts: any other may be on its way to the restored one, and is deleted when that confirms it.
+     * Deletes a restored shard's schedules that have since moved to another shard, or were created there again. Only a
+     * copy on a shard of its destination counts. Any other copy may be on its way to the restored shard, and is deleted
+     * when that confirms it.
      */
     private static void deleteStaleSchedules(
             AdminSession restored, List<Member> sources, ShardMap map, Consumer<String> lines) throws JMSException {
@@ -219,7 +226,10 @@ final class ShardReconciler {
         }
     }
 
-    /** Returns false if the schedule is gone, or is suspended in a batch that the handover will settle. */
+    /**
+     * Deletes a schedule. Returns false if it is already gone, or is locked in a transfer that the handover will
+     * settle.
+     */
     private static boolean delete(AdminSession restored, ScheduleRow schedule) throws JMSException {
         try {
             restored.call(ScheduleRequests.delete(schedule.name()));
@@ -232,7 +242,7 @@ final class ShardReconciler {
         }
     }
 
-    /** A shard accepts only the next version. */
+    /** Brings a shard to a map one version at a time, since it accepts only the next version. */
     private static void advance(Member member, ShardMap target) throws JMSException {
         for (long version = member.state.map().version() + 1; version <= target.version(); version++) {
             member.session.call(BrokerRequests.setShardMap(member.state.shard(), target.withVersion(version)));

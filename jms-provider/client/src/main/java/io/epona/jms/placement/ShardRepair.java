@@ -33,7 +33,10 @@ final class ShardRepair {
      * @param members by shard, without the brokers that have lost their data
      */
     private record Survey(ShardMap newest, SortedMap<Integer, AdminSession> members) {
-        /** Shard 0 is first, and rejects the map if another client has changed it meanwhile. */
+        /**
+         * Gives all surveyed shards a map. Shard 0 gets it first, and rejects it if another client has changed the map
+         * meanwhile.
+         */
         void publish(ShardMap map) throws JMSException {
             for (Map.Entry<Integer, AdminSession> member : members.entrySet()) {
                 int shard = member.getKey();
@@ -74,8 +77,9 @@ final class ShardRepair {
     }
 
     /**
-     * The lost shard 0 may have announced a version that no other shard has got. Clients that know it would ignore another map with that
-     * version, so two versions are skipped. The new broker gets the map last, so that an interrupted replacement can be repeated.
+     * Replaces shard 0. The lost broker may have announced a map version that no other shard has got. Clients that know
+     * it would ignore another map with that version, so two versions are skipped. The new broker gets the map last, so
+     * that an interrupted replacement can be repeated.
      */
     private void replaceFirst(ShardMap known) throws JMSException {
         Survey survey = survey(known, Map.of());
@@ -98,9 +102,9 @@ final class ShardRepair {
     }
 
     /**
-     * The replacement would answer that the lost shard's transactions were rolled back, although one of the other shards may have
-     * committed its part. That shard may have forgotten the outcome by now, so an operator must decide. A transaction's coordinator is
-     * its lowest shard.
+     * Refuses a replacement while transactions that the lost shard coordinated for two or more others are in doubt. The
+     * new broker would report them as rolled back, although one shard may have committed its part and forgotten the
+     * outcome, so an operator must decide. A transaction's coordinator is its lowest shard.
      */
     private void requireNoneInDoubt(ShardMap map, int lost) throws JMSException {
         SortedMap<Integer, String> participants = map.addresses().tailMap(lost + 1);
@@ -152,7 +156,10 @@ final class ShardRepair {
         }
     }
 
-    /** Clients that are connected to the original would go on using it beside the copy. */
+    /**
+     * Refuses a new address if another process still serves the shard at its old address. Connected clients would go on
+     * using that one beside the copy.
+     */
     private void requireNoTwin(ShardMap map, int shard, String address) throws JMSException {
         String former = map.addresses().get(shard);
         ShardState found;

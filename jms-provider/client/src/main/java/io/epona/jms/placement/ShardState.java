@@ -17,8 +17,8 @@ import java.util.List;
  * A broker's own report of itself as a shard.
  *
  * @param map null if it is no shard
- * @param task null unless it is shard 0, and has one
- * @param whyUnfit why it cannot become one; empty if it can
+ * @param task the pending drain or cancellation, which only shard 0 has; null for none
+ * @param whyUnfit why the broker cannot become a shard; empty if it can
  * @param lastMessage the number of its last message
  * @param restoredFromMs the time of the backup while it {@link #isRestored}
  * @param behind how many connections have yet to apply the map

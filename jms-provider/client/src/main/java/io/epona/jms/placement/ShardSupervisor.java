@@ -26,19 +26,31 @@ import java.util.concurrent.TimeUnit;
 public final class ShardSupervisor implements AutoCloseable {
     private static final AsyncLogger LOG = AsyncLogger.of(ShardSupervisor.class);
 
-    /** Short timeouts, so that a shard that is down delays a step only briefly. The socket is not shared with the console. */
+    /**
+     * The URI options of the supervisor's connection. Its timeouts are short, so that a shard that is down delays a
+     * step only briefly, and its socket is not shared with the console.
+     */
     private static final String OPTIONS = "connectionName=" + SupervisedShard.CONNECTION_NAME
             + "&connectionsPerSocket=1&heartbeatMs=2000&resumeTimeoutMs=10000";
 
-    /** Each failed attempt is logged by the broker that rejects it. */
+    /**
+     * The longest backoff between attempts to connect, in steps. The backoff matters because a broker logs each attempt
+     * that it rejects.
+     */
     private static final int MAX_SKIPPED_STEPS = 30;
 
     private static final int QUIET_STEPS = 5;
 
-    /** Longer than a live command waits at the fence. One of an older release fails if it is overtaken. */
+    /**
+     * How long a move may pause its senders without progress before the supervisor takes over. This exceeds a live
+     * command's own wait, because a command of an older release fails if it is overtaken.
+     */
     private static final long FENCE_TAKEOVER_NS = TimeUnit.SECONDS.toNanos(6);
 
-    /** Longer than a live command takes to give all shards a map. */
+    /**
+     * How long the supervisor waits before it takes over any other change. This exceeds the time that a live command
+     * needs to give all shards a map.
+     */
     private static final long TAKEOVER_NS = TimeUnit.MILLISECONDS.toNanos(900);
 
     private final SupervisedShard local;
@@ -46,7 +58,7 @@ public final class ShardSupervisor implements AutoCloseable {
     private final Connector connector;
     private final DefinitionRepairer repairer = new DefinitionRepairer();
 
-    /** Null while there is no connection. */
+    /** The connection to all shards; null while there is none. */
     private volatile ShardFanOut shards;
     /** The result of the last attempt to connect or to work. */
     private volatile SupervisorState outcome = SupervisorState.CONNECTING;
@@ -58,7 +70,7 @@ public final class ShardSupervisor implements AutoCloseable {
     private int stepsToSkip;
     private long seenVersion;
     private long seenNs;
-    /** Of the last map that all shards are known to have. */
+    /** The version of the last map that all shards are known to have. */
     private long publishedVersion;
 
     private long settledVersion;
@@ -137,7 +149,10 @@ public final class ShardSupervisor implements AutoCloseable {
         }
     }
 
-    /** A shard's address lists both sites, and this broker's map and decisions must not reach the other one. */
+    /**
+     * Closes the connection and throws if it has reached the other site. A shard's address lists both sites, and this
+     * broker's map and decisions must not reach the other one.
+     */
     private void requireOwnSite(ShardFanOut connected) throws JMSException {
         ResumableConnection link = connected.connection().entryLink();
         if (local.hasSite() && link.forcedMs() != local.forcedMs()) {
@@ -194,7 +209,10 @@ public final class ShardSupervisor implements AutoCloseable {
         }
     }
 
-    /** Runs in each step, and about once a second while a move waits. Some shards may be unreachable. */
+    /**
+     * Reconciles this shard if it was restored, or carries its open transfer to a queue on another shard. Runs in each
+     * step, and about once a second while a move waits. Some shards may be unreachable.
+     */
     private void converge() throws JMSException {
         if (local.isRestored()) {
             new ShardReconciler(shards.connection(), false, line -> LOG.info("{}", line)).run();
@@ -204,7 +222,10 @@ public final class ShardSupervisor implements AutoCloseable {
         }
     }
 
-    /** Also runs while a drain waits or fails, which may last for long with no move in progress. */
+    /**
+     * On shard 0, repairs differing definitions if all shards are reachable. This also runs while a drain waits or
+     * fails, which may last long with no move in progress.
+     */
     private void repairDefinitions() throws JMSException {
         if (local.shard() == 0 && unreachable(shards).isEmpty()) {
             repairer.step(shards, shards.link().lock().nowNs());
@@ -222,7 +243,10 @@ public final class ShardSupervisor implements AutoCloseable {
         return map.version() != publishedVersion && nowNs - seenNs >= (isFenced ? FENCE_TAKEOVER_NS : TAKEOVER_NS);
     }
 
-    /** A command that dies as it forces a move or drains a shard may leave a batch of messages locked, or a schedule behind. */
+    /**
+     * Finishes this shard's open transfer, and hands over misplaced schedules. A command that dies during a forced move
+     * or a drain may leave either behind.
+     */
     private void settleHandover(ShardMap map) throws JMSException {
         boolean mayHaveBatch =
                 map.version() != settledVersion || !ShardSets.contains(map.shardsWithSlots(), local.shard());
@@ -262,7 +286,7 @@ public final class ShardSupervisor implements AutoCloseable {
         logState();
     }
 
-    /** Any thread. */
+    /** The supervisor's current state, including the shards that it cannot reach. Any thread. */
     private SupervisorState state() {
         ShardFanOut current = shards;
         List<Integer> missing = current == null ? List.of() : unreachable(current);

@@ -43,8 +43,8 @@ final class ShardTaskRunner {
     }
 
     /**
-     * Finishes the task of a command, unless one of its steps is rejected. Such a task would block all other changes, or a fenced move's
-     * senders, and would go on by surprise once the cause is gone.
+     * Finishes a command's task, or withdraws it if one of its steps is rejected. Otherwise the task would block all
+     * other changes or keep senders paused, and would go on unexpectedly once the cause was gone.
      */
     private ShardMap finishOrWithdraw(ShardMap start, ShardTask task) throws JMSException {
         try {
@@ -119,7 +119,10 @@ final class ShardTaskRunner {
                 : finishEarlier("move", map, unused -> finishBeforeMove(destinations));
     }
 
-    /** Runs the step that precedes a new change. Its progress and its errors are those of the earlier move, and would pass for the new one's. */
+    /**
+     * Finishes an earlier move before a new change. It reports that the new change has not started, since the operator
+     * would otherwise take the earlier move's progress and errors for its own.
+     */
     private ShardMap finishEarlier(String change, ShardMap map, ShardMapEditor.Change step) throws JMSException {
         ShardRule earlier = map.moving();
         if (earlier == null) {
@@ -146,7 +149,7 @@ final class ShardTaskRunner {
     }
 
     /**
-     * Finishes an earlier task first.
+     * Drains and removes a shard, after finishing any earlier task.
      *
      * @param check runs before the drain is recorded, and returns the map that it was given
      */
@@ -182,7 +185,10 @@ final class ShardTaskRunner {
         return map;
     }
 
-    /** Returns the next map, which is another client's if that was first; null if shard 0 is too old. */
+    /**
+     * Records a task on shard 0, and returns the next map, which may be that of a client that came first. Returns null
+     * if shard 0 is too old to record tasks.
+     */
     private ShardMap record(ShardMap map, ShardTask task) throws JMSException {
         return editor.attempt(map, current -> editor.assignIfSupported(current, task));
     }
@@ -216,12 +222,17 @@ final class ShardTaskRunner {
         }
     }
 
-    /** Another client may have finished the cancel as soon as it was recorded. */
+    /**
+     * Whether a cancellation is recorded or already complete. Another client may have finished it as soon as it was
+     * recorded.
+     */
     private static boolean isCancelled(ShardTask.Cancel cancel, ShardState first) {
         return cancel.equals(first.task()) || cancel.isEndedBy(first.map(), first.map());
     }
 
-    /** Returns false if the drain has gone on meanwhile. */
+    /**
+     * Ends a drain between two moves. Returns false if another client has continued or finished the drain meanwhile.
+     */
     private boolean withdraw(ShardMap map, ShardTask.Drain drain) throws JMSException {
         ShardMap next = editor.attempt(map, current -> editor.assign(current, null));
         if (drain.equals(editor.first().task()) || !next.addresses().containsKey(drain.shard())) {
@@ -236,7 +247,10 @@ final class ShardTaskRunner {
         return new Placement(rule.destinations(), ShardSets.list(rule.finalShards()), cancel.isUnordered());
     }
 
-    /** The map alone does not tell a reversal from any other move, so a second cancel would undo it. */
+    /**
+     * Cancels a move although shard 0 is too old to record that. The command must then not be repeated: the map does
+     * not tell a reversal from any other move, so a second cancellation would undo the first.
+     */
     private ShardMap cancelUnrecorded(ShardMap start, ShardTask.Cancel cancel) throws JMSException {
         ShardMap map = editor.finish(start, cancel);
         if (!cancel.undoes(map.ruleOf(cancel.destinations()))) {

@@ -82,7 +82,10 @@ final class StaleDefinitions {
         }
     }
 
-    /** Subscriptions come first, since their topic cannot be deleted before them. */
+    /**
+     * Finds the stale copies, each with the request that corrects it. Subscriptions come first, since their topic
+     * cannot be deleted before them.
+     */
     private Map<Copy, AdminRequest<?>> find() throws JMSException {
         for (int shard : map.addresses().keySet()) {
             definitions.put(shard, ShardDefinitions.read(shards.on(shard)));
@@ -101,7 +104,7 @@ final class StaleDefinitions {
         return found;
     }
 
-    /** Returns null if the shard has no stale copy. */
+    /** The request that corrects a shard's copy of a definition; null if that copy is not stale. */
     private AdminRequest<?> correction(DefinitionKey key, int shard) throws JMSException {
         ShardDefinitions own = definitions.get(shard);
         ShardDefinitionRow subscription = own.subscription(key);
@@ -130,7 +133,10 @@ final class StaleDefinitions {
                 : null;
     }
 
-    /** The definitions leave out a destination that was created again by use, so the owners are also asked for it. */
+    /**
+     * Whether all owners have deleted a destination. Their destinations are listed too, because the definitions leave
+     * out one that was created again by use.
+     */
     private boolean isDeletedOn(List<Integer> owners, DefinitionKey key) throws JMSException {
         List<String> names = new ArrayList<>();
         for (int owner : owners) {

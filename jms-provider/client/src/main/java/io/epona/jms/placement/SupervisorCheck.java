@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Checks that the supervisors of a new shard and of the existing ones can authenticate to each other's brokers. For one thread; methods block. */
 final class SupervisorCheck {
-    /** A supervisor may first have to finish a step. */
+    /** How long to wait for a supervisor's login, before which it may have to finish its current step. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
 
     private static final long ID_LIMIT = 1L << 59;

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 public final class ShardFanOut implements AutoCloseable {
     private final ShardedConnection connection;
     private final ShardedSession session;
-    /** Null unless a listing may leave out unreachable shards. */
+    /** Receives the unreachable shards that a listing has left out; null if listings need all shards. */
     private volatile Consumer<List<Integer>> onPartial;
 
     /** An operation on one shard. */
@@ -88,7 +88,7 @@ public final class ShardFanOut implements AutoCloseable {
         onPartial = listener;
     }
 
-    /** Null for a broker without shards. */
+    /** The shard map; null for a broker without shards. */
     public ShardMap map() {
         return connection.map();
     }
@@ -157,7 +157,7 @@ public final class ShardFanOut implements AutoCloseable {
         return on(ShardSets.lowest(shards));
     }
 
-    /** All shards, for a change. It must not begin unless all are reachable. */
+    /** Returns all shards, or throws if one is unreachable, since a change must not begin then. */
     public List<AdminSession> all() throws JMSException {
         return reachable(null);
     }
@@ -187,7 +187,10 @@ public final class ShardFanOut implements AutoCloseable {
         return run(request.routing(), shard -> shard.call(request));
     }
 
-    /** Runs an operation on those shards of a routing that have its subject, and fails like the last if none has. */
+    /**
+     * Runs an operation on the shards of a routing, and skips those that lack its subject. If all lack it, it throws
+     * the last shard's error.
+     */
     public <T> List<T> run(ShardRouting routing, Operation<T> operation) throws JMSException {
         return wherePresent(select(routing), routing, operation);
     }
@@ -214,7 +217,8 @@ public final class ShardFanOut implements AutoCloseable {
     }
 
     /**
-     * Lists the messages of one shard after the other, and fails like the last if none has the subject.
+     * Lists the messages of one shard after the other. If no shard has the queue or subscription, it throws the last
+     * shard's error.
      *
      * @param queue null for a subscription
      */

@@ -12,14 +12,20 @@ import java.util.function.LongSupplier;
  * before any consequence of another shard's log after that cut. Event loop only, unless stated.
  */
 public final class CutTokens {
-    /** All shards were armed before a token arrives, so it has expired by then. */
+    /**
+     * How long a token is forwarded. All shards were armed with it before it arrived here, so it has expired on all of
+     * them by then.
+     */
     private static final long RETENTION_NS = TimeUnit.MILLISECONDS.toNanos(2 * CutTokenFrames.LIFETIME_MS);
 
     private final ArrayDeque<Seen> recent = new ArrayDeque<>();
     private final LongSupplier nanoTime;
     private volatile long count;
 
-    /** The number of the last {@link CutTokenFrames#BEYOND_SEAL}, which counts anew each time; 0 for none. */
+    /**
+     * The value of {@link #count} when {@link CutTokenFrames#BEYOND_SEAL} last arrived; 0 if it never has. Unlike other
+     * tokens, it is counted at each arrival.
+     */
     private long beyondSealNumber;
 
     private record Seen(long token, long number, long timeNs) {}

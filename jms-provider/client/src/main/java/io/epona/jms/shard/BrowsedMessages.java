@@ -11,7 +11,7 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /** The fingerprints of the messages that an enumeration has shown, by which it recognizes them on another shard. For one thread. */
 final class BrowsedMessages {
-    /** They take 8 MB, and about 40 MB once repeats are expected. */
+    /** The maximum number of fingerprints. They take 8 MB, and about 40 MB once repeats are expected. */
     static final int LIMIT = 1_000_000;
 
     private final LongArrayList shown = new LongArrayList();
@@ -32,7 +32,7 @@ final class BrowsedMessages {
         return true;
     }
 
-    /** Returns false for a repeat. */
+    /** Remembers a message, and returns false if it has already been shown. */
     boolean add(int shard, InboundDelivery delivery) {
         long fingerprint = fingerprintOf(shard, delivery);
         long count = repeats.get(fingerprint);
@@ -48,7 +48,10 @@ final class BrowsedMessages {
         return count == 0;
     }
 
-    /** Different messages without ids may have the same bytes, so they are recognized only on the same shard. */
+    /**
+     * Hashes a message's id and bytes. A message without an id is identified by its shard and number instead, because
+     * different ones may have the same bytes.
+     */
     private long fingerprintOf(int shard, InboundDelivery delivery) {
         byte[] bytes = delivery.message();
         buffer.wrap(bytes);

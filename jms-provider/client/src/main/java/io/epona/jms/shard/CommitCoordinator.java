@@ -63,7 +63,7 @@ public final class CommitCoordinator {
         outcome = next;
     }
 
-    /** Lock held. */
+    /** Waits for the outcome of the last commit before a transacted send. The session lock must be held. */
     void beforeSend() throws JMSException {
         if (shards.isTransacted()) {
             settleLastCommit();
@@ -223,7 +223,10 @@ public final class CommitCoordinator {
         return working;
     }
 
-    /** The earlier commits of any but the first shard may finish while the coordinator is prepared. */
+    /**
+     * Whether these sessions can begin a commit now. Only the first, the coordinator, must have finished its earlier
+     * commits; the others may do so while it is being prepared.
+     */
     private static boolean canCommit(List<ClientSession> working) {
         for (int i = 0; i < working.size(); i++) {
             if (!working.get(i).transactions().canCommit()) {
@@ -338,7 +341,10 @@ public final class CommitCoordinator {
         }
     }
 
-    /** A rollback is no failed delivery if a shard has kept the transaction from committing, or would have. */
+    /**
+     * Keeps a rollback from counting as a failed delivery if a shard's failure has kept the transaction from
+     * committing, or would have.
+     */
     private void markIfUncounted(List<ClientSession> sessions) {
         boolean needsUnreachableShard =
                 select(TransactionParticipant::hasWork).stream().anyMatch(each -> shards.isUnreachable(each.shard()));

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 
 /** Remembers for one connection which property each partitioned destination checks for duplicates. Thread-safe. */
 final class DuplicateIdKeys {
-    /** Assumed while no shard can be asked. A shard rejects a message that is misrouted for that reason. */
+    /**
+     * The duplicate id property that is assumed while no shard can be asked. If that misroutes a message, the shard
+     * rejects it.
+     */
     private static final String DEFAULT_KEY = "JMS_Epona_DuplicateId";
 
     private static final long MAX_AGE_NS = TimeUnit.SECONDS.toNanos(5);
@@ -28,8 +31,8 @@ final class DuplicateIdKeys {
     private record Known(String key, long readNs) {}
 
     /**
-     * Returns the property's name; empty if there is none, or if the shard is too old to route by it. Blocks for a round trip every few
-     * seconds. Session lock held.
+     * Returns the name of a destination's duplicate id property; empty if there is none, or if the shard is too old to
+     * route by it. Blocks for a round trip every few seconds. Session lock held.
      *
      * @param preferred the shard to ask if it is connected
      */
@@ -52,7 +55,7 @@ final class DuplicateIdKeys {
         return key;
     }
 
-    /** Returns null if the shard does not tell. */
+    /** Asks a shard for a destination's duplicate id property. Returns null if the shard does not report it. */
     private static String read(EponaDestination destination, SessionShards shards, int shard) throws JMSException {
         ClientSession session = shards.on(shard);
         if (session.protocolVersion() < Protocol.ACROSS_SHARDS_VERSION) {

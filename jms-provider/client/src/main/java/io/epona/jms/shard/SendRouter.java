@@ -34,7 +34,7 @@ final class SendRouter {
     }
 
     /**
-     * Blocks while the message's slot is fenced.
+     * Returns the session on a message's shard. Blocks while a move pauses the senders of its slot.
      *
      * @param group the message's {@code JMSXGroupID}; null for none
      */
@@ -86,7 +86,10 @@ final class SendRouter {
         return rule.route(rule.isUnordered() ? unorderedSlot(rule) : producerSlot);
     }
 
-    /** A transaction stays on one shard if it can, since its commit is then cheaper. */
+    /**
+     * Chooses the slot for an unordered message, and changes it after each run. A transaction stays on one shard if it
+     * can, since its commit is then cheaper.
+     */
     private int unorderedSlot(ShardRule rule) {
         int shard = rule.route(unorderedSlot);
         if (isUsable(shard) && (remainingCount-- > 0 || shards.isTransacted() && hasWork(shard))) {

@@ -32,7 +32,10 @@ public final class SessionShards {
     private volatile List<ResumableConnection> links;
     private volatile List<ClientSession> opened;
     private volatile boolean isClosing;
-    /** The set of shards that were removed with a part. Replacing shard 0 can bring one back with its data. Guarded by the lock. */
+    /**
+     * The set of shards that left the map while the session had a part on them. Replacing shard 0 can bring such a
+     * shard back with its data. Guarded by the lock.
+     */
     private int removed;
 
     SessionShards(ResumableConnection firstLink, boolean isTransacted) {

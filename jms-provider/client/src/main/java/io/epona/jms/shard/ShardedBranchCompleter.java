@@ -61,7 +61,10 @@ final class ShardedBranchCompleter {
         }
     }
 
-    /** A rollback is no failed delivery under backpressure, or if a shard that the branch needs is or was unreachable. */
+    /**
+     * Keeps a branch's rollback from counting as a failed delivery under backpressure, or if a shard that the branch
+     * needs is or was unreachable.
+     */
     void markIfUncounted(BranchPlacements.Placement placement) {
         if (shards.lock().isWorkBlocked()) {
             placement.markUncounted();
@@ -101,15 +104,19 @@ final class ShardedBranchCompleter {
         return verb == BranchVerb.ROLLBACK || verb == BranchVerb.OPERATOR_ROLLBACK;
     }
 
-    /** Waiting for the others would delay a rollback on these. */
+    /**
+     * The shards of a set that are connected, once each has been tried. Waiting for the others would delay a rollback
+     * on the connected ones.
+     */
     private List<Integer> reachable(int set) {
         shards.awaitFirstAttempts(set);
         return ShardSets.list(set).stream().filter(shards::isConnected).toList();
     }
 
     /**
-     * A rollback would redeliver messages whose results are published. A manager that has lost its log, or forgotten the branch before a
-     * restore, would repeat it forever, so its earlier decision is carried out.
+     * Rejects the rollback of a branch whose commit has begun, because it would redeliver messages whose results are
+     * published. For a transaction manager it also finishes the commit, since one that has lost its log or forgotten
+     * the branch would repeat the rollback forever.
      */
     private static void rejectRollback(BranchVerb verb, BranchXid xid, MultiShardBranch branch) throws XAException {
         if (verb == BranchVerb.OPERATOR_ROLLBACK) {
@@ -174,7 +181,10 @@ final class ShardedBranchCompleter {
         return XAResource.XA_OK;
     }
 
-    /** A shard from which the branch has consumed may get its prepare only after another has responded. */
+    /**
+     * Announces the coming prepare to the sessions on the shards from which the branch has consumed, since such a shard
+     * may get the prepare itself only after another has responded.
+     */
     private void announcePrepare(BranchPlacements.Placement placement) {
         if (Integer.bitCount(placement.shards()) > 1) {
             for (int shard : ShardSets.list(placement.shards() & placement.sources())) {
@@ -204,7 +214,10 @@ final class ShardedBranchCompleter {
         placement.retain(~ShardSets.of(shard));
     }
 
-    /** A shard on which no session takes part any more may lack some of the branch's work. */
+    /**
+     * Rolls the branch back and throws if it is rollback-only or may be incomplete. A shard on which no session takes
+     * part any more may lack some of its work.
+     */
     private void checkCommittable(
             BranchPlacements.Placement placement,
             SortedMap<Integer, SessionXaBranches> sessions,
@@ -229,7 +242,10 @@ final class ShardedBranchCompleter {
         }
     }
 
-    /** The commit may have reached the coordinator, so even a rollback can only ask for the outcome. */
+    /**
+     * Repeats a cross-shard commit whose outcome is unknown. The commit may have reached the coordinator, so this is
+     * done even if the caller asks for a rollback.
+     */
     private int continueCommit(
             BranchVerb verb, BranchPlacements.Placement placement, SortedMap<Integer, SessionXaBranches> sessions)
             throws JMSException, XAException {
@@ -246,9 +262,10 @@ final class ShardedBranchCompleter {
     }
 
     /**
-     * Leaves out shards that were removed.
+     * Selects a session on each shard of a set through which to complete a branch. Removed shards are left out.
      *
-     * @param isDecision whether it is for a manager's decision, which must not depend on the connections that did the work
+     * @param isDecision whether it is for a manager's decision, which must not depend on the connections that did the
+     *     work
      */
     private SortedMap<Integer, SessionXaBranches> sessionsOn(int set, BranchXid xid, boolean isDecision)
             throws JMSException {

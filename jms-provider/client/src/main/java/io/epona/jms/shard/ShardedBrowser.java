@@ -25,7 +25,7 @@ public final class ShardedBrowser {
     private final BrowsedMessages shown = new BrowsedMessages();
     private final ArrayDeque<ClientSession> waiting = new ArrayDeque<>();
     private final ArrayDeque<Snapshot> snapshots = new ArrayDeque<>();
-    /** That of the current pass; null without shards. */
+    /** The shard map of the current pass; null without shards. */
     private ShardMap map;
     /** Whether a message that has been shown may be in a later snapshot. */
     private boolean mayRepeat;
@@ -116,7 +116,7 @@ public final class ShardedBrowser {
         return null;
     }
 
-    /** A removed shard has handed over all its messages. */
+    /** Whether a shard has been removed during this pass, in which case it has handed all its messages to others. */
     private boolean hasLostShard() {
         return map != null && (map.shards() & ~shards.map().shards()) != 0;
     }

@@ -46,7 +46,7 @@ public final class ShardedConnection {
     private final DuplicateIdKeys idKeys = new DuplicateIdKeys();
     private final ResourceManagerIds.Member member = this::endpoint;
     private final Set<ShardedSession> sessions = Collections.synchronizedSet(new LinkedHashSet<>());
-    /** Replaced on the event loop, under the monitor. */
+    /** The link to each shard. The list is replaced on the event loop, under the monitor. */
     private volatile List<Link> links;
 
     private volatile Topology topology;
@@ -64,16 +64,19 @@ public final class ShardedConnection {
         private final FirstAttempt firstAttempt = new FirstAttempt(resources);
         private ResumableConnection connection;
         private volatile int shard;
-        /** In the map; null until the entry link has got one. */
+        /** The shard's address in the map; null until the first link has received a map. */
         private String address;
 
         private boolean isOverdue;
 
         /** The destinations that other shards have created while this one was unreachable. */
         private final Set<SharedUse> unshared = new LinkedHashSet<>();
-        /** A map that waits for this link's own announcements, see {@link #followAddresses}; usually null. */
+        /**
+         * A map that cannot be applied until this shard has announced the versions before it; usually null. See
+         * {@link #followAddresses}.
+         */
         private ShardMap deferred;
-        /** Of the last map that this shard has announced; 0 for none. */
+        /** The version of the last map that this shard has announced; 0 for none. */
         private volatile long announcedVersion;
 
         @Override
@@ -105,8 +108,8 @@ public final class ShardedConnection {
         }
 
         /**
-         * For a connection without consumers and sends, which must not hold up a move whatever the state of its other links: an
-         * administrator's, or a closed one whose link an XA branch still needs.
+         * Confirms this shard's map without waiting for the other links. That is for connections without consumers and
+         * sends, which must not hold up a move: an administrator's, or a closed one that an XA branch still needs.
          */
         private void confirmAlone() {
             if (announcedVersion != 0 && connection.isResumed()) {
@@ -165,8 +168,9 @@ public final class ShardedConnection {
         }
 
         /**
-         * Sessions resume at the promoted site. A move must not: it could store a batch there that it has taken from the old site. Nor can a
-         * connection go back to an earlier map.
+         * Fails the connection if it cannot resume at the promoted site. An administrative connection cannot, because
+         * its move could store a transfer there that it has taken from the old site. Nor can a connection whose map is
+         * later than that site's.
          */
         @Override
         public void onReplaced(ShardPromotion promotion) {
@@ -274,7 +278,10 @@ public final class ShardedConnection {
         links.forEach(link -> link.firstAttempt.await());
     }
 
-    /** Event loop. */
+    /**
+     * Adopts a new map: opens links to new shards, updates the sessions, and abandons the links to removed shards.
+     * Event loop only.
+     */
     private void apply(ShardMap map) {
         List<Link> former = links;
         if (!followAddresses(map) || !replaceLinks(map)) {
@@ -329,7 +336,7 @@ public final class ShardedConnection {
         return true;
     }
 
-    /** Returns false if the connection has ended. */
+    /** Replaces the links and the topology with those of a map. Returns false if the connection has ended. */
     private synchronized boolean replaceLinks(ShardMap map) {
         if (isClosed || failure != null) {
             return false;
@@ -364,7 +371,9 @@ public final class ShardedConnection {
         return ResumableConnection.connect(target.at(address), resources, ShardListener.NONE, failure -> {});
     }
 
-    /** The address that this connection uses for a shard's: with TLS, if either has it. */
+    /**
+     * Returns a shard's address as this connection uses it: with TLS if either that address or the connection has TLS.
+     */
     public String effectiveAddress(String address) {
         return target.at(address).uri().address();
     }
@@ -379,7 +388,10 @@ public final class ShardedConnection {
         return resources.platform().newRandom().nextLong(1, Long.MAX_VALUE);
     }
 
-    /** Once all links are established, the consumers are attached to every shard of the map. Event loop. */
+    /**
+     * Confirms the map to the shards once all links are established, which means that the consumers are attached to
+     * every shard. Event loop only.
+     */
     private void confirmMap() {
         if (isClosed || isAdministrative) {
             links.forEach(Link::confirmAlone);

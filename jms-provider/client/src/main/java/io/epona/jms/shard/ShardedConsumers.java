@@ -33,7 +33,7 @@ public final class ShardedConsumers {
     private final SessionShards shards;
     private final SessionLock lock;
     private final Set<ShardedConsumer> open = new LinkedHashSet<>();
-    /** Guarded by the lock. */
+    /** Chooses the shard that each consumer reads first. Guarded by the lock. */
     private final RandomGenerator random;
 
     ShardedConsumers(SessionShards shards) {
@@ -92,7 +92,10 @@ public final class ShardedConsumers {
         }
     }
 
-    /** Returns whether the topic's shards have the subscription. If not, rejects what any shard would, before another creates or replaces it. */
+    /**
+     * Returns whether the topic's shards already have a durable subscription. If not, it throws any error that one
+     * shard would, before another shard creates or replaces the subscription.
+     */
     private boolean checkDurable(ConsumerDestinationSpec spec, String clientId) throws JMSException {
         if (shards.of(spec.destination()).size() == 1) {
             return false;
@@ -118,7 +121,10 @@ public final class ShardedConsumers {
         return false;
     }
 
-    /** Asks the shards of a topic that is not on shard 0, if all are reachable. A move copies subscriptions to a shard that lacks them. */
+    /**
+     * Whether all shards of a topic that is not on shard 0 are reachable, and have the subscription. The other shards
+     * do not matter, because a move copies subscriptions to a shard that lacks them.
+     */
     private boolean isOnItsShards(ConsumerDestinationSpec spec, String clientId) throws JMSException {
         List<Integer> holders = ShardSets.list(shardsWithSlots(spec));
         if (holders.contains(0) || !holders.stream().allMatch(shards::isConnected)) {
@@ -199,7 +205,10 @@ public final class ShardedConsumers {
         return shards.map() == null ? ShardSets.of(0) : shards.map().shardsOf(destination, isQueue);
     }
 
-    /** Lock held. */
+    /**
+     * Flags a shard's link as needed by the session if the shard has slots of the consumer's destination. The session
+     * lock must be held.
+     */
     private void noteIfNeeded(ClientSession session, ConsumerDestinationSpec spec) {
         if (ShardSets.contains(shardsWithSlots(spec), session.shard())) {
             session.link().setNeeded();

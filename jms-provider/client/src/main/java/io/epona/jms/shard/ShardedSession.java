@@ -134,8 +134,8 @@ public final class ShardedSession {
     }
 
     /**
-     * Sends an encoded message to its shard, unless it exceeds that shard's limit. Blocks like {@link SessionSender#awaitRoom}, and while its slot is fenced.
-     * Lock held.
+     * Sends an encoded message to its shard, unless it exceeds that shard's limit. Blocks like
+     * {@link SessionSender#awaitRoom}, and while a move pauses the senders of its slot. Lock held.
      *
      * @param group the message's {@code JMSXGroupID}; null for none
      */

@@ -16,12 +16,12 @@ public final class SlowChangeCheck {
     private final SessionShards shards;
     private final long startNs;
 
-    /** Asks all shards. */
+    /** Asks all shards whether a definition exists. */
     public interface Lookup {
         boolean isFound() throws JMSException;
     }
 
-    /** Call it before the first shard is changed. */
+    /** Starts to time a change. It must be called before the first shard is changed. */
     public SlowChangeCheck(SessionShards shards) {
         this.shards = shards;
         this.startNs = shards.lock().nowNs();
@@ -31,7 +31,10 @@ public final class SlowChangeCheck {
         return shards.count() > 1 && shards.lock().nowNs() - startNs >= REPAIR_DELAY_NS / 2;
     }
 
-    /** Call it after a subscription with a start position was created on several shards. A copy starts at the end instead. */
+    /**
+     * Throws if creating a subscription with a start position has been so slow that a supervisor may have copied it.
+     * Such a copy starts at the end of the topic instead.
+     */
     void verifyStartPosition(String subscription) throws JMSException {
         if (isSlow()) {
             throw JmsExceptionFactory.of(
@@ -42,8 +45,9 @@ public final class SlowChangeCheck {
     }
 
     /**
-     * Call it after the last shard was changed. It blocks only if the deletion was slow. It does not delete again, since an application
-     * may have created the definition instead.
+     * Throws if a slow deletion finds its definition on a shard again. It does not delete again, since an application
+     * may have created that definition. Call it after the last shard was changed; it blocks only if the deletion was
+     * slow.
      */
     public void verifyDeleted(String subject, Lookup lookup) throws JMSException {
         if (isSlow() && lookup.isFound()) {

@@ -14,7 +14,7 @@ import javax.transaction.xa.XAException;
  * without shards. Guarded by the session lock, except for {@link #current}.
  */
 final class XaAssociation {
-    /** Each state may only be followed by the next, or by the first. */
+    /** The states of an association. Each may only be followed by the next, or by the first. */
     private enum State {
         NONE,
         /** A start awaits the broker. */
@@ -28,7 +28,7 @@ final class XaAssociation {
     enum Exit {
         SUSPENDED,
         ENDED,
-        /** Its part has failed, so that the session has none any more. */
+        /** The session's part of the branch has failed, so the session no longer takes part in it. */
         FAILED;
 
         static Exit of(BranchEnd kind) {
@@ -129,7 +129,10 @@ final class XaAssociation {
         former.put(placement.xid(), new Former(placement, Exit.FAILED));
     }
 
-    /** {@link Exit#FAILED} also for a branch that the session has never had a part in, or that can take no more work. */
+    /**
+     * How the session has left a branch. The result is also {@link Exit#FAILED} if the session never took part, or the
+     * branch can take no more work.
+     */
     private Exit exitFrom(BranchXid branch) {
         Former found = former.get(branch);
         return found == null || !found.placement().isOpen() ? Exit.FAILED : found.exit();

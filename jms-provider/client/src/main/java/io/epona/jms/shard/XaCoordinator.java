@@ -140,7 +140,10 @@ public final class XaCoordinator {
         return placement;
     }
 
-    /** No shard is asked yet, so this responds as a broker would. */
+    /**
+     * Starts or joins a branch in the client alone. No shard is asked yet, so this throws the XA errors that a broker
+     * would.
+     */
     private BranchPlacements.Placement placeOnShards(BranchXid xid, BranchStart kind) throws JMSException, XAException {
         lock.lock();
         try {
@@ -187,7 +190,10 @@ public final class XaCoordinator {
         }
     }
 
-    /** Called when an unreachable shard or a move has failed the current branch. Lock held. */
+    /**
+     * Keeps the current branch's rollback from counting as a failed delivery, because an unreachable shard or a move
+     * has caused it. Lock held.
+     */
     void markUncounted() {
         if (isAssociated()) {
             association.current().markUncounted();
@@ -220,7 +226,10 @@ public final class XaCoordinator {
         enlistIf(session -> ShardSets.contains(set, session.shard()));
     }
 
-    /** A failure shows when the branch ends. Ignores interrupts, like the end of a branch. */
+    /**
+     * Starts the current branch on the selected shards. A failure is reported only when the branch ends. Interrupts are
+     * deferred, as at the end of a branch.
+     */
     private void enlistIf(Predicate<ClientSession> isNeeded) {
         boolean wasInterrupted = Thread.interrupted();
         lock.lock();
@@ -242,7 +251,10 @@ public final class XaCoordinator {
         }
     }
 
-    /** Any failure makes the branch rollback-only, except the removal of a shard that it has not used. Lock held. */
+    /**
+     * Starts or joins the current branch on one shard. Any failure makes the branch rollback-only, except the removal
+     * of a shard that it has not used. Lock held.
+     */
     private void enlist(ClientSession session) throws JMSException {
         BranchPlacements.Placement placement = association.current();
         boolean wasEnding = association.isEnding();
@@ -318,7 +330,10 @@ public final class XaCoordinator {
         }
     }
 
-    /** Returns null if the session is not associated with this branch. */
+    /**
+     * Begins to end the association with a branch, and returns the branch. Returns null if the session is not
+     * associated with it.
+     */
     private BranchPlacements.Placement beginEnd(BranchXid xid, BranchEnd kind) {
         lock.lock();
         try {
@@ -376,7 +391,10 @@ public final class XaCoordinator {
         });
     }
 
-    /** The broker already has the work. WildFly ends a joined part twice: when its connection closes, and at commit. */
+    /**
+     * Ends a branch that the session has already left. The broker has the work, so only a failure needs action. WildFly
+     * ends a joined part twice: when its connection closes, and at commit.
+     */
     private void endAgain(BranchXid xid, BranchEnd kind) throws JMSException, XAException {
         lock.lock();
         try {
@@ -402,7 +420,10 @@ public final class XaCoordinator {
         return completer.complete(verb, xid);
     }
 
-    /** A transaction manager's timeout thread may roll back while the application's thread is ending the branch. */
+    /**
+     * Waits for an end of the branch that is in progress, and throws if the session is still associated with it. A
+     * transaction manager's timeout thread may roll back while the application's thread is ending the branch.
+     */
     private void awaitNotAssociated(BranchXid xid) throws JMSException, XAException {
         lock.lock();
         try {

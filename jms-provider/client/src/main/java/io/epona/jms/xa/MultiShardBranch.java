@@ -84,7 +84,10 @@ public final class MultiShardBranch {
         }
     }
 
-    /** A rollback is no failed delivery if a shard has not responded to the prepare, or is under backpressure. */
+    /**
+     * Keeps the rollback after a failed prepare from counting as a failed delivery if a shard has not responded, or is
+     * under backpressure.
+     */
     private void markIfUncounted(Exception failure) {
         if (!(failure instanceof XAException) || Backpressure.hasFailedWork()) {
             markUncounted();
@@ -129,7 +132,10 @@ public final class MultiShardBranch {
         }
     }
 
-    /** The coordinator unpins the outcome when it learns that all have committed. */
+    /**
+     * Commits on the shards other than the coordinator. Once all have committed, it tells the coordinator, which then
+     * need no longer keep the outcome for them.
+     */
     private void commitOthers(SessionXaBranches coordinator, boolean isAwaited) {
         BranchResolution done = new BranchResolution(ResolutionStep.DONE, sessions.firstKey(), shards, xid);
         AtomicInteger remaining = new AtomicInteger(others().size());
@@ -202,8 +208,9 @@ public final class MultiShardBranch {
     }
 
     /**
-     * Passes a transaction manager's commit on. A commit on a source releases groups to the next consumer, whose sends must not overtake
-     * those of this branch. So all sends are published first, and the sources are left to a retry if that fails.
+     * Passes a transaction manager's commit on. A commit on a shard from which the branch has consumed, a
+     * <em>source</em>, releases groups to the next consumer, whose sends must not overtake those of this branch. So all
+     * sends are published first, and the sources are left to a retry if that fails.
      *
      * @param sinks the set of shards to which the branch has sent
      * @param sources the set of shards where it has consumed
@@ -221,8 +228,9 @@ public final class MultiShardBranch {
     }
 
     /**
-     * Like {@link #commitForManager}, for a branch that may be on any of the shards. Asks them for its sinks and sources. A shard
-     * that does not list it may be either, so it goes in between. It may also be unrelated to the branch, so its failure defers nothing.
+     * Like {@link #commitForManager}, for a branch that may be on any shard. It asks the shards whether the branch has
+     * sent or consumed there. A shard that does not list the branch may have either kind of work, so it commits between
+     * the two kinds. It may also have none, so its failure does not delay the others.
      */
     public void commitRecovered() throws XAException {
         int sinks = 0;
@@ -301,7 +309,10 @@ public final class MultiShardBranch {
         }
     }
 
-    /** A shard that does not know the branch had no work in it, or has completed it earlier. */
+    /**
+     * Merges the shards' responses into one. Shards that do not know the branch are ignored, since they had no work in
+     * it or have completed it earlier.
+     */
     private XaResponse merge(boolean isCommit, List<XaResponse> responses) {
         List<XaResponse> known = responses.stream()
                 .filter(response -> response.code() != XAException.XAER_NOTA)

@@ -5,8 +5,8 @@ import io.epona.protocol.row.Row;
 /**
  * Something that keeps a move from ending on a shard.
  *
- * @param kind {@code transaction}, {@code backlog}, {@code schedule} or {@code temporary}; for {@link #HANDOVER}, that, {@code consumer} or
- *     {@code branch}
+ * @param kind {@code transaction}, {@code backlog}, {@code schedule} or {@code temporary}. The rows of
+ *     {@link #HANDOVER} have {@code handover}, {@code consumer} or {@code branch}
  */
 public record ShardBacklogRow(String kind, String subject) implements Row {
     /** With a shard's number, asks the report for the prepared transactions on three or more shards that it coordinates. */

@@ -9,13 +9,14 @@ import io.epona.protocol.row.Row;
  *
  * @param map the text of the durable shard map; empty if the broker is no shard
  * @param task on shard 0, the text of its {@link io.epona.protocol.shard.ShardTask}; empty for none
- * @param unfit why it cannot become one; empty if it can
+ * @param unfit why the broker cannot become a shard; empty if it can
  * @param lastMessage the number of its last message
  * @param behind how many connections have yet to apply the map
  * @param firstBehind describes one of them
  * @param accessHash equal on shards with the same users, roles and permissions
- * @param missing the sign that the broker should be a shard and is none; usually empty
- * @param supervisor the text of its {@link io.epona.protocol.shard.SupervisorState}, or of the result of a {@link #CHECK}
+ * @param missing the evidence that the broker should be a shard although it has no map; usually empty
+ * @param supervisor the text of its {@link io.epona.protocol.shard.SupervisorState}, or of the result of a
+ *     {@link #CHECK}
  * @param accessHashes the parts of {@code accessHash}, as {@code setting=hash} with commas between them
  * @param isUnguarded whether {@code shardRequired} is off; false from an older broker
  * @param absentGateways the protocols for which it has no port, with commas between them; empty from an older broker
@@ -38,6 +39,9 @@ public record ShardRow(
         @Column("unguarded") boolean isUnguarded,
         String absentGateways)
         implements Row {
-    /** With a number that identifies the request, a space and an address, asks that the supervisor log in there. */
+    /**
+     * The prefix of a report argument that asks the supervisor to test its login. It is followed by a number that
+     * identifies the request, a space, and the address to log in at.
+     */
     public static final String CHECK = "check=";
 }

@@ -7,7 +7,8 @@ import io.epona.protocol.wire.BatchOutcome;
  * A target's response to a {@link BatchFragment}, which the client passes on to the source.
  *
  * @param received while the outcome is pending, the offset of the fragment that the target needs next
- * @param reason why the target has refused the batch or, if there is none, would refuse any; otherwise empty
+ * @param reason why the target has refused the transfer or, in a receipt without a transfer, why it is not ready;
+ *     otherwise empty
  */
 public record BacklogReceipt(long batch, BatchOutcome outcome, int received, String reason) {
     /** The reason for refusing the backlog or the duplicate ids of a queue that the target lacks. */
@@ -19,10 +20,10 @@ public record BacklogReceipt(long batch, BatchOutcome outcome, int received, Str
     /** The reason for refusing the backlog of a durable subscription that the target lacks. */
     public static final String NO_SUCH_SUBSCRIPTION = "target has no such subscription";
 
-    /** The reason why a target is not ready, unless it is too old. */
+    /** The reason why a target with a full disk is not ready for transfers. */
     public static final String DISK_FULL = "disk is full";
 
-    /** The receipt for no batch. */
+    /** The receipt for no transfer. */
     public static final BacklogReceipt NONE = new BacklogReceipt(0, BatchOutcome.PENDING, 0, "");
 
     public static BacklogReceipt decode(BacklogPutDecoder frame) {

@@ -5,12 +5,13 @@ import io.epona.protocol.wire.HandoverScope;
 /**
  * The messages that a source is asked to hand over.
  *
- * @param targets the {@linkplain ShardSets set} of shards that accept batches now
+ * @param targets the {@linkplain ShardSets set} of shards that accept transfers now
  * @param mapVersion the source must have this version
- * @param lastMessage for the moving keys, a message number from after the last that their senders have stored on the source
+ * @param lastMessage for the moving keys, a message number that is not below that of any message which their senders
+ *     have stored on the source
  */
 public record BacklogSelection(HandoverScope scope, int targets, long mapVersion, long lastMessage) {
-    /** Only the batch that the source has already taken, if there is one. */
+    /** Only the transfer that the source has already taken, if there is one. */
     public static final BacklogSelection OPEN_BATCH = new BacklogSelection(HandoverScope.OPEN_BATCH, 0, 0, 0);
 
     /** Starts a source's rejection of a selection for another map. */

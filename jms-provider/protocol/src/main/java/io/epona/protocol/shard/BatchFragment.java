@@ -5,12 +5,13 @@ import io.epona.protocol.wire.BatchFragmentHeaderEncoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Consecutive bytes of a <em>batch</em> of stored messages on its way from one shard to another. The client only passes them on.
+ * Consecutive bytes of a <em>transfer</em> of stored messages on its way from one shard to another. The client only
+ * passes them on.
  *
  * @param batch its number on the source; 0 for none
- * @param mapVersion that of the source when it took the batch
- * @param headLength the length of the batch without an external body, which follows
- * @param start the offset of the content in the batch
+ * @param mapVersion that of the source when it took the transfer
+ * @param headLength the length of the transfer without an external body, which follows
+ * @param start the offset of the content in the transfer
  */
 public record BatchFragment(
         long batch,
@@ -21,7 +22,7 @@ public record BatchFragment(
         int headChecksum,
         int start,
         byte[] content) {
-    /** The fragment of no batch. */
+    /** The fragment of no transfer. */
     public static final BatchFragment NONE = new BatchFragment(0, 0, 0, 0, 0, 0, 0, new byte[0]);
 
     /** Decodes a fragment whose content is at an offset of the buffer. */

@@ -8,7 +8,7 @@ import java.nio.charset.StandardCharsets;
  *
  * @param runId changes with a restart or failover, which may undo marks
  * @param lastSequence its last mark
- * @param spooledSequence the last mark of this run that its standby has stored; 0 for none
+ * @param spooledSequence the last mark of this incarnation that its standby has stored; 0 for none
  * @param isReady whether it has a standby that follows, and can take part in a cut
  * @param isNeeded whether that standby waits for a cut
  * @param contribution its part of the cut that has just begun; otherwise {@link ShardCut#NONE}

@@ -8,7 +8,7 @@ import io.epona.protocol.wire.DestinationKind;
  * @param clientId empty unless it is a subscription that has one
  */
 public record DefinitionKey(Subject subject, String clientId, String name) {
-    /** The journal stores the ordinal, and reports the name. */
+    /** The kind of a definition. The journal stores the ordinal, and reports use the name. */
     public enum Subject {
         QUEUE,
         TOPIC,
@@ -30,7 +30,7 @@ public record DefinitionKey(Subject subject, String clientId, String name) {
         return subject == Subject.QUEUE;
     }
 
-    /** Names it in messages. */
+    /** Names the definition in errors and log lines. */
     public String describe() {
         return switch (subject) {
             case QUEUE -> "destination=queue://" + name;

@@ -12,7 +12,10 @@ import org.agrona.DirectBuffer;
  * session, and must reach the shard that remembers the original. One slot for all ids keeps those messages in order. Not thread-safe.
  */
 public final class DuplicateIdSlot {
-    /** A shard that stays in a rule keeps its lowest slots, so this one rarely moves. */
+    /**
+     * The slot of all ungrouped messages with a duplicate id. A shard that stays in a rule keeps its lowest slots, so
+     * this one rarely moves.
+     */
     public static final int SLOT = 0;
 
     private final EncodedMessage message = new EncodedMessage();

@@ -16,17 +16,18 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A mark in the log of each shard, such that no shard's log before its mark has a consequence of another's after it. Immutable.
+ * One mark in the log of each shard, chosen so that together they are a consistent state: nothing before a shard's mark
+ * depends on anything after another shard's mark. Immutable.
  *
  * @param shards the {@linkplain ShardSets set} that the shards' maps have at their marks; 0 if they disagree
  * @param prepared hashes of transaction managers' XA branches that a shard has prepared
  * @param unprepared likewise of those that a shard has open, and has not prepared
  */
 public record ShardCut(int shards, List<Part> parts, Set<Long> prepared, Set<Long> unprepared) {
-    /** Has no mark. */
+    /** The empty cut, which has no mark of any shard. */
     public static final ShardCut NONE = new ShardCut(0, List.of(), Set.of(), Set.of());
 
-    /** The most partly prepared branches of a whole cut. */
+    /** The maximum number of partly prepared XA branches in a cut of all shards. */
     private static final int MAX_BRANCHES = 1_000;
 
     private static final int SECTIONS = 4;
@@ -59,7 +60,10 @@ public record ShardCut(int shards, List<Part> parts, Set<Long> prepared, Set<Lon
         return new ShardCut(shards, List.of(part), Set.of(), Set.of());
     }
 
-    /** Joins what each shard has contributed, and keeps only the partly prepared branches. {@link #NONE} if that is not whole. */
+    /**
+     * Joins the shards' contributions into one cut, which lists only the partly prepared branches. Returns
+     * {@link #NONE} if the result is not {@linkplain #isWhole whole}.
+     */
     public static ShardCut join(List<ShardCut> contributions) {
         List<Part> parts = new ArrayList<>();
         Set<Long> partial = new HashSet<>();
@@ -84,7 +88,7 @@ public record ShardCut(int shards, List<Part> parts, Set<Long> prepared, Set<Lon
                 && isShort();
     }
 
-    /** Whether its text fits into a short field, as it must to be released. */
+    /** Whether this cut is small enough for a short text field, which it must be to be released. */
     public boolean isShort() {
         return parts.size() <= ShardMap.MAX_SHARDS && Math.max(prepared.size(), unprepared.size()) <= MAX_BRANCHES;
     }

@@ -174,7 +174,10 @@ public final class ShardMap {
         return rules.stream().mapToInt(ShardRule::shards).reduce(ShardSets.of(0), (set, other) -> set | other);
     }
 
-    /** Messages are only handed to shards of a higher rank: from one without slots, or from a move's source. The highest hands over none. */
+    /**
+     * A shard's rank in handovers, in which messages go only to a higher rank. It is 0 for a shard without slots, 1 for
+     * a move's source, and {@link #HIGHEST_RANK} for the others, which hand over nothing.
+     */
     public int handoverRank(int shard) {
         if (!ShardSets.contains(shardsWithSlots(), shard)) {
             return 0;
@@ -182,7 +185,10 @@ public final class ShardMap {
         return moving() != null && ShardSets.contains(moving().sources(), shard) ? 1 : HIGHEST_RANK;
     }
 
-    /** The rule that places a destination; if none matches, one with shard 0, or a temporary one's own, alone. For a wildcard topic, see {@link #shardsOf}. */
+    /**
+     * The rule that places a destination. If none matches, the result places it on shard 0 or, for a temporary
+     * destination, on the shard in its name. For a wildcard topic, see {@link #shardsOf}.
+     */
     public ShardRule ruleFor(String name, boolean isQueue) {
         Map<String, ShardRule> cache = isQueue ? queueRules : topicRules;
         ShardRule found = cache.get(name);
@@ -246,7 +252,7 @@ public final class ShardMap {
                         each -> !each.getValue().equals(other.addresses.getOrDefault(each.getKey(), each.getValue())));
     }
 
-    /** The same version as the map of another deployment. */
+    /** Returns a copy with another deployment id, and the same version. */
     public ShardMap withId(long newId) {
         return new ShardMap(newId, version, addresses, rules);
     }

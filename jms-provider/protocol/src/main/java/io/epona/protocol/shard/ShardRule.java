@@ -38,7 +38,9 @@ public final class ShardRule {
     private final MovePhase phase;
     /** One hexadecimal digit for each slot: its shard before the move. */
     private final String sourceSlots;
-    /** The same after the move; equal to the sources if there is none. */
+    /**
+     * One hexadecimal digit for each slot: its shard after the move. Equal to {@link #sourceSlots} if there is no move.
+     */
     private final String targetSlots;
 
     private final int shards;
@@ -85,7 +87,7 @@ public final class ShardRule {
     }
 
     /**
-     * Creates a rule that leaves its destinations where they are without one.
+     * Creates a rule that places its destinations on shard 0, where they are without a rule too.
      *
      * @param destinations {@code queue://pattern} or {@code topic://pattern}
      * @throws IllegalArgumentException if that is invalid

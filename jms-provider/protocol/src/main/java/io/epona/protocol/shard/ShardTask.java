@@ -1,8 +1,9 @@
 package io.epona.protocol.shard;
 
 /**
- * A change that takes several moves, or several versions of the map. Shard 0 journals it beside the map, which older releases must be able
- * to parse, so that any client or its supervisor can finish it. Frames and the journal carry it as the text of {@code toString()}.
+ * A drain or cancellation, which takes several moves or versions of the map. Shard 0 journals it, so that any client or
+ * the supervisor can finish it. It is kept outside the map, which older releases must be able to parse. Frames and the
+ * journal carry it as the text of {@code toString()}.
  */
 public sealed interface ShardTask {
     /** Whether a change of the map completes this task, or contradicts it. */
@@ -40,7 +41,10 @@ public sealed interface ShardTask {
 
     /** Moves all slots off a shard, empties it, and removes it. */
     record Drain(int shard) implements ShardTask {
-        /** A move to the shard ends the drain. So does an older client that cancels one of the drain's moves. */
+        /**
+         * A drain ends when its shard is removed, when a move gives that shard slots, or when an older client cancels
+         * one of the drain's moves.
+         */
         @Override
         public boolean isEndedBy(ShardMap previous, ShardMap next) {
             ShardRule before = previous.moving();

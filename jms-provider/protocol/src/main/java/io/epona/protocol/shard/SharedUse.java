@@ -24,7 +24,7 @@ public record SharedUse(int to, DestinationKind kind, String name, String creato
         return new SharedUse(to, DestinationKind.NONE, "", "", bytes);
     }
 
-    /** An unknown kind counts as none. */
+    /** Decodes a frame. An unknown destination kind is read as {@code NONE}. */
     public static SharedUse decode(ShareUseDecoder frame) {
         boolean isQueue = frame.kindRaw() == DestinationKind.QUEUE.value();
         return isQueue || frame.kindRaw() == DestinationKind.TOPIC.value()

@@ -58,7 +58,7 @@ public final class SupervisedShard {
         return isRestored;
     }
 
-    /** Called by the broker. */
+    /** Sets {@link #isRestored}. Called by the broker. */
     public void setRestored(boolean isNowRestored) {
         isRestored = isNowRestored;
     }
@@ -68,17 +68,19 @@ public final class SupervisedShard {
         return absentGateways;
     }
 
-    /** Called by the broker before it serves. */
+    /** Sets {@link #absentGateways}. Called by the broker before it serves. */
     public void setAbsentGateways(List<String> protocols) {
         absentGateways = List.copyOf(protocols);
     }
 
-    /** Whether the broker has locked a batch of messages for a queue on another shard, which must be carried there. */
+    /**
+     * Whether the broker has locked a transfer of messages for a queue on another shard, which must be carried there.
+     */
     public boolean hasMovedMessages() {
         return hasMovedMessages;
     }
 
-    /** Called by the broker. */
+    /** Sets {@link #hasMovedMessages}. Called by the broker. */
     public void setHasMovedMessages(boolean hasBatch) {
         hasMovedMessages = hasBatch;
     }
@@ -93,7 +95,7 @@ public final class SupervisedShard {
         return hasSite;
     }
 
-    /** The last forced promotion of the broker's site; 0 if there was none. */
+    /** The time of the last forced promotion of the broker's site; 0 if there was none. */
     public long forcedMs() {
         return forcedMs;
     }

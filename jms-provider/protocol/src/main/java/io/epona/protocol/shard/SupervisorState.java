@@ -21,19 +21,19 @@ public record SupervisorState(Kind kind, String cause) {
     private static final String SEPARATOR = ": ";
     private static final int MAX_CAUSE_LENGTH = 1_000;
 
-    /** Only a connected supervisor does all of its work. */
+    /** The states of a supervisor. Only a connected one does all of its work. */
     public enum Kind {
         /** The broker is embedded, or of an older release. */
         ABSENT,
         /** The first attempt has not ended. */
         CONNECTING,
-        /** It has reached all shards, and may administer them. */
+        /** The supervisor has reached all shards, and may administer them. */
         CONNECTED,
-        /** It relays between the shards that it has reached, but not all. */
+        /** The supervisor has reached only some shards, and relays messages between those. */
         PARTIAL,
-        /** It cannot connect, and the broker lacks the settings for it. */
+        /** The supervisor cannot connect, and the broker lacks the settings for it. */
         UNCONFIGURED,
-        /** It cannot connect with its settings, or its work fails. */
+        /** The supervisor cannot connect with its settings, or its work fails. */
         FAILED
     }
 

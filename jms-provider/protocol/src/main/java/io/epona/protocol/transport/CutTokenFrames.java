@@ -9,7 +9,10 @@ public final class CutTokenFrames {
     /** A shard accepts a token for this long after it was armed with it. */
     public static final long LIFETIME_MS = 1_000;
 
-    /** The token of a shard that serves although its standby may take it for shut down. It never expires. */
+    /**
+     * The token of a shard that serves again after a graceful shutdown, without having told its standby. Unlike the
+     * token of a cut, it never expires.
+     */
     public static final long BEYOND_SEAL = Long.MIN_VALUE + 1;
 
     private static final int LENGTH = MessageHeaderEncoder.ENCODED_LENGTH + CutTokenEncoder.BLOCK_LENGTH;
