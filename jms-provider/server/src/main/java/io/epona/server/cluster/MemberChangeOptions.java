@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Where a command asks, and how long it waits for a change of the members. */
+/** The options that say which cluster a change of the members addresses, and how long the command waits for it. */
 final class MemberChangeOptions {
     static final String REJECTED = "1:rejected, cancelled or failed; see standard error";
     static final String INCOMPLETE = "4:not complete in time; the cluster goes on with it";

@@ -104,7 +104,7 @@ final class MemberChangeSession implements AutoCloseable {
                 .map(member -> "node " + member.node() + " is " + member.role().label());
     }
 
-    /** Does nothing if no change is under way. */
+    /** Cancels the change of the members that is under way, if any, and prints the members. */
     void cancel() throws CommandFailedException, JMSException, IOException {
         MembershipRow state = read();
         String cancelled = state.target();

@@ -14,7 +14,7 @@ final class MemberHosts {
     private MemberHosts() {}
 
     /**
-     * Whether each address can be that of a member of its own. Blocks while it resolves names that differ.
+     * Whether each address is on the machine of a different member. Blocks while it resolves names that differ.
      *
      * @param members entries of {@code cluster.members}
      */

@@ -55,7 +55,7 @@ public final class SiteConfigurer {
         return partner;
     }
 
-    /** Null without TLS. */
+    /** The TLS settings for connections to the other site; null without TLS. */
     private static ClientTls tls(ServerConfiguration configuration) throws TlsException {
         if (Stream.of(ConfigKey.TLS_CERTIFICATE, ConfigKey.SITE_TLS_TRUST, ConfigKey.SITE_TLS_CERTIFICATE)
                 .noneMatch(configuration::has)) {

@@ -20,7 +20,10 @@ record ShardHealthFindings(
         ShardStatus status, SortedMap<Integer, ShardRow> reports, List<DefinitionDifference> differences) {
     static final long STUCK_MOVE_MS = Duration.ofMinutes(10).toMillis();
 
-    /** The shards settle a commit after 10 s if its client is gone. */
+    /**
+     * The age at which an unsettled cross-shard commit is reported. The shards normally settle one after 10 s if its
+     * client is gone.
+     */
     static final long UNSETTLED_MS = Duration.ofMinutes(1).toMillis();
 
     private static final int MAX_DIFFERENCES = 10;
@@ -101,7 +104,10 @@ record ShardHealthFindings(
         });
     }
 
-    /** A shard that has restarted reports a shorter time. */
+    /**
+     * Reports a move that has stayed in one phase too long. It takes the longest time that any shard reports, because a
+     * restart resets a shard's timer.
+     */
     private void addMove(List<HealthFinding> findings) {
         long phaseMs = reports.values().stream()
                 .mapToLong(report -> report.health().movePhaseMs())

@@ -5,12 +5,12 @@ import java.util.List;
 
 /** Finds the problems of site replication, at either site. */
 public final class SiteHealthFindings {
-    /** As in the alert {@code EponaSiteLag}. */
+    /** The lag above which a standby is reported, as in the alert {@code EponaSiteLag}. */
     private static final long MAX_LAG_MS = 30_000;
 
     private SiteHealthFindings() {}
 
-    /** At most one, since a problem explains the lag. */
+    /** Reports a site's problem, or else a high lag. There is at most one finding, since a problem explains the lag. */
     public static List<HealthFinding> in(SiteRow site) {
         if (!site.problem().isEmpty()) {
             return List.of(new HealthFinding(

@@ -30,7 +30,7 @@ public final class ClusterSiteOption {
                     "Reach the leader at these site ports, as a standby requires. The TLS options of --url apply.")
     private String addresses;
 
-    /** Kept, so that a password is asked for once. */
+    /** The client of the site, which is kept so that the password is asked for only once. */
     private SiteAdmin site;
 
     public boolean isGiven() {
@@ -58,12 +58,15 @@ public final class ClusterSiteOption {
         });
     }
 
-    /** Only after a request. */
+    /** The addresses in {@code --site}. They are available only after the first request. */
     public List<EponaUri.Host> hosts() {
         return site.endpoint().addresses();
     }
 
-    /** Asks each address by itself whether it speaks for a site. Only after a request. Blocks for about two seconds. */
+    /**
+     * Whether the addresses in {@code --site} lead to more than one site. It asks each separately, which blocks for
+     * about two seconds, and can be called only after the first request.
+     */
     public boolean reachesSeveralSites() {
         List<CompletableFuture<Optional<List<String>>>> calls = hosts().stream()
                 .map(host -> CompletableFuture.supplyAsync(
@@ -74,7 +77,10 @@ public final class ClusterSiteOption {
         return found.stream().anyMatch(members -> Collections.disjoint(members, found.get(0)));
     }
 
-    /** Empty for a follower, and for a node that is down. A single broker has no members. */
+    /**
+     * The cluster members that the node at an address reports, of which a single broker has none. The result is absent
+     * if the node is a follower or is down.
+     */
     private Optional<List<String>> membersAt(EponaUri.Host host) {
         SiteEndpoint all = site.endpoint();
         SiteEndpoint one = new SiteEndpoint(List.of(host), all.tls(), all.mechanism(), all.user(), all.password());

@@ -42,14 +42,14 @@ final class SiteOptions {
         T send() throws IOException, RequestRejectedException;
     }
 
-    /** As if only this {@code --site} were given. */
+    /** Returns the options of a command line with only this {@code --site}. */
     static SiteOptions of(String site) {
         SiteOptions options = new SiteOptions();
         options.sites.add(site);
         return options;
     }
 
-    /** One for each {@code --site}. */
+    /** Returns a client for each {@code --site}. */
     List<SiteAdmin> all(BrokerLoginOptions login) throws CommandFailedException, IOException {
         if (timeoutMs <= 0) {
             throw new CommandFailedException(CliExitCode.USAGE, "timeout must be positive: timeout=" + timeoutMs, null);

@@ -85,7 +85,10 @@ final class SitePromoteCommand implements Callable<Integer> {
                 .ifPresent(loss -> spec.commandLine().getErr().println("warning: " + loss));
     }
 
-    /** A shard without a role has no cut in common with others. */
+    /**
+     * Whether a single site without a role is named. It is promoted by itself even if it is a shard, since it has no
+     * cut in common with others.
+     */
     private static boolean isOneWithoutRole(List<SiteAdmin> named) throws CommandFailedException {
         return named.size() == 1 && SiteOptions.send(named.get(0)::status).role() == SiteRole.NONE;
     }

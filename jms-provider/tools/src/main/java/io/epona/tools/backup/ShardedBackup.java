@@ -17,8 +17,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The backup of all shards at one consistent cut. Each has a subdirectory, but they share one manifest, so that a failed run cannot leave
- * parts of different cuts. Methods block, and need only the subdirectory of the shard that they are given.
+ * The backup of all shards at one consistent cut. Each has a subdirectory, but they share one manifest, so that a
+ * failed backup cannot leave parts of different cuts. Methods block, and need only the subdirectory of the shard that
+ * they are given.
  */
 public final class ShardedBackup {
     private static final String DIRECTORY = "shard-";

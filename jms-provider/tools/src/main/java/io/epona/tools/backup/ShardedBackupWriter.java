@@ -63,7 +63,7 @@ public final class ShardedBackupWriter {
         return writers.get(shard).transferredLength();
     }
 
-    /** Returns, by shard, once the new backup is verified and durable. */
+    /** Takes the backup, and returns each shard's summary once all of it is verified and durable. */
     public SortedMap<Integer, BackupSummary> run(BackupProgress warnings) throws IOException {
         ShardedBackup previous = readPrevious();
         BackupDraftFile.deleteLeftover(new FileSystemDirectory(directory));
@@ -104,7 +104,10 @@ public final class ShardedBackupWriter {
         return summaries;
     }
 
-    /** Of the branches in each snapshot, those that another shard had open, but not in its snapshot. Omits shards that have none. */
+    /**
+     * By shard, the XA branches that are prepared in its snapshot, but were open and unprepared on another shard.
+     * Shards without such branches are omitted.
+     */
     private Map<Integer, List<BranchXid>> partlyPrepared(Map<Integer, List<BranchXid>> inDoubt) {
         Set<BranchXid> unprepared = new HashSet<>();
         inDoubt.forEach((shard, prepared) -> {
@@ -155,7 +158,10 @@ public final class ShardedBackupWriter {
         return new TreeMap<>(manifests);
     }
 
-    /** Shard 0 has each version of the map first. A move may go on: the cut is a state that a crash of all shards could leave. */
+    /**
+     * Fails if the shards have changed during the backup, according to shard 0, which gets each map first. A move does
+     * no harm, because the backup is a state that a crash of all shards could leave.
+     */
     private void requireSameShards() throws IOException {
         if (!sources.get(0).map().addresses().equals(map.addresses())) {
             throw new IOException("a shard was added or removed during the backup, run it again");
@@ -201,7 +207,7 @@ public final class ShardedBackupWriter {
                 : new IOException(text, cause);
     }
 
-    /** Deletes what earlier runs have copied from a shard that was drained since. */
+    /** Deletes what earlier backups have copied from a shard that was drained since. */
     private void deleteRemoved(int shard) throws IOException {
         Path files = ShardedBackup.directoryOf(directory, shard);
         if (Files.isDirectory(files)) {

@@ -49,7 +49,7 @@ public final class SiteRecords {
         return isStateLost ? NO_TAIL : tailPosition;
     }
 
-    /** The last that is intact. */
+    /** The site's state in its last intact record. */
     public SiteState state() {
         return store.state();
     }

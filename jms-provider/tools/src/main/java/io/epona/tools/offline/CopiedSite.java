@@ -19,7 +19,9 @@ import java.util.Optional;
 
 /** Decides the site's state in a copy of a journal that lacks some of the original's records, and so must not pass for it at the other site. */
 public final class CopiedSite {
-    /** For the spare, and for a further segment if the last one is full. The broker's own setting is not known here. */
+    /**
+     * The size of any segment that must be created to append to the copy. The broker's own setting is not known here.
+     */
     private static final int SEGMENT_LENGTH = 64 * 1024;
 
     private CopiedSite() {}
@@ -80,7 +82,11 @@ public final class CopiedSite {
                 "the copy is a primary, and its standby cannot follow it; promote the standby instead, which may have the lost records, or reseed it");
     }
 
-    /** A standby stops at a gap in the marks. It would otherwise keep a lost message queued, and drop its record with the primary's segment. */
+    /**
+     * Appends a mark that skips a sequence number, at which the standby of a repaired primary stops following. The
+     * standby would otherwise keep a message queued that the primary has lost, and later drop its record with the
+     * primary's segment.
+     */
     private static void cutOffStandby(SiteMark last, Journal copy) {
         MarkId afterGap = new MarkId(last.sequence() + 2, new SecureRandom().nextLong(1, Long.MAX_VALUE));
         new SiteStore()

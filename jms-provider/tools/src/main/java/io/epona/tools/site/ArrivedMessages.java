@@ -26,7 +26,10 @@ import java.util.function.LongPredicate;
  * headers and the properties are compared too. Each arrival accounts for one lost message. Not thread-safe.
  */
 final class ArrivedMessages {
-    /** A count is stored in place of a position, which is aligned. */
+    /**
+     * The factor by which counts are scaled. The indexes store a count in place of a journal position, which must be
+     * aligned.
+     */
     private static final long UNIT = Long.BYTES;
 
     private static final long FNV_PRIME = 0x100000001b3L;
@@ -41,7 +44,7 @@ final class ArrivedMessages {
 
     enum Match {
         NONE,
-        /** An equal message has arrived, which may be another. */
+        /** An equal message has reached the new site, but it may not be the lost one. */
         SIMILAR,
         ARRIVED
     }
@@ -65,7 +68,10 @@ final class ArrivedMessages {
     }
 
     /**
-     * @param markPosition 0 if the mark is dropped; compaction's copies then stand in for the sends that are dropped with it
+     * Searches the new site's log for the expected messages.
+     *
+     * @param markPosition the position of the promotion's mark. It is 0 if compaction has dropped the mark, and
+     *     compaction's copies of messages then count as sends
      * @param isOtherShard whether equal messages may be those of another shard's report
      */
     void search(SiteLog newSite, long markPosition, boolean isOtherShard) throws IOException {
@@ -125,7 +131,10 @@ final class ArrivedMessages {
         }
     }
 
-    /** Equal messages may share a timestamp, of which one was shipped, or is sent by its resumed session, and another is lost. */
+    /**
+     * Whether an arrived message can be told from equal ones. Without an id, its timestamp is not always enough: a lost
+     * message may share it with one that was replicated, or that a resumed session has sent.
+     */
     private boolean isIdentified(ExportedMessage.Headers headers) {
         return headers.messageId() != null
                 || headers.timestamp() != null
@@ -135,7 +144,10 @@ final class ArrivedMessages {
                         && !isOldProducer.test(record.producerId());
     }
 
-    /** Called once for each lost message, oldest first. */
+    /**
+     * Matches a lost message with an arrival that no earlier one has claimed. Called once for each lost message, oldest
+     * first.
+     */
     Match claim(ExportedMessage lost) {
         long head = hash(key(lost));
         if (count(expected, head) == 0) {
@@ -196,7 +208,7 @@ final class ArrivedMessages {
                 + checksum(String.valueOf(body.content() == null ? body.malformed() : body.content())));
     }
 
-    /** Does not copy the text, which may take much of the heap. */
+    /** Hashes a text without copying it, since it may take much of the heap. */
     private static long checksum(String text) {
         return text.chars().asLongStream().reduce(text.length(), (sum, each) -> (sum ^ each) * FNV_PRIME);
     }

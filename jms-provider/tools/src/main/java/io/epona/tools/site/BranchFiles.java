@@ -19,7 +19,10 @@ final class BranchFiles {
 
     private final Set<BranchXid> undecided = new HashSet<>();
 
-    /** By queue and message number. Not paged, like the broker's own locks. */
+    /**
+     * The prepared branch that has consumed each message, by queue and message number. It is kept on the heap, like the
+     * broker's own locks.
+     */
     private final Map<Integer, Long2ObjectHashMap<BranchXid>> consumers = new HashMap<>();
 
     private final Map<BranchXid, Integer> numbers = new HashMap<>();

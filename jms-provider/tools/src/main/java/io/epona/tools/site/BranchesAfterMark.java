@@ -21,7 +21,7 @@ final class BranchesAfterMark {
     private final Set<BranchXid> inDoubt = new LinkedHashSet<>();
     private final Map<BranchXid, BranchOutcome> outcomes = new LinkedHashMap<>();
 
-    /** By the first of a range of message numbers, the branch that has sent them. */
+    /** The branch that has sent each range of message numbers, by the range's first number. */
     private final TreeMap<Long, Optional<BranchXid>> senders = new TreeMap<>(Map.of(0L, Optional.empty()));
 
     private Optional<BranchXid> groupSender = Optional.empty();

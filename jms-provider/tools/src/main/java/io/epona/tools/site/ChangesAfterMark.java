@@ -26,7 +26,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** Collects from the records after the mark what a comparison of two states cannot tell. Not thread-safe. */
+/**
+ * Collects the facts from the records after a promotion's mark that comparing the states at the mark and at the end
+ * cannot reveal. Not thread-safe.
+ */
 final class ChangesAfterMark {
     private static final long NONE = Long.MAX_VALUE;
     private static final Consumer<JournalRecordView> IGNORE = view -> {};
@@ -46,7 +49,10 @@ final class ChangesAfterMark {
     private final Set<Integer> historyReaders = new TreeSet<>();
     private final BranchesAfterMark branches;
 
-    /** Sends get ascending numbers, so all from this one on were sent after the mark. */
+    /**
+     * The number of the first message that was sent after the mark. Numbers ascend, so all later sends have higher
+     * ones.
+     */
     private long firstSent = NONE;
 
     private long groupFirst = NONE;
@@ -175,7 +181,10 @@ final class ChangesAfterMark {
         } while (message.next());
     }
 
-    /** A handover, a seek and a catch-up write copies in a group with their progress. Each copy of compaction is a group of its own. */
+    /**
+     * Notes a message that a handover, a seek or a catch-up has inserted into a queue. Such a copy shares its record
+     * group with a progress record, whereas each copy by compaction is a group of its own.
+     */
     private void onInserted(long position) {
         groupQueue = message.targets().queue(0);
         groupInserted.addLong(message.number());
@@ -239,7 +248,10 @@ final class ChangesAfterMark {
         groupInserted.clear();
     }
 
-    /** By queue, compaction's copies of the messages that it had at the mark in segments that are removed. */
+    /**
+     * By queue, the messages that were queued at the mark but whose segments have been removed. They are inferred from
+     * the copies that compaction has made since.
+     */
     Map<Integer, PagedMessageIndex> inferred() {
         return inferred;
     }

@@ -26,7 +26,10 @@ final class ComparedSites implements Closeable {
     private BranchFiles branches;
     private Map<Integer, MessageQueue> queuesAtEnd;
 
-    /** Called once, before all other methods. Blocks. */
+    /**
+     * Reads the journals, and recovers the states to compare. It blocks, and must be called once before all other
+     * methods.
+     */
     void read(LossReport.Journals journals, Consumer<String> warnings, long nowMs)
             throws IOException, JournalOpenException {
         oldSite = new SiteLog(journals.oldSite());
@@ -75,7 +78,7 @@ final class ComparedSites implements Closeable {
                 atEnd.shard().orElse(SiteMark.NO_SHARD));
     }
 
-    /** 0 without shards. */
+    /** The old site's shard number; 0 without shards. */
     int shard() {
         return atEnd.shard().orElse(0);
     }
@@ -97,7 +100,7 @@ final class ComparedSites implements Closeable {
         return promoted;
     }
 
-    /** The old site's. */
+    /** The changes in the old site's log after the mark. */
     ChangesAfterMark changes() {
         return oldAtMark.changes();
     }
@@ -114,7 +117,7 @@ final class ComparedSites implements Closeable {
         return newSite != null;
     }
 
-    /** Requires the {@linkplain #hasNewSite new site}. */
+    /** Searches the new site's log for lost messages. That log must be {@linkplain #hasNewSite available}. */
     void searchNewSite(ArrivedMessages arrived, boolean isOtherShard) throws IOException {
         arrived.search(newSite, newAtMark.markPosition(), isOtherShard);
     }

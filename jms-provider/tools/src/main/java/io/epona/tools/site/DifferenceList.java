@@ -110,7 +110,7 @@ final class DifferenceList {
         }
     }
 
-    /** The promotion has undone these moves between shards. */
+    /** Lists the moves between shards that the promotion has undone. */
     void writeMoves() throws IOException {
         ShardMap before = promoted.state().shards().map();
         ShardMap after = atEnd.shards().map();

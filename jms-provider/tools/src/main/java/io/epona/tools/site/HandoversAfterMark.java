@@ -19,14 +19,20 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The batches that one shard has taken for others, and stored from them, since the mark. A taken message needs 8 bytes of heap. Not thread-safe. */
+/**
+ * The transfers that one shard has sent to and received from other shards since the promotion's mark. Each sent message
+ * takes 8 bytes of heap. Not thread-safe.
+ */
 final class HandoversAfterMark {
     private final BrokerState atMark;
     private final QueueMemory memory;
     private final Map<Long, Taken> takenByNumber = new HashMap<>();
     private final List<Taken> takenInOrder = new ArrayList<>();
 
-    /** By queue. A message's position is 8 times the count of {@link #takenInOrder} up to its last batch. */
+    /**
+     * The last transfer of each message, by queue. In place of a journal position, the index stores 8 times the
+     * transfer's place in {@link #takenInOrder}, counted from 1.
+     */
     private final Map<Integer, PagedMessageIndex> lastTaken = new HashMap<>();
 
     private final Set<BatchId> seen = new HashSet<>();
@@ -35,12 +41,15 @@ final class HandoversAfterMark {
     private final Set<Long> removedBatches = new HashSet<>();
     private boolean hasSchedules;
 
-    /** Whether the last batch is for another queue. It then counts as a removal and a send, like a move within one shard. */
+    /**
+     * Whether the last transfer is for another queue. It then counts as a removal and a send, like a move within one
+     * shard.
+     */
     private boolean isForOtherQueue;
 
     record BatchId(int source, long mapVersion, long number) {}
 
-    /** @param numbers those of its messages, in the batch's order */
+    /** @param numbers those of its messages, in the transfer's order */
     record Taken(long number, long mapVersion, int target, int queue, long[] numbers, boolean isOpenAtMark) {
         int indexOf(long message) {
             int index = 0;
@@ -51,7 +60,7 @@ final class HandoversAfterMark {
         }
     }
 
-    /** The target numbers the messages consecutively. */
+    /** A transfer that this shard has stored. Its messages have consecutive numbers. */
     record Stored(BatchId id, int queue, long first, int count) {}
 
     HandoversAfterMark(BrokerState atMark) {
@@ -86,7 +95,7 @@ final class HandoversAfterMark {
         }
     }
 
-    /** Called when the messages of the last batch are removed, because the target has confirmed it. */
+    /** Called when the messages of the last transfer are removed, because the target has confirmed it. */
     void onRemoved() {
         if (!takenInOrder.isEmpty() && !isForOtherQueue) {
             removedBatches.add(takenInOrder.get(takenInOrder.size() - 1).number());
@@ -97,7 +106,10 @@ final class HandoversAfterMark {
         return removedBatches.contains(batch.number());
     }
 
-    /** The record has the last batch of every source, so the messages of its group belong to the one that is new. */
+    /**
+     * Notes a transfer that this shard has stored. The record lists the last transfer of every source, so the messages
+     * of its record group belong to the one that has not been seen before.
+     */
     void onReceived(HandoverReceivedDecoder effect, int queue, long first, int count) {
         for (HandoverReceivedDecoder.SourcesDecoder source : effect.sources()) {
             BatchId id = new BatchId(source.shard(), source.mapVersion(), source.batch());
@@ -109,7 +121,9 @@ final class HandoversAfterMark {
         }
     }
 
-    /** Known only for the last batch of each source. */
+    /**
+     * Whether this shard had stored a transfer by the mark. That is known only for the last transfer of each source.
+     */
     boolean wasStoredAtMark(BatchId id) {
         IncomingHandover incoming = atMark.shards().incoming();
         return incoming.outcomeOf(new BatchFragment(id.number(), id.mapVersion(), id.source(), 0, 0, 0, 0, new byte[0]))
@@ -120,7 +134,7 @@ final class HandoversAfterMark {
         return Optional.ofNullable(takenByNumber.get(id.number()));
     }
 
-    /** The last batch with a message. The target has refused any earlier ones. */
+    /** The last transfer that included a message. The target has refused any earlier ones. */
     Optional<Taken> takenWith(int queue, long number) {
         return Optional.ofNullable(lastTaken.get(queue))
                 .map(index -> index.position(number))

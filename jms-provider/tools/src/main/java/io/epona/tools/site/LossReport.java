@@ -77,7 +77,7 @@ public final class LossReport {
      * The journals of one broker or shard.
      *
      * @param newSite null if it is not available
-     * @param mark its sequence, or 0 if a journal has recorded it
+     * @param mark the sequence of the promotion's mark; 0 to take it from the journals
      */
     public record Journals(Path oldSite, Path newSite, long mark) {}
 

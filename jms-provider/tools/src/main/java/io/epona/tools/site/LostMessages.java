@@ -45,7 +45,7 @@ final class LostMessages {
     private long similarCount;
 
     /**
-     * A message in those of its queues that share a file.
+     * One message, with those of its queues for which it goes into the same file of the report.
      *
      * @param consumer the undecided branch that has consumed it there
      * @param isWhole whether the message has no other part
@@ -72,7 +72,10 @@ final class LostMessages {
                 producer -> producer != 0 && atEnd.state().duplicateDetector().lastSequence(producer) != 0);
     }
 
-    /** Called before {@link #write}. An import is routed by the new site's shard map, so a message may have arrived on any shard. */
+    /**
+     * Finds the lost messages that the new site already has. All shards are searched, because the new site's map routes
+     * an import. Must be called before {@link #write}.
+     */
     void findArrived(List<ComparedSites> shards) throws IOException {
         List<ComparedSites> available =
                 shards.stream().filter(ComparedSites::hasNewSite).toList();
@@ -193,7 +196,10 @@ final class LostMessages {
         output.write(file, entry);
     }
 
-    /** The new site may lack these branches, and their transaction manager may have decided to commit them. */
+    /**
+     * Exports the sends of the prepared XA branches that the new site may lack, since their transaction manager may
+     * have decided to commit them.
+     */
     private void writePreparedSends() throws IOException {
         try (OfflineMessageReader reader = oldSite.newReader(atEnd.bodies())) {
             for (PreparedBranchExport branch : atEnd.branches()) {
@@ -220,7 +226,10 @@ final class LostMessages {
         }
     }
 
-    /** The queues and subscriptions that the messages need. Their properties are left out, since they could conflict with the new site's. */
+    /**
+     * Exports the queues and subscriptions that the lost messages need and the promoted state lacks. Their properties
+     * are left out, since they could conflict with the new site's.
+     */
     private void writeDefinitions() throws IOException {
         BrokerDefinitions all = BrokerDefinitions.of(atEnd.state(), uri -> true);
         ExportedBrokerState needed = new ExportedBrokerState();

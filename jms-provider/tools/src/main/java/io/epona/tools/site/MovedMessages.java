@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Follows the messages of one shard through the handovers after the mark, by their index in each batch. Not thread-safe. */
+/**
+ * Follows the messages of one shard through the handovers after the mark, by their index in each transfer. Not
+ * thread-safe.
+ */
 final class MovedMessages {
     private final ComparedSites own;
     private final Map<Integer, ComparedSites> shards = new HashMap<>();
@@ -78,7 +81,10 @@ final class MovedMessages {
         return found;
     }
 
-    /** Whether this shard has the only copy at the end. A source keeps its own until it learns that the target has stored the batch. */
+    /**
+     * Whether this shard has the only copy at the end. A source keeps its own until it learns that the target has
+     * stored the transfer.
+     */
     boolean isQueuedHere(int queue, long number) {
         Location location = new Location(own, queue, number);
         return location.isQueuedAtEnd() && next(location).equals(Optional.of(location));
@@ -95,7 +101,10 @@ final class MovedMessages {
         return later.isPresent() && !location.isQueuedAtEnd();
     }
 
-    /** The same location if no handover is found. Empty if the target had the message at the mark, so that its own report covers it. */
+    /**
+     * Follows a message through one handover. Returns the same location if none is found, and empty if the target
+     * already had the message at the mark, so that the target's report covers it.
+     */
     private Optional<Location> next(Location location) {
         Taken taken = location.shard()
                 .changes()
@@ -128,7 +137,10 @@ final class MovedMessages {
                 && !shard.oldSite().isDamaged();
     }
 
-    /** A restart of the source removes the non-persistent messages from its open batch. */
+    /**
+     * Whether both shards saw the same number of messages in a transfer, so that they can be matched by index. A
+     * restart of the source removes the non-persistent ones from its open transfer.
+     */
     private static boolean isAligned(Taken taken, Stored stored) {
         return taken.numbers().length == stored.count();
     }

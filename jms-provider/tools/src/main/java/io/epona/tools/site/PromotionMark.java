@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /** Finds the mark at which two sites have diverged, and rejects journals whose comparison would be wrong. */
 final class PromotionMark {
-    /** The run id of a mark that is known only by its sequence. */
+    /** The incarnation id of a mark that is known only by its sequence. */
     static final long ANY_RUN = 0;
 
     private PromotionMark() {}

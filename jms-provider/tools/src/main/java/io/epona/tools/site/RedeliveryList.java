@@ -51,7 +51,10 @@ final class RedeliveryList {
         }
     }
 
-    /** That iterator merges any queues by message number. */
+    /**
+     * Iterates over the recovered and inferred messages of a queue by number. It borrows the iterator of large
+     * transactions, which can merge any queues.
+     */
     private LargeTransactionIterator merge(int queue) {
         return new LargeTransactionIterator(promoted.parts(queue)
                 .map(part -> new LargeTransaction.DestinationSends(0, queue, null, part))

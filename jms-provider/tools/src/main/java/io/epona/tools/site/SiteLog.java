@@ -57,7 +57,10 @@ final class SiteLog implements Closeable {
         isDamaged = !journal.damages().isEmpty();
     }
 
-    /** The first pass. Later ones end at the same record, even if a running broker appends more. */
+    /**
+     * Reads the journal once for the site's state and marks. Later passes end at the same record, even if a running
+     * broker appends more.
+     */
     void survey() throws IOException {
         groups.read(() -> visitor(this::note, Long.MAX_VALUE));
         isDamaged |= startPosition() > expectedStart;
@@ -157,7 +160,10 @@ final class SiteLog implements Closeable {
         return mark.sequence() < firstSequence;
     }
 
-    /** Whether segments that a mark needs may have been removed before a repair, which keeps no positions and no records of drops. */
+    /**
+     * Whether a repaired journal may lack segments that the state at a mark needs. A repair keeps neither positions nor
+     * the records of dropped segments, so only later marks reveal that.
+     */
     boolean hasUnrecordedDropAfter(SiteMark mark) {
         return startPosition() == 0 && firstSequence > 1 && unrecordedDrop > mark.droppedSequence();
     }
@@ -175,7 +181,7 @@ final class SiteLog implements Closeable {
         return journal.inspection().segments().get(0).basePosition();
     }
 
-    /** Also finds a deleted queue. Empty for a subscription. */
+    /** The queue with this number, even if it has been deleted; empty for a subscription. */
     Optional<DestinationUri> queue(int number) {
         return Optional.ofNullable(queueNames.get(number)).map(DestinationUri::queue);
     }

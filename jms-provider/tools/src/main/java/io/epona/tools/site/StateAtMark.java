@@ -32,7 +32,7 @@ final class StateAtMark implements Closeable {
     private SiteMark mark = SiteMark.NONE;
     private long markPosition;
 
-    /** Null before the mark. */
+    /** The changes after the mark; null until the reading has reached the mark. */
     private ChangesAfterMark changes;
 
     StateAtMark(SiteLog log) {
@@ -66,7 +66,7 @@ final class StateAtMark implements Closeable {
         }
     }
 
-    /** If not, this is the state at the start of the log, which is later. */
+    /** Whether the log still has the mark. If not, this is the state at the start of the log, which is later. */
     boolean hasMark() {
         return markPosition != 0;
     }
@@ -114,12 +114,14 @@ final class StateAtMark implements Closeable {
         return Stream.concat(recovered.keySet().stream(), changes.inferred().keySet().stream());
     }
 
-    /** Together they have the messages of a queue. */
+    /** A queue's recovered and inferred parts, which together have its messages at the mark. */
     Stream<MessageQueue> parts(int queue) {
         return Stream.of(recovered.get(queue), inferred(queue)).filter(Objects::nonNull);
     }
 
-    /** Reads a message without an external body, which may be deleted. Empty if its record is damaged. */
+    /**
+     * Reads a message, but not its external body, which may have been deleted. Returns empty if its record is damaged.
+     */
     Optional<ExportedMessage> head(long number, long position) throws IOException {
         return Optional.ofNullable(reader.head(number, position)).filter(head -> !head.isDamaged());
     }
