@@ -288,7 +288,7 @@
         </group>
     </sbe:message>
     <!-- A schedule exists, which sends a message to a destination according to a cron expression. It is also a producer
-         with the same number, whose sequences are the due times, in epoch milliseconds, of the messages sent. -->
+         with the same number, whose sequences are the due times, in Unix milliseconds, of the messages sent. -->
     <sbe:message name="ScheduleCreated" id="46">
         <field name="schedule" id="1" type="int64" />
         <field name="kind" id="2" type="Kind" />
@@ -310,7 +310,7 @@
         <field name="shard" id="1" type="uint8" />
         <!-- The time of the backup from which this shard alone was restored, until it is reconciled; otherwise 0. -->
         <field name="restoredFromMs" id="3" type="int64" sinceVersion="19" />
-        <!-- Changes with the first backup in each run of the broker; 1 or less before any. -->
+        <!-- Changes with the first backup in each incarnation of the broker; 1 or less before any. -->
         <field name="backupEpoch" id="4" type="int64" sinceVersion="20" />
         <data name="text" id="2" type="shortText" />
     </sbe:message>
@@ -318,7 +318,7 @@
     <sbe:message name="ShardTaskSet" id="103" sinceVersion="20">
         <data name="text" id="1" type="shortText" />
     </sbe:message>
-    <!-- The batch that this shard is handing to another; 0 for none. The scope is the wire's HandoverScope. For a schedule, the only
+    <!-- The transfer that this shard is handing to another; 0 for none. The scope is the wire's HandoverScope. For a schedule, the only
          message has its number; for duplicate ids, there is none. -->
     <sbe:message name="HandoverTaken" id="90" sinceVersion="19">
         <field name="batch" id="1" type="int64" />
@@ -331,7 +331,7 @@
             <field name="dueMs" id="2" type="int64" />
         </group>
     </sbe:message>
-    <!-- The message numbers that this shard has reserved for a move, and the last batch that it has received from each shard. -->
+    <!-- The message numbers that this shard has reserved for a move, and the last transfer that it has received from each shard. -->
     <sbe:message name="HandoverReceived" id="91" sinceVersion="19">
         <field name="expected" id="1" type="int64" />
         <field name="mapVersion" id="2" type="int64" />

@@ -125,7 +125,7 @@
         </enum>
         <!-- What a shard hands over -->
         <enum name="HandoverScope" encodingType="uint8">
-            <validValue name="OPEN_BATCH">0</validValue>
+            <validValue name="OPEN_TRANSFER">0</validValue>
             <validValue name="MOVING_KEYS">1</validValue>
             <validValue name="ALL">2</validValue>
             <validValue name="SCHEDULES">3</validValue>
@@ -133,14 +133,14 @@
             <validValue name="OTHER_QUEUE" sinceVersion="28">5</validValue>
             <validValue name="REMAINING_KEYS" sinceVersion="28">6</validValue>
         </enum>
-        <enum name="BatchOutcome" encodingType="uint8">
+        <enum name="TransferOutcome" encodingType="uint8">
             <validValue name="PENDING">0</validValue>
             <validValue name="STORED">1</validValue>
             <validValue name="REFUSED">2</validValue>
         </enum>
-        <!-- Locates a fragment of a batch, which is an encoded BacklogBatch (the head) and then the external body of its only message, if any -->
-        <composite name="BatchFragmentHeader">
-            <type name="batch" primitiveType="int64" />
+        <!-- Locates a fragment of a transfer, which is an encoded BacklogTransfer (the head) and then the external body of its only message, if any -->
+        <composite name="TransferFragmentHeader">
+            <type name="transfer" primitiveType="int64" />
             <type name="mapVersion" primitiveType="int64" />
             <type name="source" primitiveType="uint8" />
             <type name="target" primitiveType="uint8" />
@@ -180,7 +180,7 @@
     <sbe:message name="Welcome" id="2">
         <field name="protocolVersion" id="1" type="uint16" />
         <field name="resumed" id="2" type="uint8" />
-        <field name="brokerRunId" id="3" type="int64" />
+        <field name="brokerIncarnation" id="3" type="int64" />
         <field name="maxFrameLength" id="4" type="uint32" />
         <field name="heartbeatMs" id="5" type="uint32" />
         <field name="resumeGraceMs" id="6" type="uint32" />
@@ -234,7 +234,7 @@
         <field name="session" id="2" type="uint32" />
         <field name="producerId" id="3" type="int64" />
         <field name="sendTimeoutMs" id="4" type="uint32" sinceVersion="10" />
-        <field name="earlierRunTo" id="5" type="int64" sinceVersion="16" />
+        <field name="lastSequenceBeforeRestart" id="5" type="int64" sinceVersion="16" />
         <!-- 1: the client uses a permit, and does not wait for the response -->
         <field name="early" id="6" type="uint8" sinceVersion="28" />
     </sbe:message>
@@ -578,7 +578,7 @@
         <field name="firstProducerId" id="9" type="int64" sinceVersion="20" />
         <field name="firstPart" id="10" type="uint32" sinceVersion="20" />
         <!-- In a replay, that of the response to the part's start; otherwise 0 -->
-        <field name="backupEpoch" id="11" type="int64" sinceVersion="25" />
+        <field name="backupGeneration" id="11" type="int64" sinceVersion="25" />
         <data name="globalId" id="7" type="shortText" />
         <data name="qualifier" id="8" type="shortText" />
     </sbe:message>
@@ -636,7 +636,7 @@
         <field name="request" id="1" type="uint32" />
         <field name="session" id="2" type="uint32" />
         <field name="code" id="3" type="int32" />
-        <field name="backupEpoch" id="5" type="int64" sinceVersion="25" />
+        <field name="backupGeneration" id="5" type="int64" sinceVersion="25" />
         <data name="text" id="4" type="shortText" />
     </sbe:message>
     <sbe:message name="ListBranches" id="54">
@@ -863,7 +863,7 @@
     </sbe:message>
     <sbe:message name="CutTaken" id="281" sinceVersion="27">
         <field name="request" id="1" type="uint32" />
-        <field name="runId" id="2" type="int64" />
+        <field name="incarnation" id="2" type="int64" />
         <field name="lastSequence" id="3" type="int64" />
         <field name="spooledSequence" id="4" type="int64" />
         <field name="ready" id="5" type="uint8" />
@@ -1069,33 +1069,33 @@
         <field name="targets" id="3" type="shardSet" />
         <field name="mapVersion" id="4" type="int64" />
         <field name="lastMessage" id="5" type="int64" />
-        <field name="batch" id="6" type="int64" />
-        <field name="outcome" id="7" type="BatchOutcome" />
+        <field name="transfer" id="6" type="int64" />
+        <field name="outcome" id="7" type="TransferOutcome" />
         <field name="received" id="8" type="int32" />
         <data name="reason" id="9" type="shortText" />
     </sbe:message>
     <sbe:message name="BacklogTaken" id="231" sinceVersion="24">
         <field name="request" id="1" type="uint32" />
         <field name="complete" id="2" type="uint8" />
-        <field name="fragment" id="3" type="BatchFragmentHeader" />
+        <field name="fragment" id="3" type="TransferFragmentHeader" />
         <data name="content" id="4" type="data" />
         <data name="blocker" id="5" type="shortText" />
     </sbe:message>
     <sbe:message name="PutBacklog" id="232" sinceVersion="24">
         <field name="request" id="1" type="uint32" />
         <field name="expected" id="2" type="int64" />
-        <field name="fragment" id="3" type="BatchFragmentHeader" />
+        <field name="fragment" id="3" type="TransferFragmentHeader" />
         <data name="content" id="4" type="data" />
     </sbe:message>
     <sbe:message name="BacklogPut" id="233" sinceVersion="24">
         <field name="request" id="1" type="uint32" />
-        <field name="batch" id="2" type="int64" />
-        <field name="outcome" id="3" type="BatchOutcome" />
+        <field name="transfer" id="2" type="int64" />
+        <field name="outcome" id="3" type="TransferOutcome" />
         <field name="received" id="4" type="int32" />
         <data name="reason" id="5" type="shortText" />
     </sbe:message>
     <!-- No frame: messages of one queue or durable subscription, a schedule, or duplicate ids of one destination, for another shard -->
-    <sbe:message name="BacklogBatch" id="234" sinceVersion="24">
+    <sbe:message name="BacklogTransfer" id="234" sinceVersion="24">
         <field name="scope" id="1" type="HandoverScope" />
         <field name="kind" id="2" type="DestinationKind" />
         <group name="entries" id="3" dimensionType="groupSizeEncoding">

@@ -21,8 +21,8 @@ import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.membership.LifecycleRunner;
 import io.epona.cluster.membership.MemberChangeAgent;
-import io.epona.cluster.membership.SeedNetworkCheck;
-import io.epona.cluster.membership.SeedProgress;
+import io.epona.cluster.membership.BootstrapNetworkCheck;
+import io.epona.cluster.membership.BootstrapProgress;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.node.ClusterNode;
@@ -164,9 +164,9 @@ public final class AeronAgreement implements Agreement {
                                 settings.logLength(),
                                 JournalConfig.builder(journal).build().segmentLength()));
             }
-            SeedNetworkCheck network = new SeedNetworkCheck(settings, sockets, peers);
-            long run = node.seedStatus().run();
-            new SeedProgress(settings, journal, peers, network, run).await(progress);
+            BootstrapNetworkCheck network = new BootstrapNetworkCheck(settings, sockets, peers);
+            long incarnation = node.bootstrapStatus().incarnation();
+            new BootstrapProgress(settings, journal, peers, network, incarnation).await(progress);
         } finally {
             close();
         }
@@ -340,10 +340,10 @@ public final class AeronAgreement implements Agreement {
         public AeronNodeLifecycle start(
                 RaftLogStartupRepair.Recovered log, Runnable onChange, Consumer<BatchId> onCommitted)
                 throws IOException {
-            AeronNodeLifecycle run = new AeronNodeLifecycle(
+            AeronNodeLifecycle incarnation = new AeronNodeLifecycle(
                     settings, sockets, errors, counters, peers::probeSupport, log, onChange, onCommitted);
-            run.start();
-            return run;
+            incarnation.start();
+            return incarnation;
         }
 
         @Override

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Reads the batches with which a node's Raft log continues its journal, committed or not. For one thread, and one run. */
+/** Reads the batches with which a node's Raft log continues its journal, committed or not. For one thread, and one replay. */
 public final class RaftTailReplay implements RaftEntryDecoder.Handler {
     private final LastCommittedJournalBatch head;
     private final Target target;

@@ -12,7 +12,7 @@ import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.cluster.files.SeedFile;
+import io.epona.cluster.files.BootstrapFile;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.membership.LifecycleRunner;
 import io.epona.cluster.membership.NodeLifecycle;
@@ -23,7 +23,7 @@ import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerStatusPoller;
-import io.epona.cluster.peer.SeedStatus;
+import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -103,7 +103,7 @@ class ClusterJoinCoordinatorTest {
 
     /** Starts a fake peer that reports this state and has no files to serve. */
     private void open(int node, NodeJoinState state) throws IOException {
-        opened.add(new ScriptedPeer(settings(node), state, () -> SeedStatus.Stage.COPYING).listen());
+        opened.add(new ScriptedPeer(settings(node), state, () -> BootstrapStatus.Stage.COPYING).listen());
     }
 
     private NodeJoinState state(int node, Phase phase) {
@@ -136,7 +136,7 @@ class ClusterJoinCoordinatorTest {
     }
 
     @Test
-    void shouldInstallASeedAfterACrashAtEachStep() throws Exception {
+    void shouldInstallABootstrapAfterACrashAtEachStep() throws Exception {
         Path data = directory.toRealPath().resolve("node0");
         Path origin = directory.resolve("node1/journal");
         EponaBroker.builder()
@@ -150,17 +150,17 @@ class ClusterJoinCoordinatorTest {
                         settings(1),
                         new NodeJoinState(1, settings(1).describe(), Phase.READY, journalId, -1, 0, 0),
                         () -> Files.exists(data.resolve("journal.seed/complete"))
-                                ? SeedStatus.Stage.MEMBER
-                                : SeedStatus.Stage.CLOSED)
+                                ? BootstrapStatus.Stage.MEMBER
+                                : BootstrapStatus.Stage.CLOSED)
                 .listen());
 
         int step = 0;
         for (; crashesAt(step, data); step++) {
             ClusterJoinCoordinator restarted = assertDoesNotThrow(() -> admit(0, 200), "step=" + step);
 
-            assertEquals(SeedStatus.Stage.MEMBER, restarted.seedStatus().stage(), "step=" + step);
+            assertEquals(BootstrapStatus.Stage.MEMBER, restarted.bootstrapStatus().stage(), "step=" + step);
             assertEquals(journalId, restarted.state(false).journalId(), "step=" + step);
-            for (SeedFile file : SeedFile.list(origin)) {
+            for (BootstrapFile file : BootstrapFile.list(origin)) {
                 assertEquals(
                         -1,
                         Files.mismatch(origin.resolve(file.name()), data.resolve("journal/" + file.name())),

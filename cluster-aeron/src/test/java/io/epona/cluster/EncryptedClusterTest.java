@@ -103,7 +103,7 @@ class EncryptedClusterTest {
         assertThrows(IOException.class, () -> {
             try (PeerConnection connection = new PeerConnection(
                     sockets.connect(cluster.settings(0).forNode().own()))) {
-                connection.seedFiles();
+                connection.bootstrapFiles();
             }
         });
     }

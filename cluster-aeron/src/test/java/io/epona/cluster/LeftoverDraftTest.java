@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.cluster.files.SeedDirectory;
-import io.epona.cluster.files.SeedFile;
+import io.epona.cluster.files.BootstrapDirectory;
+import io.epona.cluster.files.BootstrapFile;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.testing.Extended;
 import java.io.IOException;
@@ -28,16 +28,16 @@ class LeftoverDraftTest {
     }
 
     @Test
-    void shouldNotResumeFromASeedFileThatCouldNotBeMadeDurable() throws IOException {
-        SeedDirectory seed = files().seed();
-        SeedFile file = new SeedFile(CheckpointFormat.FILE, -1, 0);
-        seed.retain(List.of(file));
-        Files.writeString(seed.draftOf(file), "not on the disk");
+    void shouldNotResumeFromABootstrapFileThatCouldNotBeMadeDurable() throws IOException {
+        BootstrapDirectory bootstrap = files().bootstrap();
+        BootstrapFile file = new BootstrapFile(CheckpointFormat.FILE, -1, 0);
+        bootstrap.retain(List.of(file));
+        Files.writeString(bootstrap.draftOf(file), "not on the disk");
         Files.delete(data.resolve("journal.seed/files"));
 
-        assertThrows(IOException.class, () -> seed.add(file));
+        assertThrows(IOException.class, () -> bootstrap.add(file));
 
-        assertFalse(Files.exists(seed.draftOf(file)));
+        assertFalse(Files.exists(bootstrap.draftOf(file)));
     }
 
     @Test

@@ -12,7 +12,7 @@ import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerRequestServer;
-import io.epona.cluster.peer.SeedStatus;
+import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.StorageReport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.SystemEpochClock;
 
 /** A node on a real port, with the state that a test gives it. It serves the journal in its data directory, and has no Raft log. */
-record ScriptedPeer(NodeSettings settings, NodeJoinState state, Supplier<SeedStatus.Stage> stage)
+record ScriptedPeer(NodeSettings settings, NodeJoinState state, Supplier<BootstrapStatus.Stage> stage)
         implements PeerRequestServer.Node {
     private static final long RUN = 1;
 
@@ -56,8 +56,8 @@ record ScriptedPeer(NodeSettings settings, NodeJoinState state, Supplier<SeedSta
     }
 
     @Override
-    public SeedStatus seedStatus() {
-        return new SeedStatus(stage.get(), RUN, 0, "");
+    public BootstrapStatus bootstrapStatus() {
+        return new BootstrapStatus(stage.get(), RUN, 0, "");
     }
 
     @Override

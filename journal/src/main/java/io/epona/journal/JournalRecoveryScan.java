@@ -79,7 +79,7 @@ final class JournalRecoveryScan {
         return endsWithCloseMarker;
     }
 
-    /** The start of the group that the last run left incomplete, or {@code elsewhere} if there is none. */
+    /** The start of the group that the last incarnation left incomplete, or {@code elsewhere} if there is none. */
     long incompleteGroup(long elsewhere) {
         return groupStart == NO_GROUP ? elsewhere : groupStart;
     }
@@ -218,7 +218,7 @@ final class JournalRecoveryScan {
      */
     private void checkNothingSyncedIsLost(int damagedSegment, long damagedPosition, String reason)
             throws IOException, JournalCorruptException {
-        // If this run resumed after damage, an earlier run may already have found such a batch record.
+        // If this incarnation resumed after damage, an earlier incarnation may already have found such a batch record.
         if (highestSynced <= damagedPosition) {
             searchAfterEnd();
         }

@@ -14,7 +14,7 @@ import java.nio.ByteBuffer;
  * @param file the file name within the journal's directory
  * @param basePosition the position of its first byte
  * @param length the size of the segment; the file may be smaller
- * @param createdMs when it was started, in epoch milliseconds
+ * @param createdMs when it was started, in Unix milliseconds
  */
 public record JournalSegment(String file, long basePosition, int length, long createdMs) {
     static JournalSegment of(SegmentHeader header) {

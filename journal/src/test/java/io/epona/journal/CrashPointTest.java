@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * One run that rolls, reclaims, recycles and writes checkpoints, with a crash before each change of the disk, which is one
+ * One trial that rolls, reclaims, recycles and writes checkpoints, with a crash before each change of the disk, which is one
  * after the change before it as well, and at the end.
  */
 @Extended
@@ -25,7 +25,7 @@ class CrashPointTest {
     private final SimulatedDisk disk = new SimulatedDisk();
     private final ModelHistory history = new ModelHistory();
     private final List<Throwable> failures = new ArrayList<>();
-    private final ModelRun.Totals totals = new ModelRun.Totals();
+    private final ModelTrial.Totals totals = new ModelTrial.Totals();
     private volatile SegmentJournal journal;
     private int crashCount;
     private long version;

@@ -11,7 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures the journal and, in the same run and on the same disk, what the disk does by itself. Arguments: directory,
+ * Measures the journal and, in the same measurement and on the same disk, what the disk does by itself. Arguments: directory,
  * rounds. Each round measures everything once, so that what changes on the machine meanwhile changes all figures alike;
  * the first round is thrown away.
  */

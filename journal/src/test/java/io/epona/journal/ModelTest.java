@@ -21,10 +21,10 @@ class ModelTest {
 
     @TestFactory
     Stream<DynamicTest> shouldKeepConfirmedDataAcrossCrashesDuringCompactionAndCheckpoints() {
-        ModelRun.Totals totals = new ModelRun.Totals();
+        ModelTrial.Totals totals = new ModelTrial.Totals();
         LongStream seeds = Seeds.soakOr(Seeds.series(10, Long.getLong("epona.seeds", SEED_COUNT)));
         return SeedTests.withCoverage(
-                SeedTests.of(seeds, seed -> new ModelRun(seed, totals).run(CRASHES_PER_SEED)), () -> {
+                SeedTests.of(seeds, seed -> new ModelTrial(seed, totals).run(CRASHES_PER_SEED)), () -> {
                     System.out.println("model: " + totals);
                     assertTrue(totals.drops > 0 && totals.checkpointsRead > 0, totals::toString);
                 });

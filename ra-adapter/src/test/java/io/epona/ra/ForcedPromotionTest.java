@@ -17,7 +17,7 @@ class ForcedPromotionTest {
     @Test
     void shouldReplyAgainAtThePromotedSite(@TempDir Path directory) throws Exception {
         try (SitePair sites = new SitePair(directory)) {
-            String uri = sites.awaitSeeded();
+            String uri = sites.awaitBootstrapped();
             try (FakeApplicationServer server = FakeApplicationServer.start(uri)) {
                 deployEcho(server);
                 assertEquals("before", call(uri, "before"));

@@ -48,7 +48,7 @@ final class SitePair implements AutoCloseable {
     }
 
     /** Returns the URI of both sites. */
-    String awaitSeeded() {
+    String awaitBootstrapped() {
         repeat(() -> admin.status().role() == SiteRole.STANDBY);
         return "epona://127.0.0.1:" + ports[0] + ",127.0.0.1:" + ports[1];
     }

@@ -52,7 +52,7 @@ public final class NodeDataDirectories {
     private static final String RESYNC = "left-behind";
 
     /** Exists if the node's cluster has started from a journal, whose messages are in no Raft log. */
-    private static final String SEEDED = "seeded";
+    private static final String BOOTSTRAPPED = "seeded";
 
     private final int node;
     private final Path cluster;
@@ -61,7 +61,7 @@ public final class NodeDataDirectories {
     private final Path journalDraft;
     private final DurableFileOperations operations;
     private final ToLongFunction<Path> freeSpace;
-    private final SeedDirectory seed;
+    private final BootstrapDirectory bootstrap;
     private volatile NodeIdentityFile identity;
     private volatile NodeResyncReason reason;
     private volatile RecordedMembers members;
@@ -84,7 +84,7 @@ public final class NodeDataDirectories {
         this.journal = journal.toAbsolutePath();
         clusterDraft = this.cluster.resolveSibling(cluster.getFileName() + DRAFT_SUFFIX);
         journalDraft = this.journal.resolveSibling(journal.getFileName() + DRAFT_SUFFIX);
-        seed = new SeedDirectory(this.journal, operations);
+        bootstrap = new BootstrapDirectory(this.journal, operations);
         identity = new NodeIdentityFile(node, 0, 0, false);
     }
 
@@ -109,8 +109,8 @@ public final class NodeDataDirectories {
         return journal;
     }
 
-    public SeedDirectory seed() {
-        return seed;
+    public BootstrapDirectory bootstrap() {
+        return bootstrap;
     }
 
     public Path journalDraft() {
@@ -172,8 +172,8 @@ public final class NodeDataDirectories {
                 requireResync(e);
             }
         }
-        if (reason == null && !hasJournal() && seed.completedRun().isPresent()) {
-            seed.install();
+        if (reason == null && !hasJournal() && bootstrap.completedIncarnation().isPresent()) {
+            bootstrap.install();
         }
         if (reason == null) {
             deleteDraft();
@@ -256,27 +256,27 @@ public final class NodeDataDirectories {
     }
 
     /**
-     * Makes the complete {@link #seed} the journal of a new cluster's member. The claim comes first, since a journal without one is
+     * Makes the complete {@link #bootstrap} the journal of a new cluster's member. The claim comes first, since a journal without one is
      * taken for a single broker's. After a crash, {@link #open} does the rest.
      */
-    public synchronized void installSeed() throws IOException {
+    public synchronized void installBootstrap() throws IOException {
         claimAsFirstMember(true);
-        seed.install();
+        bootstrap.install();
     }
 
-    private void claimAsFirstMember(boolean isSeeded) throws IOException {
+    private void claimAsFirstMember(boolean isBootstrapped) throws IOException {
         operations.create(cluster);
-        if (isSeeded) {
-            operations.write(cluster.resolve(SEEDED), "");
+        if (isBootstrapped) {
+            operations.write(cluster.resolve(BOOTSTRAPPED), "");
         } else {
-            Files.deleteIfExists(cluster.resolve(SEEDED));
+            Files.deleteIfExists(cluster.resolve(BOOTSTRAPPED));
         }
         claim();
     }
 
     /** The id of the journal that every node must have to vote in the cluster's first election; 0 if they start empty. */
     public long originJournalId() throws IOException {
-        boolean isOrigin = !isMember() || Files.exists(cluster.resolve(SEEDED));
+        boolean isOrigin = !isMember() || Files.exists(cluster.resolve(BOOTSTRAPPED));
         return isOrigin ? ResyncJournalFile.journalId(journal) : ResyncJournalFile.NO_JOURNAL;
     }
 

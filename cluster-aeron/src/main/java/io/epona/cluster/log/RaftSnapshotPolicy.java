@@ -24,7 +24,7 @@ public final class RaftSnapshotPolicy {
 
     /**
      * @param fileLength the log is purged in whole files
-     * @param snapshots those that the node has from earlier runs
+     * @param snapshots those that the node has from earlier incarnations
      */
     public RaftSnapshotPolicy(long logLength, long fileLength, List<Long> snapshots) {
         this.logLength = logLength;

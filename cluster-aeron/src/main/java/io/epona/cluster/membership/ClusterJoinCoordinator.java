@@ -22,8 +22,8 @@ import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
-import io.epona.cluster.peer.SeedStatus;
-import io.epona.cluster.peer.SeedStatus.Stage;
+import io.epona.cluster.peer.BootstrapStatus;
+import io.epona.cluster.peer.BootstrapStatus.Stage;
 import io.epona.cluster.peer.StorageReport;
 import io.epona.journal.JournalOpenException;
 import java.io.IOException;
@@ -66,7 +66,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     private final NodeDataDirectories directory;
     private final PeerStatusPoller peers;
     private final Resync resync;
-    private final Seeding seeding;
+    private final ClusterBootstrap bootstrap;
     private final MemberListGuard memberList;
     private final BooleanSupplier isClosed;
     private final long startNs;
@@ -102,7 +102,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         startNs = lifecycle.nowNs();
         resync = new Resync(lifecycle, settings, budget, directory, peers, counters, isClosed);
         memberList = new MemberListGuard(settings, directory, peers, lifecycle::nowNs);
-        seeding = new Seeding(lifecycle, settings, directory, peers, counters, isClosed);
+        bootstrap = new ClusterBootstrap(lifecycle, settings, directory, peers, counters, isClosed);
         isClaimed = directory.isMember();
         loadMembership();
         phase = directory.isMember() ? Phase.FOLLOWS : Phase.NEW;
@@ -160,12 +160,12 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     }
 
     /** This node's progress in the bootstrap of a new cluster. Any thread. */
-    public SeedStatus seedStatus() {
+    public BootstrapStatus bootstrapStatus() {
         // In the reverse order of the writes, so that a member never appears as an origin.
         Stage unclaimed = journalId == ResyncJournalFile.NO_JOURNAL
                 ? Stage.COPYING
                 : phase == Phase.READY ? Stage.CLOSED : Stage.OPEN;
-        return seeding.status(isClaimed ? Stage.MEMBER : unclaimed);
+        return bootstrap.status(isClaimed ? Stage.MEMBER : unclaimed);
     }
 
     /**
@@ -236,7 +236,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         if (!isNewCluster) {
             rejoin(others);
         } else if (journalId == ResyncJournalFile.NO_JOURNAL) {
-            seeding.follow(others, outcome -> onSeeding(outcome, others));
+            bootstrap.follow(others, outcome -> onBootstrap(outcome, others));
         } else {
             bootstrapTogether(others);
         }
@@ -251,7 +251,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     }
 
     private void deleteUnusedCopies() throws IOException {
-        seeding.end();
+        bootstrap.end();
         directory.deleteDraft();
     }
 
@@ -394,7 +394,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         isResyncing = true;
         boolean hasLeader = PeerStatusPoller.leader(others).isPresent();
         if (hasLeader) {
-            seeding.end();
+            bootstrap.end();
         }
         resync.attempt(others, isFit -> {
             if (isFit) {
@@ -417,7 +417,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         }
     }
 
-    private void onSeeding(Seeding.Outcome outcome, List<NodeStatusReport> others) throws IOException {
+    private void onBootstrap(ClusterBootstrap.Outcome outcome, List<NodeStatusReport> others) throws IOException {
         switch (outcome) {
             case UNUSED -> bootstrapTogether(others);
             case INSTALLED -> {
@@ -435,7 +435,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     }
 
     private void bootstrapTogether(List<NodeStatusReport> others) throws IOException {
-        Optional<NodeStatusReport> origin = Seeding.origin(others);
+        Optional<NodeStatusReport> origin = ClusterBootstrap.origin(others);
         if (others.size() < settings.members().size() - 1) {
             report(
                     journalId == ResyncJournalFile.NO_JOURNAL
@@ -494,7 +494,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
 
     private boolean isReady(NodeStatusReport other) {
         boolean needsCopy = isOrigin && other.state().journalId() != journalId && !other.isParticipating();
-        return needsCopy ? seeding.isCopiedBy(other) : other.state().phase() == Phase.READY;
+        return needsCopy ? bootstrap.isCopiedBy(other) : other.state().phase() == Phase.READY;
     }
 
     private void onClaimed() throws IOException {

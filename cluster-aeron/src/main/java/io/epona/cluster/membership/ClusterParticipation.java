@@ -54,7 +54,7 @@ public final class ClusterParticipation {
     private long startDueNs;
 
     /** The latest incarnation of Aeron on this node; null before its first start. */
-    private AeronNodeLifecycle lastRun;
+    private AeronNodeLifecycle lastIncarnation;
 
     /** The running incarnation of Aeron; null while Aeron is stopped. */
     private volatile AeronNodeLifecycle node;
@@ -292,7 +292,7 @@ public final class ClusterParticipation {
     }
 
     private void launch(RaftLogStartupRepair.Recovered log) {
-        if (lastRun == null) {
+        if (lastIncarnation == null) {
             checkMtu(log);
         }
         lastLog = log.extent();
@@ -317,15 +317,15 @@ public final class ClusterParticipation {
         }
     }
 
-    private void onStarted(AeronNodeLifecycle run) {
-        lastRun = run;
-        node = run;
+    private void onStarted(AeronNodeLifecycle incarnation) {
+        lastIncarnation = incarnation;
+        node = incarnation;
         failureLogger.end();
         lifecycle.enter(NodeState.RUNNING);
     }
 
     private void onStartFailed(IOException cause) throws IOException {
-        if (lastRun == null && directory.usableSpace() >= NodeDiskBudget.FLOOR) {
+        if (lastIncarnation == null && directory.usableSpace() >= NodeDiskBudget.FLOOR) {
             throw cause;
         } else if (failureLogger.isDue(String.valueOf(cause.getMessage()))) {
             LOGGER.warn("Aeron cannot start, and is tried again: cause={}", cause.getMessage());
@@ -336,20 +336,20 @@ public final class ClusterParticipation {
     private long whileRunning() {
         OptionalLong stepDown = stepDownNs;
         long leftNs = stepDown.isPresent() ? stepDown.getAsLong() - lifecycle.nowNs() : Long.MAX_VALUE;
-        if (leftNs > 0 && !isStopping() && !isRestartDue && !isSuspended && !lastRun.hasEnded()) {
-            return Math.min(leftNs, applier.doWork(lastRun));
+        if (leftNs > 0 && !isStopping() && !isRestartDue && !isSuspended && !lastIncarnation.hasEnded()) {
+            return Math.min(leftNs, applier.doWork(lastIncarnation));
         }
-        boolean isUnexpected = lastRun.hasEnded() && !lastRun.hasLeft();
-        lastLog = lastRun.status().log();
+        boolean isUnexpected = lastIncarnation.hasEnded() && !lastIncarnation.hasLeft();
+        lastLog = lastIncarnation.status().log();
         node = null;
         applier.stopLeading();
         lifecycle.enter(NodeState.STOPPING);
-        lifecycle.execute(() -> raft.stop(lastRun), () -> onStopped(isUnexpected));
+        lifecycle.execute(() -> raft.stop(lastIncarnation), () -> onStopped(isUnexpected));
         return 0;
     }
 
     private void onStopped(boolean isUnexpected) throws IOException {
-        Throwable fault = lastRun.fault();
+        Throwable fault = lastIncarnation.fault();
         if (fault instanceof NodeResyncRequiredException diverged) {
             throw diverged;
         } else if (fault != null) {

@@ -31,7 +31,7 @@ final class FileCopier<F> {
 
         /** The pass is done with this file. */
         default void onPassed(F file) {
-            // Only a seed reports its position.
+            // Only a bootstrap reports its position.
         }
 
         /** The pass is done with all files. */

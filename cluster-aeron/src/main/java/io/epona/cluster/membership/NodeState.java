@@ -11,12 +11,12 @@ public enum NodeState {
     /** The node compares its files and its member list with the reports. */
     CHECKING,
     /** The node copies the journal from which a new cluster will start. */
-    SEEDING,
+    BOOTSTRAPPING,
     /**
      * The node waits until no leader can still count its earlier acknowledgements, and then asks for the leader's
      * commit position.
      */
-    FENCING,
+    EXPIRING,
     /** The node waits until a quorum has confirmed the leader. */
     CONFIRMING,
     /** The node deletes its files to make room for a copy. */
@@ -43,9 +43,9 @@ public enum NodeState {
         return switch (this) {
             case WAITING -> next == POLLING;
             case POLLING -> next.isOneOf(CHECKING, WAITING);
-            case CHECKING -> next.isOneOf(SEEDING, FENCING, COPYING, ADMITTED, WAITING);
-            case SEEDING -> next == WAITING;
-            case FENCING -> next.isOneOf(CONFIRMING, COPYING, WAITING);
+            case CHECKING -> next.isOneOf(BOOTSTRAPPING, EXPIRING, COPYING, ADMITTED, WAITING);
+            case BOOTSTRAPPING -> next == WAITING;
+            case EXPIRING -> next.isOneOf(CONFIRMING, COPYING, WAITING);
             case CONFIRMING -> next.isOneOf(DISCARDING, INSTALLING, WAITING);
             case DISCARDING -> next == COPYING;
             case COPYING -> next.isOneOf(VERIFYING, WAITING);

@@ -59,7 +59,7 @@ final class Resync implements AutoCloseable {
     private final ResyncSources sources = new ResyncSources();
 
     /** The time until which a leader may still commit with an acknowledgement that this node sent before it stopped. */
-    private final long fencedNs;
+    private final long expiredNs;
 
     private boolean isInspected;
     private boolean isRefreshing;
@@ -87,7 +87,7 @@ final class Resync implements AutoCloseable {
         this.counters = counters;
         this.isClosed = isClosed;
         this.lifecycle = lifecycle;
-        fencedNs = lifecycle.nowNs() + TimeUnit.MILLISECONDS.toNanos(settings.heartbeatTimeoutMs());
+        expiredNs = lifecycle.nowNs() + TimeUnit.MILLISECONDS.toNanos(settings.heartbeatTimeoutMs());
     }
 
     /** The extent of the node's own Raft log; null unless that is known to be undamaged. Any thread. */
@@ -115,7 +115,7 @@ final class Resync implements AutoCloseable {
         onEnd = handler;
         lifecycle.execute(this::inspectOwnLog, () -> {
             if (PeerStatusPoller.leader(others).isPresent()) {
-                fence();
+                awaitExpiry();
             } else if (ownLog == null) {
                 end(false);
             } else if (reason() == NodeResyncReason.RESTORED) {
@@ -141,7 +141,7 @@ final class Resync implements AutoCloseable {
             ownLog = null;
             onDone.run();
         };
-        fence();
+        awaitExpiry();
     }
 
     /**
@@ -153,9 +153,9 @@ final class Resync implements AutoCloseable {
         copy(origin, copied -> install(directory::acceptJournal));
     }
 
-    private void fence() {
-        lifecycle.enter(NodeState.FENCING);
-        lifecycle.at(fencedNs, () -> lifecycle.start(() -> peers.poll(DISK_USAGE), this::copyWithLeader));
+    private void awaitExpiry() {
+        lifecycle.enter(NodeState.EXPIRING);
+        lifecycle.at(expiredNs, () -> lifecycle.start(() -> peers.poll(DISK_USAGE), this::copyWithLeader));
     }
 
     private void copyWithLeader(List<NodeStatusReport> others) throws IOException {

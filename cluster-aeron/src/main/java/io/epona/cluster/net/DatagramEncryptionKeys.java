@@ -8,16 +8,16 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The AES keys of one sender, derived from its secret: a new one for each epoch of sequence numbers. For one thread. */
+/** The AES keys of one sender, derived from its secret: a new one for each generation of sequence numbers. For one thread. */
 final class DatagramEncryptionKeys {
     /** Fewer records than TLS 1.3 allows for one AES-GCM key, also with the largest MTU. */
-    static final int EPOCH_BITS = 22;
+    static final int GENERATION_BITS = 22;
 
     private static final String DERIVATION = "HmacSHA256";
 
     private final byte[] secret;
     private final Cipher cipher;
-    private long epoch = -1;
+    private long generation = -1;
     private SecretKeySpec key;
 
     DatagramEncryptionKeys(byte[] secret) {
@@ -35,12 +35,12 @@ final class DatagramEncryptionKeys {
     }
 
     SecretKeySpec key(long sequence) throws GeneralSecurityException {
-        if (sequence >>> EPOCH_BITS != epoch) {
-            epoch = sequence >>> EPOCH_BITS;
+        if (sequence >>> GENERATION_BITS != generation) {
+            generation = sequence >>> GENERATION_BITS;
             Mac mac = Mac.getInstance(DERIVATION);
             mac.init(new SecretKeySpec(secret, DERIVATION));
             key = new SecretKeySpec(
-                    mac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(epoch).array()), "AES");
+                    mac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(generation).array()), "AES");
         }
         return key;
     }

@@ -29,7 +29,7 @@ import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.PeerStatusPoller;
-import io.epona.cluster.peer.SeedStatus;
+import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.StorageReport;
 import io.epona.cluster.progress.ReplicationStatus;
 import io.epona.cluster.raft.RaftHost;
@@ -253,8 +253,8 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
     }
 
     @Override
-    public SeedStatus seedStatus() {
-        return coordinator.seedStatus();
+    public BootstrapStatus bootstrapStatus() {
+        return coordinator.bootstrapStatus();
     }
 
     @Override

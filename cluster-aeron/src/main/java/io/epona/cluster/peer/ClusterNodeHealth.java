@@ -21,7 +21,7 @@ public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, In
     public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, Map.of(), "");
 
     /** Distinguishes this response from an earlier release's, which starts with a node number. */
-    private static final int MARK = 0x4845414C;
+    private static final int MAGIC = 0x4845414C;
 
     /** Earlier releases read no further field, so the error is sent as the key of a setting. They log it as a difference. */
     private static final String RELOAD_ERROR = "reloadError: ";
@@ -38,7 +38,7 @@ public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, In
     }
 
     void write(DataOutput out) throws IOException {
-        out.writeInt(MARK);
+        out.writeInt(MAGIC);
         out.writeBoolean(isFull);
         out.writeLong(usableSpace);
         Map<String, Integer> sent = new LinkedHashMap<>(settings);
@@ -53,7 +53,7 @@ public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, In
     }
 
     static ClusterNodeHealth read(DataInput in) throws IOException {
-        if (in.readInt() != MARK) {
+        if (in.readInt() != MAGIC) {
             return UNKNOWN;
         }
         boolean isFull = in.readBoolean();

@@ -27,7 +27,7 @@ public record MemberListReport(
         RaftLogExtent log,
         long vote) {
     /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
-    private static final int MARK = 0x4D454D42;
+    private static final int MAGIC = 0x4D454D42;
 
     /** How far a node's Raft log and vote can be trusted. */
     public enum RaftState {
@@ -41,7 +41,7 @@ public record MemberListReport(
     }
 
     void write(DataOutput out) throws IOException {
-        out.writeInt(MARK);
+        out.writeInt(MAGIC);
         out.writeInt(node);
         out.writeLong(clusterId);
         out.writeUTF(configured.toString());
@@ -60,7 +60,7 @@ public record MemberListReport(
     static MemberListReport read(DataInput in) throws IOException {
         int first = in.readInt();
         try {
-            return first != MARK
+            return first != MAGIC
                     ? ofEarlierRelease(NodeJoinState.read(first, in))
                     : new MemberListReport(
                             in.readInt(),

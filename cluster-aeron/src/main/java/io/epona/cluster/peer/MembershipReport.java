@@ -23,10 +23,10 @@ public record MembershipReport(
         MemberList configured,
         StorageReport storage) {
     /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
-    private static final int MARK = 0x45504F43;
+    private static final int MAGIC = 0x45504F43;
 
     void write(DataOutput out) throws IOException {
-        out.writeInt(MARK);
+        out.writeInt(MAGIC);
         out.writeInt(node);
         out.writeUTF(membership.text());
         out.writeUTF(role.name());
@@ -37,7 +37,7 @@ public record MembershipReport(
     }
 
     static MembershipReport read(DataInput in) throws IOException {
-        if (in.readInt() != MARK) {
+        if (in.readInt() != MAGIC) {
             throw new IOException("node runs an earlier release");
         }
         try {

@@ -23,15 +23,15 @@ public record NodeFormatVersions(int supported, int active) {
      * Starts the response. A release that advertises no versions responds with its state instead, which starts with a
      * node number.
      */
-    private static final int MARK = 0x464F524D;
+    private static final int MAGIC = 0x464F524D;
 
     void write(DataOutput out) throws IOException {
-        out.writeInt(MARK);
+        out.writeInt(MAGIC);
         out.writeInt(supported);
         out.writeInt(active);
     }
 
     public static NodeFormatVersions read(DataInput in) throws IOException {
-        return in.readInt() == MARK ? new NodeFormatVersions(in.readInt(), in.readInt()) : BASELINE;
+        return in.readInt() == MAGIC ? new NodeFormatVersions(in.readInt(), in.readInt()) : BASELINE;
     }
 }

@@ -27,7 +27,7 @@ public record NodeStatusReport(
         Details details,
         ReplicationStatus replication) {
     /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
-    static final int MARK = 0x52455054;
+    static final int MAGIC = 0x52455054;
 
     /**
      * The additional values that a caller requests.
@@ -72,7 +72,7 @@ public record NodeStatusReport(
 
     /** @param hasReplication whether the caller has sent {@link PeerRequestServer#ASK_REPLICATION} */
     void write(DataOutput out, boolean hasReplication) throws IOException {
-        out.writeInt(MARK);
+        out.writeInt(MAGIC);
         state.write(out);
         health.write(out);
         format.write(out);
@@ -92,7 +92,7 @@ public record NodeStatusReport(
         }
     }
 
-    /** Reads what follows the {@link #MARK}. */
+    /** Reads what follows the {@link #MAGIC}. */
     static NodeStatusReport read(DataInput in, boolean hasReplication) throws IOException {
         return new NodeStatusReport(
                 NodeJoinState.read(in.readInt(), in),

@@ -6,7 +6,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.clock.PeerClockPoller;
 import io.epona.cluster.files.CopyTarget;
-import io.epona.cluster.files.SeedFile;
+import io.epona.cluster.files.BootstrapFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.journal.disk.PrivateFileModes;
@@ -102,7 +102,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
 
     /** Asks for the replication status in all reports. False from an earlier release, which has closed the connection. */
     boolean requestReplication() throws IOException {
-        hasReplication = isReportMark(request(PeerRequestServer.ASK_REPLICATION));
+        hasReplication = isReportMagic(request(PeerRequestServer.ASK_REPLICATION));
         return hasReplication;
     }
 
@@ -110,9 +110,9 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return hasReplication;
     }
 
-    private static boolean isReportMark(DataInputStream response) throws IOException {
+    private static boolean isReportMagic(DataInputStream response) throws IOException {
         try {
-            return response.readInt() == NodeStatusReport.MARK;
+            return response.readInt() == NodeStatusReport.MAGIC;
         } catch (SocketException e) {
             // An earlier release does not read the query, so its close resets the connection.
             return false;
@@ -130,7 +130,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
             protection.orElseThrow().writeKey(out);
         }
         out.flush();
-        if (!isReportMark(in)) {
+        if (!isReportMagic(in)) {
             return Optional.empty();
         }
         NodeStatusReport report = NodeStatusReport.read(in, hasReplication);
@@ -142,14 +142,14 @@ public final class PeerConnection implements PeerClockPoller.Connection {
 
     @Override
     public OptionalLong timeMs() throws IOException {
-        boolean isKnown = request(PeerRequestServer.ASK_CLOCK).readInt() == PeerRequestServer.CLOCK_MARK;
+        boolean isKnown = request(PeerRequestServer.ASK_CLOCK).readInt() == PeerRequestServer.CLOCK_MAGIC;
         return isKnown ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
     }
 
     /** Pins the node's files until {@link #release} or the close. Empty from an earlier release, which has closed the connection. */
     public Optional<PinnedFiles> pin() throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
-        if (request(PeerRequestServer.ASK_PIN).readInt() != PeerRequestServer.PIN_MARK) {
+        if (request(PeerRequestServer.ASK_PIN).readInt() != PeerRequestServer.PIN_MAGIC) {
             return Optional.empty();
         }
         int count = readFileCount(0);
@@ -212,8 +212,8 @@ public final class PeerConnection implements PeerClockPoller.Connection {
     }
 
     /** Empty from an earlier release. */
-    public Optional<SeedStatus> seedStatus() throws IOException {
-        return SeedStatus.read(request(PeerRequestServer.ASK_SEED));
+    public Optional<BootstrapStatus> bootstrapStatus() throws IOException {
+        return BootstrapStatus.read(request(PeerRequestServer.ASK_BOOTSTRAP));
     }
 
     /**
@@ -232,7 +232,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
 
     private boolean askUdp(int code) throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
-        if (request(code).readInt() != PeerRequestServer.UDP_MARK) {
+        if (request(code).readInt() != PeerRequestServer.UDP_MAGIC) {
             return false;
         }
         String problem = in.readUTF();
@@ -242,22 +242,22 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return true;
     }
 
-    /** See {@link SeedFile#list}. */
-    public List<SeedFile> seedFiles() throws IOException {
+    /** See {@link BootstrapFile#list}. */
+    public List<BootstrapFile> bootstrapFiles() throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
-        request(PeerRequestServer.ASK_SEED_FILES);
+        request(PeerRequestServer.ASK_BOOTSTRAP_FILES);
         int count = readFileCount(1);
-        List<SeedFile> files = new ArrayList<>();
+        List<BootstrapFile> files = new ArrayList<>();
         while (files.size() < count) {
-            files.add(SeedFile.read(in));
+            files.add(BootstrapFile.read(in));
         }
         return files;
     }
 
     /** Copies one file over an earlier copy, if there is one. Returns false if the journal has dropped it meanwhile. */
-    public boolean fetch(SeedFile file, Path target, CopyProgress progress) throws IOException {
+    public boolean fetch(BootstrapFile file, Path target, CopyProgress progress) throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
-        begin(PeerRequestServer.ASK_SEED_FILE);
+        begin(PeerRequestServer.ASK_BOOTSTRAP_FILE);
         file.write(out);
         update(target, progress);
         return in.readBoolean();

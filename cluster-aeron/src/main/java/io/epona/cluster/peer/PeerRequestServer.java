@@ -4,7 +4,7 @@ import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.files.ResyncPinnedFiles;
-import io.epona.cluster.files.SeedFile;
+import io.epona.cluster.files.BootstrapFile;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.net.InterNodeTls;
 import java.io.IOException;
@@ -41,10 +41,10 @@ public final class PeerRequestServer implements AutoCloseable {
     /** A copy of this node's files has failed its verification. */
     public static final int ASK_SCRUB = 6;
 
-    /** Makes the following reports on this connection include the replication status. The response is a report's mark. */
+    /** Makes the following reports on this connection include the replication status. The response is a report's magic number. */
     static final int ASK_REPLICATION = 7;
 
-    /** The response is {@link #CLOCK_MARK} and the wall clock in milliseconds. The connection stays open. */
+    /** The response is {@link #CLOCK_MAGIC} and the wall clock in milliseconds. The connection stays open. */
     static final int ASK_CLOCK = 8;
 
     /** The response is a {@link MemberListReport}. It exchanges no keys, since the caller may be no member any more. */
@@ -53,17 +53,17 @@ public final class PeerRequestServer implements AutoCloseable {
     /** The response is a {@link MembershipReport}. A former member may ask this, and nothing else. */
     static final int ASK_MEMBERSHIP = 10;
 
-    /** The response is a {@link SeedStatus}. */
-    static final int ASK_SEED = 11;
+    /** The response is a {@link BootstrapStatus}. */
+    static final int ASK_BOOTSTRAP = 11;
 
-    /** The response is a count, and each {@link SeedFile} of the journal. */
-    static final int ASK_SEED_FILES = 12;
+    /** The response is a count, and each {@link BootstrapFile} of the journal. */
+    static final int ASK_BOOTSTRAP_FILES = 12;
 
-    /** Followed by a {@link SeedFile}. The response is its {@link ChangedBlocks}, and whether the journal still has it. */
-    static final int ASK_SEED_FILE = 13;
+    /** Followed by a {@link BootstrapFile}. The response is its {@link ChangedBlocks}, and whether the journal still has it. */
+    static final int ASK_BOOTSTRAP_FILE = 13;
 
     /**
-     * Pins the node's files while the connection stays open. The response is {@link #PIN_MARK}, their count, the end of
+     * Pins the node's files while the connection stays open. The response is {@link #PIN_MAGIC}, their count, the end of
      * the Raft log, and each name and length. Earlier releases know only {@link #ASK_FILES}, which cannot resume.
      */
     static final int ASK_PIN = 14;
@@ -76,21 +76,21 @@ public final class PeerRequestServer implements AutoCloseable {
 
     /**
      * Makes a node that is no member yet echo probes on its UDP ports while the connection stays open. The response is
-     * {@link #UDP_MARK}, and a problem or an empty string.
+     * {@link #UDP_MAGIC}, and a problem or an empty string.
      */
     static final int ASK_UDP_ECHO = 17;
 
     /** Like {@link #ASK_UDP_ECHO}, and the node also probes the ports of the other members. */
     static final int ASK_UDP_PROBE = 18;
 
-    static final int UDP_MARK = 0x55445053;
-    static final int PIN_MARK = 0x50494E53;
+    static final int UDP_MAGIC = 0x55445053;
+    static final int PIN_MAGIC = 0x50494E53;
 
     /**
      * Starts the clock response. It tells this format from the response of an earlier release, which starts with a node
      * number.
      */
-    static final int CLOCK_MARK = 0x434C434B;
+    static final int CLOCK_MAGIC = 0x434C434B;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerRequestServer.class);
     private static final int REQUEST_TIMEOUT_MS = 10_000;
@@ -115,7 +115,7 @@ public final class PeerRequestServer implements AutoCloseable {
 
         void scrub();
 
-        SeedStatus seedStatus();
+        BootstrapStatus bootstrapStatus();
 
         /** The directory of its journal. */
         Path journal();

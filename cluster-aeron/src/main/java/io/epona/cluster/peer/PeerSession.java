@@ -12,21 +12,21 @@ import static io.epona.cluster.peer.PeerRequestServer.ASK_RELEASE;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_REPLICATION;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_REPORT;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_SCRUB;
-import static io.epona.cluster.peer.PeerRequestServer.ASK_SEED;
-import static io.epona.cluster.peer.PeerRequestServer.ASK_SEED_FILE;
-import static io.epona.cluster.peer.PeerRequestServer.ASK_SEED_FILES;
+import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP;
+import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP_FILE;
+import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP_FILES;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_UDP_ECHO;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_UDP_PROBE;
-import static io.epona.cluster.peer.PeerRequestServer.CLOCK_MARK;
+import static io.epona.cluster.peer.PeerRequestServer.CLOCK_MAGIC;
 import static io.epona.cluster.peer.PeerRequestServer.MAGIC;
-import static io.epona.cluster.peer.PeerRequestServer.PIN_MARK;
-import static io.epona.cluster.peer.PeerRequestServer.UDP_MARK;
+import static io.epona.cluster.peer.PeerRequestServer.PIN_MAGIC;
+import static io.epona.cluster.peer.PeerRequestServer.UDP_MAGIC;
 import static io.epona.cluster.peer.PeerRequestServer.VERSION;
 
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.ResyncedNodeFile;
-import io.epona.cluster.files.SeedFile;
+import io.epona.cluster.files.BootstrapFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.net.UdpEchoPorts;
@@ -108,21 +108,21 @@ public final class PeerSession implements AutoCloseable {
             case ASK_REPORT -> report();
             case ASK_REPLICATION -> {
                 hasReplication = true;
-                out.writeInt(NodeStatusReport.MARK);
+                out.writeInt(NodeStatusReport.MAGIC);
             }
             case ASK_FILES -> giveAll();
             case ASK_PIN -> listPinnedFiles();
             case ASK_PINNED_FILE -> givePinnedFile(in.readUTF(), ChangedBlocks.readDescription(in));
             case ASK_RELEASE -> out.writeBoolean(release());
-            case ASK_SEED -> node.seedStatus().write(out);
-            case ASK_SEED_FILES -> listSeedFiles();
-            case ASK_SEED_FILE -> giveSeedFile(SeedFile.read(in), ChangedBlocks.readDescription(in));
+            case ASK_BOOTSTRAP -> node.bootstrapStatus().write(out);
+            case ASK_BOOTSTRAP_FILES -> listBootstrapFiles();
+            case ASK_BOOTSTRAP_FILE -> giveBootstrapFile(BootstrapFile.read(in), ChangedBlocks.readDescription(in));
             case ASK_UDP_ECHO, ASK_UDP_PROBE -> {
-                out.writeInt(UDP_MARK);
+                out.writeInt(UDP_MAGIC);
                 out.writeUTF(checkUdp(request == ASK_UDP_PROBE));
             }
             case ASK_CLOCK -> {
-                out.writeInt(CLOCK_MARK);
+                out.writeInt(CLOCK_MAGIC);
                 out.writeLong(node.timeMs());
             }
             case ASK_MEMBER_LIST -> node.memberList().write(out);
@@ -151,7 +151,7 @@ public final class PeerSession implements AutoCloseable {
 
     /** Returns the problem, or an empty string. */
     private String checkUdp(boolean probesOthers) {
-        if (node.seedStatus().stage() == SeedStatus.Stage.MEMBER) {
+        if (node.bootstrapStatus().stage() == BootstrapStatus.Stage.MEMBER) {
             return "is a member of a cluster already";
         }
         try {
@@ -198,7 +198,7 @@ public final class PeerSession implements AutoCloseable {
         pin();
         // The caller reads its earlier copy of a file before it asks for it.
         caller.setSoTimeout(STALL_LIMIT_MS);
-        out.writeInt(PIN_MARK);
+        out.writeInt(PIN_MAGIC);
         out.writeInt(pinned.files().size());
         out.writeLong(pinned.logEnd());
         for (ResyncedNodeFile file : pinned.files()) {
@@ -227,16 +227,16 @@ public final class PeerSession implements AutoCloseable {
         };
     }
 
-    private void listSeedFiles() throws IOException {
-        List<SeedFile> files = read(() -> SeedFile.list(node.journal()));
+    private void listBootstrapFiles() throws IOException {
+        List<BootstrapFile> files = read(() -> BootstrapFile.list(node.journal()));
         out.writeInt(files.size());
-        for (SeedFile file : files) {
+        for (BootstrapFile file : files) {
             file.write(out);
         }
     }
 
     /** Nothing is pinned, since the broker may be another process. It renames a dropped segment before it overwrites it. */
-    private void giveSeedFile(SeedFile file, long[] copied) throws IOException {
+    private void giveBootstrapFile(BootstrapFile file, long[] copied) throws IOException {
         Path path = node.journal().resolve(file.name());
         try (FileChannel content = FileChannel.open(path)) {
             new ChangedBlocks().send(Channels.newInputStream(content), content.size(), copied, out, this::copy);

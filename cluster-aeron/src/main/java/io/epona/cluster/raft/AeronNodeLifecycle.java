@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One run of Aeron, from its launch to its end, and the Raft thread on which all of it happens. Public methods are for any thread;
+ * One incarnation of Aeron, from its launch to its end, and the Raft thread on which all of it happens. Public methods are for any thread;
  * the simulation calls the others in place of the Raft thread.
  */
 public final class AeronNodeLifecycle implements AutoCloseable {
@@ -91,7 +91,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     /**
      * Opens the sockets' selector.
      *
-     * @param onChange called on the Raft thread after an event was added, the leadership has changed, or the run has ended
+     * @param onChange called on the Raft thread after an event was added, the leadership has changed, or the incarnation has ended
      * @param onCommitted called on the Raft thread for each batch, before it is added to the {@link #events}
      */
     public AeronNodeLifecycle(
@@ -227,7 +227,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         });
     }
 
-    /** Ends this run if the node has lost its vote, or is no longer a learner. */
+    /** Ends this incarnation if the node has lost its vote, or is no longer a learner. */
     private void followMembership() {
         Membership current = settings.membership().current();
         boolean isRetryDue = awaitsLearnerAddress && clock.nanoTime() - addressRetryNs >= 0;
@@ -343,7 +343,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         return isStopping;
     }
 
-    /** Whether a change of the members has ended this run. */
+    /** Whether a change of the members has ended this incarnation. */
     public boolean hasLeft() {
         return hasLeft;
     }

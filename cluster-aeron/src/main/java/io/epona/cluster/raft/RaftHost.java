@@ -13,11 +13,11 @@ public interface RaftHost {
     AeronNodeLifecycle start(RaftLogStartupRepair.Recovered log, Runnable onChange, Consumer<BatchId> onCommitted)
             throws IOException;
 
-    default ResyncPinnedFiles pin(AeronNodeLifecycle run) throws IOException {
-        return run.pin();
+    default ResyncPinnedFiles pin(AeronNodeLifecycle incarnation) throws IOException {
+        return incarnation.pin();
     }
 
-    default void stop(AeronNodeLifecycle run) throws IOException {
-        run.close();
+    default void stop(AeronNodeLifecycle incarnation) throws IOException {
+        incarnation.close();
     }
 }

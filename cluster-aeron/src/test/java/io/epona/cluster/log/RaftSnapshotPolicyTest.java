@@ -20,7 +20,7 @@ class RaftSnapshotPolicyTest {
     }
 
     @Test
-    void shouldPurgeUpToSnapshotsOfEarlierRuns() {
+    void shouldPurgeUpToSnapshotsOfEarlierIncarnations() {
         assertEquals(-1, snapshotPolicy.unneededBefore(899, 899, false));
         assertEquals(250, snapshotPolicy.unneededBefore(900, 900, false));
         assertEquals(500, snapshotPolicy.unneededBefore(1_150, 1_150, false));

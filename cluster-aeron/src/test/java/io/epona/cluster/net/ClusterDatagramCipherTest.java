@@ -127,9 +127,9 @@ class ClusterDatagramCipherTest {
     }
 
     @Test
-    void shouldUseAnotherKeyInEachEpoch() throws GeneralSecurityException {
+    void shouldUseAnotherKeyInEachGeneration() throws GeneralSecurityException {
         DatagramEncryptionKeys keys = new DatagramEncryptionKeys(new byte[32]);
-        long next = 1L << DatagramEncryptionKeys.EPOCH_BITS;
+        long next = 1L << DatagramEncryptionKeys.GENERATION_BITS;
         byte[] late = keys.cipher(Cipher.ENCRYPT_MODE, next - 1).doFinal(PLAIN);
         byte[] early = keys.cipher(Cipher.ENCRYPT_MODE, next).doFinal(PLAIN);
 

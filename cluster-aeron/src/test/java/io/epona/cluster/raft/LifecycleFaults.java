@@ -47,7 +47,7 @@ final class LifecycleFaults {
                 "unsynced batches lost",
                 "unsynced copy lost",
                 "power loss while INSTALLING",
-                "power loss while SEEDING"));
+                "power loss while BOOTSTRAPPING"));
         List.of(NodeResyncReason.values()).forEach(reason -> all.add("resync " + reason));
         List.of(NodeState.values()).forEach(state -> all.add("state " + state));
         return all;
@@ -55,7 +55,7 @@ final class LifecycleFaults {
 
     private void onEntered(SimulatedNode node, NodeState state) {
         boolean isWriting =
-                state == NodeState.INSTALLING || state == NodeState.DISCARDING || state == NodeState.SEEDING;
+                state == NodeState.INSTALLING || state == NodeState.DISCARDING || state == NodeState.BOOTSTRAPPING;
         if (state == NodeState.COPYING) {
             copying = node;
         } else if (isWriting && random.nextInt(3) == 0 && interruptionsLeft-- > 0) {

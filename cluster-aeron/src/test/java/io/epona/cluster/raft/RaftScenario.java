@@ -51,7 +51,7 @@ final class RaftScenario {
     private Task stepsOf(Correction correction) {
         return switch (correction) {
             case OWN_TERM_ACKNOWLEDGEMENTS -> this::formerLeaderReturnsWithLongerLog;
-            case TERM_FENCING -> this::voterMeetsFormerLeader;
+            case TERM_CHECK -> this::voterMeetsFormerLeader;
             case TERM_BEFORE_ACKNOWLEDGEMENT -> this::earlierTermIsCommittedByCounting;
             case MONOTONIC_LOG_TERM -> this::replayIsInterrupted;
             case TERM_BOUNDARIES -> this::truncatedNodeLeads;

@@ -16,7 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** One seeded run of a {@link SimulatedCluster}. A run that fails writes its trace to {@code target}, and names its seed. */
+/** One seeded trial of a {@link SimulatedCluster}. A trial that fails writes its trace to {@code target}, and names its seed. */
 final class RaftSimulation {
     private static final int FAULT_COUNT = 24;
     private static final int RESTART_COUNT = 8;
@@ -136,7 +136,7 @@ final class RaftSimulation {
     }
 
     Result run(int nodeCount, int electionTimeoutMs, Scenario scenario) throws Exception {
-        // In memory if possible, since a run syncs thousands of times.
+        // In memory if possible, since a trial syncs thousands of times.
         Path memory = Path.of("/dev/shm");
         Path directory = Files.isWritable(memory)
                 ? Files.createTempDirectory(memory, "epona-raft-")

@@ -88,7 +88,7 @@ class RaftSimulationTest {
                 switch (correction) {
                     case OWN_TERM_ACKNOWLEDGEMENTS, TERM_BOUNDARIES, DELAYED_ANNOUNCEMENTS ->
                         "no quorum holds a confirmed batch";
-                    case TERM_FENCING, TERM_BEFORE_ACKNOWLEDGEMENT, MONOTONIC_LOG_TERM ->
+                    case TERM_CHECK, TERM_BEFORE_ACKNOWLEDGEMENT, MONOTONIC_LOG_TERM ->
                         "NodeResyncRequiredException: leader lacks entries that this node has seen committed";
                     case ELECTION_TIMEOUTS, QUORUM_DURING_SNAPSHOT, MAJORITY_VOTE ->
                         "cluster does not reach the scenario's next step";
@@ -117,7 +117,7 @@ class RaftSimulationTest {
 
     @Test
     @Extended
-    void shouldRepeatARunExactly() throws Exception {
+    void shouldRepeatATrialExactly() throws Exception {
         assertEquals(stepsOf(new RaftSimulation(201, ALL)), stepsOf(new RaftSimulation(201, ALL)));
     }
 

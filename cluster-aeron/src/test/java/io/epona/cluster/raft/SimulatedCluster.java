@@ -42,7 +42,7 @@ final class SimulatedCluster {
     private static final long SHORT_LOG_LENGTH = 2 << 20;
 
     private static final int MTU = 1_408;
-    private static final long EPOCH_MS = 1_800_000_000_000L;
+    private static final long START_TIME_MS = 1_800_000_000_000L;
 
     private final List<MemberEndpoints> members;
     private final Map<Integer, List<MemberEndpoints>> configured = new HashMap<>();
@@ -51,7 +51,7 @@ final class SimulatedCluster {
     private final RaftInvariants invariants;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<String> trace = new ArrayList<>();
-    private final SteadyClock clock = new SteadyClock(this::nowNs, EPOCH_MS);
+    private final SteadyClock clock = new SteadyClock(this::nowNs, START_TIME_MS);
     private final SimulatedConnection.Conditions connections = new SimulatedConnection.Conditions();
     private final Set<String> coverage = new TreeSet<>();
     private final int proposalIntervalMs;

@@ -25,7 +25,7 @@ import java.util.Set;
 
 /** A machine across its processes: its disk, the faults that end a process, and the checks of what the node does. */
 final class SimulatedNode {
-    private static final Set<NodeState> RESYNC_STATES = EnumSet.range(NodeState.SEEDING, NodeState.INSTALLING);
+    private static final Set<NodeState> RESYNC_STATES = EnumSet.range(NodeState.BOOTSTRAPPING, NodeState.INSTALLING);
 
     final int id;
     final SimulatedDisk disk;

@@ -94,7 +94,7 @@ class WorkerExitTest {
     @MethodSource("exits")
     void shouldDeadLetterAPoisonMessageAndOnlyMarkThoseBehindIt(Exit exit, DeliveryState outcome) throws IOException {
         fill("poison", "good");
-        for (int run = 0; run < MAX_DELIVERIES; run++) {
+        for (int incarnation = 0; incarnation < MAX_DELIVERIES; incarnation++) {
             try (RawClient worker = open(queue)) {
                 exit(worker, prefetch(worker, "poison", "good"), outcome, exit);
             }
@@ -109,10 +109,10 @@ class WorkerExitTest {
     void shouldKeepTheJobsThatAHealthyWorkerLeavesBehind(Exit exit, DeliveryState outcome) throws IOException {
         List<String> jobs = List.of("a", "b", "c", "d", "e");
         fill(jobs.toArray(String[]::new));
-        for (int run = 0; run <= MAX_DELIVERIES; run++) {
+        for (int incarnation = 0; incarnation <= MAX_DELIVERIES; incarnation++) {
             try (RawClient worker = open(queue)) {
                 List<Delivery> held =
-                        prefetch(worker, jobs.subList(run, jobs.size()).toArray(String[]::new));
+                        prefetch(worker, jobs.subList(incarnation, jobs.size()).toArray(String[]::new));
                 assertTrue(held.stream().allMatch(job -> job.failedDeliveries() <= 1));
                 worker.settle(held.remove(0), Accepted.getInstance());
                 exit(worker, held, outcome, exit);

@@ -17,7 +17,7 @@ final class QueueDrain {
     private static final long IDLE_NS = TimeUnit.SECONDS.toNanos(2);
 
     /** Together they outlast Epona's default grace period. */
-    private static final int MAX_FRUITLESS_RUNS = 6;
+    private static final int MAX_FRUITLESS_PASSES = 6;
 
     private final FlowSettings settings;
     private final Flow flow;
@@ -44,14 +44,14 @@ final class QueueDrain {
      */
     void run() throws JMSException {
         countAtStart();
-        int fruitlessRuns = 0;
+        int fruitlessPasses = 0;
         for (long before = 0; runFlow(); before = flow.status().moved()) {
             Backlog backlog = Backlog.browse(settings, flow.ends());
-            fruitlessRuns = flow.status().moved() == before ? fruitlessRuns + 1 : 0;
+            fruitlessPasses = flow.status().moved() == before ? fruitlessPasses + 1 : 0;
             // Last, so that a target which accepts nothing has not made them due early.
-            if (settings.movesDelayed() && backlog.hidden() > 0 && fruitlessRuns < MAX_FRUITLESS_RUNS) {
+            if (settings.movesDelayed() && backlog.hidden() > 0 && fruitlessPasses < MAX_FRUITLESS_PASSES) {
                 settings.source().releaseDelayed(flow.ends().source().name());
-            } else if (backlog.total() == backlog.hidden() || fruitlessRuns == MAX_FRUITLESS_RUNS) {
+            } else if (backlog.total() == backlog.hidden() || fruitlessPasses == MAX_FRUITLESS_PASSES) {
                 left = backlog;
                 return;
             }

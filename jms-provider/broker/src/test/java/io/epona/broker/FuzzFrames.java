@@ -442,7 +442,7 @@ final class FuzzFrames {
         byte[] id = globalId();
         return end(new StartBranchEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
-                .backupEpoch(0)
+                .backupGeneration(0)
                 .request(values.number(9))
                 .session(session())
                 .part(values.number(3))

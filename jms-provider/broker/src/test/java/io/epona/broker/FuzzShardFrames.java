@@ -3,13 +3,13 @@ package io.epona.broker;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.ShardCut;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.wire.BacklogBatchEncoder;
-import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.BacklogTransferEncoder;
+import io.epona.protocol.wire.TransferOutcome;
 import io.epona.protocol.wire.CreateSubscriptionEncoder;
 import io.epona.protocol.wire.CutStep;
 import io.epona.protocol.wire.CutTokenEncoder;
@@ -174,7 +174,7 @@ final class FuzzShardFrames {
                 .encodedLength();
     }
 
-    /** Names no target as ready, since a batch that nobody settles would lock the well-behaved client's messages. */
+    /** Names no target as ready, since a transfer that nobody settles would lock the well-behaved client's messages. */
     private int takeBacklog() {
         return new TakeBacklogEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
@@ -183,27 +183,27 @@ final class FuzzShardFrames {
                 .targets(0)
                 .mapVersion(values.number(VERSIONS))
                 .lastMessage(values.random().nextLong())
-                .batch(values.number(3))
-                .outcome(BatchOutcome.values()[values.random().nextInt(BatchOutcome.values().length)])
+                .transfer(values.number(3))
+                .outcome(TransferOutcome.values()[values.random().nextInt(TransferOutcome.values().length)])
                 .received((int) values.number(3))
                 .reason("")
                 .encodedLength();
     }
 
-    /** The batch has a valid header and checksum, so that its random fields are decoded. */
+    /** The transfer has a valid header and checksum, so that its random fields are decoded. */
     private int putBacklog() {
         byte[] content = new byte[Protocol.HEADER_LENGTH + values.random().nextInt(40)];
         for (int i = 0; i < content.length; i++) {
             content[i] = (byte) (values.oneIn(3) ? values.number(4) : 0);
         }
-        NioBuffer batch = new NioBuffer();
-        batch.wrap(content);
-        new BacklogBatchEncoder().wrapAndApplyHeader(batch, 0, header);
+        NioBuffer transfer = new NioBuffer();
+        transfer.wrap(content);
+        new BacklogTransferEncoder().wrapAndApplyHeader(transfer, 0, header);
         PutBacklogEncoder frame = new PutBacklogEncoder()
                 .wrapAndApplyHeader(buffer, 0, header)
                 .request(values.number(9))
                 .expected(values.random().nextInt(1_000) - 1);
-        new BatchFragment(
+        new TransferFragment(
                         values.number(1_000),
                         values.number(VERSIONS),
                         (short) values.near(1),

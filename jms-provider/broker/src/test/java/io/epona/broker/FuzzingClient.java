@@ -103,7 +103,7 @@ final class FuzzingClient implements AutoCloseable {
         }
     }
 
-    /** Sends a multiplexing mark for another connection on this socket, which may be new, closing or unknown. */
+    /** Sends a multiplexing tag for another connection on this socket, which may be new, closing or unknown. */
     private void mark() throws IOException {
         int number = values.oneIn(4) ? (int) values.extreme() : values.random().nextInt(3);
         socket.writeFrame(

@@ -132,7 +132,7 @@ class LostProducerTest {
                     .session(1)
                     .producerId(PRODUCER)
                     .early((short) 0)
-                    .earlierRunTo(0);
+                    .lastSequenceBeforeRestart(0);
             say(session.encodedLength());
             long deadlineNs = System.nanoTime() + TIMEOUT_NS;
             while (lastSequence < 0) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Single-threaded simulation of the core with a test clock and disk. Clients connect, work, disconnect and resume, and
  * the broker crashes in between. After every step the clients' views must be consistent. A seed determines the whole
- * run.
+ * trial.
  *
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} as many as fit.
  */
@@ -32,17 +32,17 @@ class ResumeSimulationTest {
 
     @TestFactory
     Stream<DynamicTest> shouldKeepItsGuaranteesAcrossCrashesAndConnectionLosses() {
-        return SeedTests.of(Seeds.soakOr(Seeds.series(20, SEED_COUNT)), seed -> new Run(seed).run());
+        return SeedTests.of(Seeds.soakOr(Seeds.series(20, SEED_COUNT)), seed -> new Trial(seed).run());
     }
 
-    private static final class Run {
+    private static final class Trial {
         private final Random random;
         private final MessageLedger ledger = new MessageLedger();
         private final SimulatedBroker broker;
         private final List<SimulatedClient> clients = new ArrayList<>();
         private long clientCount;
 
-        Run(long seed) {
+        Trial(long seed) {
             random = new Random(seed);
             broker = new SimulatedBroker(random);
         }

@@ -129,7 +129,7 @@ final class SimulatedBranch {
         NioBuffer buffer = NioBuffer.growable(256);
         StartBranchEncoder start = new StartBranchEncoder();
         start.wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
-                .backupEpoch(0)
+                .backupGeneration(0)
                 .request(0)
                 .session(session)
                 .part(part)

@@ -130,7 +130,7 @@ public final class WireClient implements AutoCloseable {
                 .session(session)
                 .producerId(producerId)
                 .early((short) 0)
-                .earlierRunTo(0);
+                .lastSequenceBeforeRestart(0);
         return write(frame.encodedLength());
     }
 
@@ -142,7 +142,7 @@ public final class WireClient implements AutoCloseable {
                 .producerId(producerId)
                 .sendTimeoutMs(sendTimeoutMs)
                 .early((short) 0)
-                .earlierRunTo(0);
+                .lastSequenceBeforeRestart(0);
         return write(frame.encodedLength());
     }
 
@@ -471,7 +471,7 @@ public final class WireClient implements AutoCloseable {
         NioBuffer frame = new NioBuffer();
         frame.wrap(bytes);
         if (length == Integer.BYTES) {
-            // A multiplexing mark, which names the connection of the following frames.
+            // A multiplexing tag, which names the connection of the following frames.
             return new Frame(0, 0, 0, frame);
         }
         MessageHeaderDecoder decoder = new MessageHeaderDecoder().wrap(frame, 0);

@@ -179,7 +179,7 @@ class WireLimitsTest {
         NioBuffer frame = NioBuffer.allocate(64);
         new StartBranchEncoder()
                 .wrapAndApplyHeader(frame, 0, header)
-                .backupEpoch(0)
+                .backupGeneration(0)
                 .session(session)
                 .start(kind)
                 .formatId(formatId)

@@ -67,7 +67,7 @@ public final class FakeBroker implements AutoCloseable {
     /** Runs before the broker reports that a consumer has no more messages. */
     volatile Runnable beforeLook = () -> {};
 
-    volatile long runId = 1;
+    volatile long incarnation = 1;
     volatile int heartbeatMs = 10_000;
     volatile int protocolVersion = Protocol.VERSION;
     volatile boolean acceptsCompression = true;
@@ -267,7 +267,7 @@ public final class FakeBroker implements AutoCloseable {
     private void greet(FakePeer to, HelloDecoder hello) {
         ErrorCode refusal = helloRefusal;
         if (refusal == null) {
-            to.welcome(protocolVersion, hello.resumed() != 0, runId, heartbeatMs, acceptsCompression);
+            to.welcome(protocolVersion, hello.resumed() != 0, incarnation, heartbeatMs, acceptsCompression);
         } else {
             to.disconnect(refusal, "refused by the test");
         }

@@ -132,11 +132,11 @@ final class FakePeer {
     }
 
     synchronized void welcome(
-            int protocolVersion, boolean isResumed, long runId, int heartbeatMs, boolean acceptsCompression) {
+            int protocolVersion, boolean isResumed, long incarnation, int heartbeatMs, boolean acceptsCompression) {
         WelcomeEncoder welcome = new WelcomeEncoder().wrapAndApplyHeader(buffer, Protocol.LENGTH_PREFIX, header);
         welcome.protocolVersion(protocolVersion)
                 .resumed((short) (isResumed ? 1 : 0))
-                .brokerRunId(runId)
+                .brokerIncarnation(incarnation)
                 .maxFrameLength(Protocol.MAX_FRAME_LENGTH)
                 .maxMessageLength(Protocol.MAX_MESSAGE_LENGTH)
                 .heartbeatMs(heartbeatMs)

@@ -130,7 +130,7 @@ class ResumeConsumerTest {
         broker.peer().deliver(new FakeBroker.FakeDelivery(1, 3, 103, 1, false, FakeBroker.encoded("lost")));
         broker.deliver(1, 4);
         assertEquals("m2", receive());
-        broker.runId = 2;
+        broker.incarnation = 2;
 
         broker.cut();
 
@@ -139,7 +139,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldCommitANonPersistentMessageOfAnEarlierRunDuringTheHold() throws JMSException {
+    void shouldCommitANonPersistentMessageOfAnEarlierIncarnationDuringTheHold() throws JMSException {
         receiveNonPersistentAndRestart();
 
         session.commit();
@@ -148,7 +148,7 @@ class ResumeConsumerTest {
     }
 
     @Test
-    void shouldNotCommitANonPersistentMessageOfAnEarlierRunAfterTheHold() throws JMSException {
+    void shouldNotCommitANonPersistentMessageOfAnEarlierIncarnationAfterTheHold() throws JMSException {
         broker.hasHoldEnded = true;
         receiveNonPersistentAndRestart();
 
@@ -161,7 +161,7 @@ class ResumeConsumerTest {
         consume(Session.SESSION_TRANSACTED);
         broker.peer().deliver(new FakeBroker.FakeDelivery(1, 1, 101, 1, false, FakeBroker.encoded("volatile")));
         assertEquals("volatile", receive());
-        broker.runId = 2;
+        broker.incarnation = 2;
         broker.cut();
         broker.await("ResumeComplete");
     }

@@ -130,7 +130,7 @@ class ResumeTest {
     }
 
     @Test
-    void shouldNotResendANonPersistentMessageThatAnEarlierRunMayHaveDelivered() throws JMSException {
+    void shouldNotResendANonPersistentMessageThatAnEarlierIncarnationMayHaveDelivered() throws JMSException {
         Session session = connection.createSession();
         MessageProducer producer = session.createProducer(ORDERS);
         broker.ignore(SendDecoder.TEMPLATE_ID);
@@ -142,7 +142,7 @@ class ResumeTest {
         producer.send(session.createTextMessage("m2"), listener("m2"));
         broker.await("Send session=1 transacted=0 sequence=2");
         broker.respondTo(SendDecoder.TEMPLATE_ID);
-        broker.runId = 2;
+        broker.incarnation = 2;
 
         broker.cut();
 

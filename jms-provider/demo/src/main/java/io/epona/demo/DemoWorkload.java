@@ -13,7 +13,7 @@ import jakarta.jms.Session;
 import java.util.List;
 
 /**
- * The workload of a run: makes its messages, and records what becomes of them.
+ * The workload of a demo: makes its messages, and records what becomes of them.
  *
  * @param factory creates each worker's connection
  * @param ledger where the workers record their messages

@@ -106,11 +106,11 @@ public final class OidcDirectory implements UserDirectory {
     /** An ID token tells an application who has signed in to it, and grants that application no access to anything. */
     private void checkPurpose(JOSEObjectType type, TokenClaims claims) throws LoginRefusedException {
         boolean isDeclaredAccessToken = type != null && !type.equals(JOSEObjectType.JWT);
-        Optional<String> mark = claims.idTokenMark();
+        Optional<String> marker = claims.idTokenMarker();
         if (claims.hasOtherPurpose()) {
             throw new LoginRefusedException("token is not an access token: typ=" + claims.get("typ"));
-        } else if (mark.isPresent() && !isDeclaredAccessToken && !acceptsIdTokens) {
-            throw new LoginRefusedException("token is an ID token, send the access token: claim=" + mark.get());
+        } else if (marker.isPresent() && !isDeclaredAccessToken && !acceptsIdTokens) {
+            throw new LoginRefusedException("token is an ID token, send the access token: claim=" + marker.get());
         }
     }
 

@@ -21,8 +21,8 @@ record TokenClaims(Map<String, Object> claims) {
         return claims.get("typ") instanceof String type && OTHER_TYPES.contains(type);
     }
 
-    /** Returns the claim that marks an ID token. Standards require no such mark, so not every ID token is recognized. */
-    Optional<String> idTokenMark() {
+    /** Returns the claim that marks an ID token. Standards require no such marker, so not every ID token is recognized. */
+    Optional<String> idTokenMarker() {
         if ("ID".equals(claims.get("typ"))) {
             return Optional.of("typ");
         } else if ("id".equals(claims.get("token_use"))) {

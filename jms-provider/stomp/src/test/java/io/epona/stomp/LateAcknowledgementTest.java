@@ -96,9 +96,9 @@ class LateAcknowledgementTest {
     }
 
     @Test
-    void shouldNotAcceptTheIdOfAnEarlierRunOfTheBroker() throws Exception {
+    void shouldNotAcceptTheIdOfAnEarlierIncarnationOfTheBroker() throws Exception {
         String late = null;
-        for (int run = 0; run < 2; run++) {
+        for (int incarnation = 0; incarnation < 2; incarnation++) {
             try (EponaBroker broker = EponaBroker.builder()
                             .inMemory()
                             .port(0)

@@ -77,10 +77,10 @@ class WorkerExitTest {
     @EnumSource
     void shouldDeadLetterAPoisonMessageAndOnlyMarkThoseBehindIt(Exit exit) throws Exception {
         BROKER.fill("poison", "good");
-        for (int run = 0; run < MAX_DELIVERIES; run++) {
+        for (int incarnation = 0; incarnation < MAX_DELIVERIES; incarnation++) {
             RawClient worker = BROKER.connect();
             Reply good = prefetch(worker, "poison", "good").get(1);
-            assertEquals(String.valueOf(run > 0), good.header("redelivered"));
+            assertEquals(String.valueOf(incarnation > 0), good.header("redelivered"));
             exit.of(worker);
         }
 
@@ -92,7 +92,7 @@ class WorkerExitTest {
     @EnumSource
     void shouldDeadLetterAMessageWhoseTransactionIsLeftOpen(Exit exit) throws Exception {
         BROKER.fill("poison", "good");
-        for (int run = 0; run < MAX_DELIVERIES; run++) {
+        for (int incarnation = 0; incarnation < MAX_DELIVERIES; incarnation++) {
             RawClient worker = BROKER.connect();
             Reply poison = prefetch(worker, "poison", "good").get(0);
             worker.call("BEGIN", "transaction:t").call("ACK", id(poison), "transaction:t");
@@ -111,7 +111,7 @@ class WorkerExitTest {
     @EnumSource
     void shouldDeadLetterAMessageThatItsWorkerSkips(Exit exit) throws Exception {
         BROKER.fill("poison");
-        for (int run = 0; run < MAX_DELIVERIES; run++) {
+        for (int incarnation = 0; incarnation < MAX_DELIVERIES; incarnation++) {
             BROKER.fill("good");
             RawClient worker = BROKER.connect();
             worker.call("ACK", id(prefetch(worker, "poison", "good").get(1)));
@@ -124,12 +124,12 @@ class WorkerExitTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldCompleteAllJobsInOrderWithOnePerRun(Exit exit) throws Exception {
+    void shouldCompleteAllJobsInOrderWithOnePerIncarnation(Exit exit) throws Exception {
         String[] jobs = IntStream.range(0, 8).mapToObj(String::valueOf).toArray(String[]::new);
         BROKER.fill(jobs);
-        for (int run = 0; run < jobs.length; run++) {
+        for (int incarnation = 0; incarnation < jobs.length; incarnation++) {
             RawClient worker = BROKER.connect();
-            Reply job = prefetch(worker, List.of(jobs).subList(run, jobs.length).toArray(String[]::new))
+            Reply job = prefetch(worker, List.of(jobs).subList(incarnation, jobs.length).toArray(String[]::new))
                     .get(0);
             assertTrue(Integer.parseInt(job.header("JMSXDeliveryCount")) <= 2);
             worker.call("ACK", id(job));
@@ -144,7 +144,7 @@ class WorkerExitTest {
     void shouldNotBlameAJobOfOneQueueWhileTheWorkerServesAnother(Exit exit) throws Exception {
         String urgent = "destination:" + BROKER.queue() + ".urgent";
         BROKER.fill("waiting");
-        for (int run = 0; run <= MAX_DELIVERIES; run++) {
+        for (int incarnation = 0; incarnation <= MAX_DELIVERIES; incarnation++) {
             RawClient worker = BROKER.connect();
             prefetch(worker, "waiting");
             worker.call("SUBSCRIBE", "id:1", urgent, "ack:client-individual");

@@ -21,7 +21,7 @@ import java.util.zip.CRC32C;
  * @param previousEnd the end of the previous segment's records; the base position if there is none; {@link #NOT_BEGUN}
  *     until the segment starts
  * @param syncedPosition everything before it was synced when the segment started; {@link #NOT_BEGUN} until then
- * @param createdMs when the header was written, in epoch milliseconds
+ * @param createdMs when the header was written, in Unix milliseconds
  * @param segmentLength the size of the file
  * @param formerBase for a recycled file, the base of its previous segment, whose bytes may follow the records;
  *     otherwise {@link #NO_FORMER}

@@ -70,7 +70,7 @@ public final class AppServerBenchmark {
                 .toList();
         progress.accept(condition + ": warming up");
         long startNs = System.nanoTime();
-        // Every row runs at least once, since its rate determines the size of its next run.
+        // Every row runs at least once, since its rate determines the size of its next measurement.
         for (int turn = 0; turn < rows.size() || System.nanoTime() - startNs < warmUpS * 1e9; turn++) {
             Row row = rows.get(turn % rows.size());
             row.epona().run(WARM_UP_TURN_S);

@@ -42,7 +42,7 @@ final class AmqpComparison {
     private final List<String> notes = new ArrayList<>();
     private int exitCode = PerfExitCode.DONE;
 
-    /** @param out for each run's result */
+    /** @param out for each measurement's result */
     AmqpComparison(Path out, double durationS, double maxWarmupS) {
         this.out = out;
         this.durationS = durationS;
@@ -54,7 +54,7 @@ final class AmqpComparison {
         workload("--backlog", maxWarmupS);
     }
 
-    /** The first run also warms up the broker, so the second needs less. */
+    /** The first measurement also warms up the broker, so the second needs less. */
     void measureSends(String provider, BenchmarkRunner runner) throws Exception {
         BenchmarkResult window = run(provider, "window", runner, workload("--window 256", maxWarmupS));
         put(provider, RATE, NumberFormat.rate(window.throughput().receivedPerS()));
@@ -76,7 +76,7 @@ final class AmqpComparison {
         BenchmarkResult result = runner.run(workload, label, List.of());
         result.writeTo(out.resolve(label + ".json"));
         if (!result.isQuotable()) {
-            notes.add(label + ": " + result.mark());
+            notes.add(label + ": " + result.caveat());
             exitCode = PerfExitCode.of(result);
         }
         String warmUp = (result.warmUp().isCutShort() ? ", not steady" : "")

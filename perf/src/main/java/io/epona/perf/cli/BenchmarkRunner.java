@@ -4,7 +4,7 @@ import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.jms.JmsBenchmarkDriver;
 import io.epona.perf.load.BenchmarkProgressListener;
 import io.epona.perf.load.DisconnectInjector;
-import io.epona.perf.load.LoadRun;
+import io.epona.perf.load.LoadMeasurement;
 import io.epona.perf.load.RawMeasurements;
 import io.epona.perf.machine.BenchmarkClock;
 import io.epona.perf.machine.HardwareLimitsBenchmark;
@@ -101,12 +101,12 @@ final class BenchmarkRunner {
     private RawMeasurements runLoad(
             BenchmarkDriver driver, BenchmarkWorkload workload, int number, BenchmarkProgressListener listener)
             throws Exception {
-        LoadRun run = new LoadRun(driver, workload, number, target.processes(), listener);
+        LoadMeasurement measurement = new LoadMeasurement(driver, workload, number, target.processes(), listener);
         if (workload.probeRatePerS() == 0) {
-            return run.run();
+            return measurement.run();
         }
         BenchmarkWorkload quiet = workload.quietQueue();
-        return run.runBeside(target.driver(quiet), quiet);
+        return measurement.runBeside(target.driver(quiet), quiet);
     }
 
     private RawMeasurements runWithCuts(BenchmarkWorkload workload, int number, BenchmarkProgressListener listener)

@@ -1,6 +1,6 @@
 package io.epona.perf.cli;
 
-import io.epona.perf.load.LoadRun;
+import io.epona.perf.load.LoadMeasurement;
 import io.epona.perf.load.RawMeasurements;
 import io.epona.perf.machine.FsyncSyscallCounter;
 import io.epona.perf.provider.BenchmarkTarget;
@@ -51,7 +51,7 @@ final class CountFsyncsCommand implements Callable<Integer> {
                 for (ProcessHandle node : opened.processes()) {
                     traces.add(FsyncSyscallCounter.start(node.pid(), target.data()));
                 }
-                outcome = new LoadRun(opened.driver(work), work, number, opened.processes(), tick -> {}).run();
+                outcome = new LoadMeasurement(opened.driver(work), work, number, opened.processes(), tick -> {}).run();
                 for (int node = 0; node < traces.size(); node++) {
                     addCalls(
                             table,

@@ -3,7 +3,7 @@ package io.epona.perf.cli;
 import io.epona.perf.isolation.IsolationBenchmark;
 import io.epona.perf.isolation.IsolationResult;
 import io.epona.perf.isolation.IsolationRow;
-import io.epona.perf.load.LoadRun;
+import io.epona.perf.load.LoadMeasurement;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.io.IOException;
@@ -181,7 +181,7 @@ final class IsolationBenchmarkCommand implements Callable<Integer> {
             new CommandLine(options)
                     .parseArgs("--window", "1", "--warmup", "0", "--duration", Double.toString(warmupS));
             BenchmarkWorkload workload = options.toWorkload();
-            new LoadRun(opened.driver(workload), workload, 1, List.of(), tick -> {}).run();
+            new LoadMeasurement(opened.driver(workload), workload, 1, List.of(), tick -> {}).run();
         }
     }
 }

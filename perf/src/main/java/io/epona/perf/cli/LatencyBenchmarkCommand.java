@@ -118,7 +118,7 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
         if (round == 1) {
             return WorkloadOptions.parse(options + " --warmup " + warmupS);
         }
-        // A run with a message limit does not begin at full speed, which would disturb a broker that is already warm.
+        // A measurement with a message limit does not begin at full speed, which would disturb a warm broker.
         long unreachedLimit = Math.round(2 * (SETTLE_S + durationS) * ratePerS);
         return WorkloadOptions.parse(options + " --warmup " + SETTLE_S + " --messages " + unreachedLimit);
     }

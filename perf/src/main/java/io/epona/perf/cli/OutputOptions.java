@@ -12,7 +12,7 @@ import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** Output options of the commands that report named figures instead of a run result. */
+/** Output options of the commands that report named figures instead of a measurement result. */
 final class OutputOptions {
     @Option(names = "--json", paramLabel = "FILE", description = "Also write the figures to this JSON file.")
     private Path json;

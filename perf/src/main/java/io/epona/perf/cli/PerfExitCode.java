@@ -11,12 +11,12 @@ final class PerfExitCode {
     /** A message was lost, duplicated, reordered or corrupted, or a producer or consumer failed. */
     static final int NOT_VERIFIED = 3;
 
-    /** The run did not reach its target rate. */
+    /** The measurement did not reach its target rate. */
     static final int MISSED_RATE = 4;
 
     private PerfExitCode() {}
 
-    /** The exit code of a run that completed. */
+    /** The exit code of a measurement that completed. */
     static int of(BenchmarkResult result) {
         if (!result.deliveryCheck().isGood()) {
             return NOT_VERIFIED;

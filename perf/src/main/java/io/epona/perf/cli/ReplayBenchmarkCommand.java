@@ -2,7 +2,7 @@ package io.epona.perf.cli;
 
 import io.epona.perf.driver.jms.JmsBenchmarkDriver;
 import io.epona.perf.load.DestinationPreloader;
-import io.epona.perf.load.LoadRun;
+import io.epona.perf.load.LoadMeasurement;
 import io.epona.perf.load.RawMeasurements;
 import io.epona.perf.load.ReplayLoad;
 import io.epona.perf.provider.BenchmarkTarget;
@@ -125,7 +125,7 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
                         Math.round(warmupS * MS_PER_S), Math.round(durationS * MS_PER_S), 0, false, DRAIN_MS),
                 false,
                 0);
-        return new LoadRun(new JmsBenchmarkDriver(connector::connect), workload, number, List.of(), tick -> {}).run();
+        return new LoadMeasurement(new JmsBenchmarkDriver(connector::connect), workload, number, List.of(), tick -> {}).run();
     }
 
     private static void add(Map<String, Object> figures, String what, Histogram alone, Histogram beside) {

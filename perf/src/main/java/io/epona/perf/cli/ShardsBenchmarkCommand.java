@@ -33,7 +33,7 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
     private static final String EPONA = "epona";
     private static final int MAX_SHARDS = 16;
     private static final double MIN_QUOTA = 0.01;
-    /** How long a CPU limit applies before the measurement. */
+    /** How long a CPU limit applies before the measured interval. */
     private static final int SETTLE_S = 2;
     /** Enough for the other shards to have work while one is suspended. */
     private static final String PIPELINED = " --window 16384 --in-flight 16384";
@@ -127,33 +127,33 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
     private void measureEpona(int count, TreeSet<Integer> counts) throws Exception {
         try (BenchmarkTarget target =
                 BenchmarkTarget.start(PresetRegistry.named(EPONA).withShards(count), data)) {
-            Runs runs = new Runs(target, EPONA);
+            Measurements measurements = new Measurements(target, EPONA);
             String name = count + (count == 1 ? " shard" : " shards");
-            runs.measure(Section.UNLIMITED, name, KEYS + PIPELINED + firstWarmUp(count));
-            runs.measureLimited(name + " at " + quota, KEYS, CpuLimiter.together(target.processes(), count * quota));
+            measurements.measure(Section.UNLIMITED, name, KEYS + PIPELINED + firstWarmUp(count));
+            measurements.measureLimited(name + " at " + quota, KEYS, CpuLimiter.together(target.processes(), count * quota));
             if (count == 1 && counts.last() > 1) {
-                runs.measureLimited(
+                measurements.measureLimited(
                         name + " with the quota of " + counts.last(),
                         KEYS,
                         CpuLimiter.together(target.processes(), counts.last() * quota));
             } else if (count > 1 && count == counts.last()) {
                 // A common limit would hide that the busy key's shard bounds the rate.
-                runs.measureLimited(
+                measurements.measureLimited(
                         name + " at " + quota + ", separate limits", KEYS, CpuLimiter.each(target.processes(), quota));
-                runs.measureLimited(
+                measurements.measureLimited(
                         name + " at " + quota + ", half on one key",
                         KEYS + " --hot-group 50",
                         CpuLimiter.each(target.processes(), quota));
             }
-            runs.measure(Section.CPU, name, KEYS + PIPELINED + fixedRate(count));
-            // Transactions run code that is not compiled yet, so their first run warms up longer.
+            measurements.measure(Section.CPU, name, KEYS + PIPELINED + fixedRate(count));
+            // Transactions run code that is not compiled yet, so their first measurement warms up longer.
             if (count == 1) {
-                runs.measure(Section.COMMITS, name, KEYS + TRANSACTED + warmUp(2));
+                measurements.measure(Section.COMMITS, name, KEYS + TRANSACTED + warmUp(2));
             } else if (count == counts.higher(1)) {
-                runs.measure(Section.COMMITS, name + ", 10 keys", KEYS + TRANSACTED + warmUp(3));
-                runs.measure(Section.COMMITS, name + ", one key", " --groups 1" + TRANSACTED + warmUp(1));
+                measurements.measure(Section.COMMITS, name + ", 10 keys", KEYS + TRANSACTED + warmUp(3));
+                measurements.measure(Section.COMMITS, name + ", one key", " --groups 1" + TRANSACTED + warmUp(1));
                 target.addClientOption("earlyShardCommits=1");
-                runs.measure(Section.COMMITS, name + ", 10 keys, early commits", KEYS + TRANSACTED + warmUp(1));
+                measurements.measure(Section.COMMITS, name + ", 10 keys, early commits", KEYS + TRANSACTED + warmUp(1));
             }
         }
     }
@@ -161,15 +161,15 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
     /** One broker, since a partition is no process. Its driver creates a partition per consumer. */
     private void measurePeer(TreeSet<Integer> counts) throws Exception {
         try (BenchmarkTarget target = BenchmarkTarget.start(PresetRegistry.named(peer), data)) {
-            Runs runs = new Runs(target, peer);
+            Measurements measurements = new Measurements(target, peer);
             for (int count : counts) {
                 String name = count + (count == 1 ? " partition" : " partitions");
                 String consumers = " --consumers " + count;
                 if (count == counts.first()) {
-                    runs.measure(Section.UNLIMITED, name, consumers + PIPELINED + firstWarmUp(2));
+                    measurements.measure(Section.UNLIMITED, name, consumers + PIPELINED + firstWarmUp(2));
                 }
-                runs.measure(Section.CPU, name, consumers + PIPELINED + fixedRate(count));
-                runs.measureLimited(
+                measurements.measure(Section.CPU, name, consumers + PIPELINED + fixedRate(count));
+                measurements.measureLimited(
                         name + " at " + quota + " each",
                         consumers,
                         CpuLimiter.together(target.processes(), count * quota));
@@ -180,7 +180,7 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
         }
     }
 
-    /** Lasts until the run is steady. Each shard's JVM compiles for itself, so the limit grows with their number. */
+    /** Lasts until the measurement is steady. Each shard's JVM compiles for itself, so the limit grows with their number. */
     private String firstWarmUp(int count) {
         return warmUp(3) + " --max-warmup " + (4 + 3 * count) * warmupS;
     }
@@ -197,13 +197,13 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
         return WorkloadOptions.parse("--size " + size + " --duration " + durationS + options);
     }
 
-    /** The runs against one started target. */
-    private final class Runs {
+    /** The measurements against one started target. */
+    private final class Measurements {
         private final BenchmarkTarget target;
         private final String provider;
         private final BenchmarkRunner runner;
 
-        Runs(BenchmarkTarget target, String provider) throws Exception {
+        Measurements(BenchmarkTarget target, String provider) throws Exception {
             this.target = target;
             this.provider = provider;
             runner = new BenchmarkRunner(
@@ -238,7 +238,7 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
             String file = (section + " " + label).toLowerCase(Locale.ROOT).replaceAll("[ ,]+", "-");
             result.writeTo(out.resolve(file + ".json"));
             report.add(section, provider, result);
-            // After each run, so that an interrupted benchmark leaves what it has measured.
+            // After each measurement, so that an interrupted benchmark leaves what it has measured.
             Files.writeString(out.resolve("shards.md"), report.markdown());
             String problem = result.deliveryCheck().isGood()
                     ? ""

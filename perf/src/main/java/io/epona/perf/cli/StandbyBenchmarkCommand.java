@@ -150,14 +150,14 @@ final class StandbyBenchmarkCommand implements Callable<Integer> {
         spec.commandLine()
                 .getErr()
                 .println(result.label() + ": send p99 "
-                        + NumberFormat.ms(result.sends().p99Ns()) + " ms " + result.mark());
+                        + NumberFormat.ms(result.sends().p99Ns()) + " ms " + result.caveat());
         spec.commandLine().getErr().flush();
         exitCode = result.isQuotable() ? exitCode : PerfExitCode.of(result);
         return result.sends();
     }
 
-    private static double medianMs(List<LatencySummary> runs, ToLongFunction<LatencySummary> percentile) {
-        return runs.stream().mapToLong(percentile).sorted().toArray()[runs.size() / 2] / NS_PER_MS;
+    private static double medianMs(List<LatencySummary> measurements, ToLongFunction<LatencySummary> percentile) {
+        return measurements.stream().mapToLong(percentile).sorted().toArray()[measurements.size() / 2] / NS_PER_MS;
     }
 
     /** Compaction copies the backlog once for about as many messages that pass it. */

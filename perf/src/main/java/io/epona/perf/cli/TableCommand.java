@@ -2,7 +2,7 @@ package io.epona.perf.cli;
 
 import io.epona.perf.machine.BenchmarkClock;
 import io.epona.perf.table.TableDefinition;
-import io.epona.perf.table.TableRun;
+import io.epona.perf.table.TableBenchmark;
 import io.epona.perf.table.TableSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -130,7 +130,7 @@ final class TableCommand implements Callable<Integer> {
         PrintWriter err = spec.commandLine().getErr();
         Path target = out == null ? Path.of("perf-results", BenchmarkClock.fileStamp() + "-table") : out;
         try {
-            String table = new TableRun(settings(target), PerfCli.class.getName(), line -> {
+            String table = new TableBenchmark(settings(target), PerfCli.class.getName(), line -> {
                         err.println(line);
                         err.flush();
                     })
@@ -149,7 +149,7 @@ final class TableCommand implements Callable<Integer> {
                 rows,
                 List.of(NO_PEERS).equals(peers) ? List.of() : peers,
                 rounds,
-                new TableSettings.RunLengths(
+                new TableSettings.MeasurementLengths(
                         warmupS == null && isQuick ? Double.valueOf(QUICK_WARMUP_S) : warmupS,
                         maxWarmupS,
                         durationS != null ? durationS : isQuick ? QUICK_DURATION_S : DURATION_S),

@@ -24,34 +24,34 @@ public final class IdiomBenchmark {
     /** Returns a result for each target, in their order. */
     public List<IdiomResult> measure(IdiomRow row, long warmUpNs, long durationNs, int rounds)
             throws InterruptedException {
-        List<IdiomRun> runs = new ArrayList<>();
+        List<IdiomMeasurement> measurements = new ArrayList<>();
         for (BenchmarkTarget target : targets) {
-            IdiomRun run = new IdiomRun();
-            run.startSetUp(row.idiom(), target, runs.isEmpty() ? row.options() : "", sizes);
-            runs.add(run);
+            IdiomMeasurement measurement = new IdiomMeasurement();
+            measurement.startSetUp(row.idiom(), target, measurements.isEmpty() ? row.options() : "", sizes);
+            measurements.add(measurement);
         }
         try {
-            awaitAll(runs);
-            runs.forEach(run -> run.startWarmUp(warmUpNs));
-            awaitAll(runs);
-            List<IdiomRun> order = new ArrayList<>(runs);
+            awaitAll(measurements);
+            measurements.forEach(measurement -> measurement.startWarmUp(warmUpNs));
+            awaitAll(measurements);
+            List<IdiomMeasurement> order = new ArrayList<>(measurements);
             for (int round = 0; round < rounds; round++) {
-                for (IdiomRun run : order) {
-                    run.startRound(durationNs);
-                    run.await();
+                for (IdiomMeasurement measurement : order) {
+                    measurement.startRound(durationNs);
+                    measurement.await();
                 }
                 Collections.reverse(order);
             }
         } finally {
-            runs.forEach(IdiomRun::startFinish);
+            measurements.forEach(IdiomMeasurement::startFinish);
         }
-        awaitAll(runs);
-        return runs.stream().map(IdiomRun::result).toList();
+        awaitAll(measurements);
+        return measurements.stream().map(IdiomMeasurement::result).toList();
     }
 
-    private static void awaitAll(List<IdiomRun> runs) throws InterruptedException {
-        for (IdiomRun run : runs) {
-            run.await();
+    private static void awaitAll(List<IdiomMeasurement> measurements) throws InterruptedException {
+        for (IdiomMeasurement measurement : measurements) {
+            measurement.await();
         }
     }
 }

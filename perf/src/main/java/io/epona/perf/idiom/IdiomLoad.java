@@ -2,7 +2,7 @@ package io.epona.perf.idiom;
 
 import jakarta.jms.JMSException;
 
-/** An idiom that is set up on a broker. Between its runs, the broker is idle. */
+/** An idiom that is set up on a broker. Between its measurements, the broker is idle. */
 @FunctionalInterface
 interface IdiomLoad {
     /** Performs at least one operation, and then continues until the time is up or its backlog is used up. */

@@ -17,7 +17,7 @@ final class CatchUpDisturbance implements Disturbance {
     private static final LinkSpeed LINK = new LinkSpeed(20_000_000, 128 * 1024);
     private static final int SIZE = 64 * 1024;
 
-    /** The backlog outlasts the measurement by this factor. */
+    /** The backlog outlasts the measured interval by this factor. */
     private static final double RESERVE = 1.25;
 
     private final AtomicLong received = new AtomicLong();

@@ -5,7 +5,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Session;
 import java.util.Map;
 
-/** The load of one row, which should not delay the bystander. Used for one run. */
+/** The load of one row, which should not delay the bystander. Used for one measurement. */
 interface Disturbance {
     /** Connects all clients and fills destinations, without disturbing yet. Returns the bystander. */
     Bystander prepare(IsolationClients clients) throws JMSException, ProviderException;

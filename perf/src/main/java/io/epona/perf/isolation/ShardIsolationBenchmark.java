@@ -2,7 +2,7 @@ package io.epona.perf.isolation;
 
 import io.epona.perf.load.BenchmarkProgressListener;
 import io.epona.perf.load.DestinationPreloader;
-import io.epona.perf.load.LoadRun;
+import io.epona.perf.load.LoadMeasurement;
 import io.epona.perf.load.RawMeasurements;
 import io.epona.perf.machine.ProcessFreeze;
 import io.epona.perf.provider.BenchmarkTarget;
@@ -18,7 +18,7 @@ import org.HdrHistogram.Histogram;
 
 /**
  * Measures a bystander with one key on one of two shards, while the other shard is frozen or hands over its backlog.
- * Each run is idle for its first seconds, and then disturbed. Not thread-safe.
+ * Each measurement is idle for its first seconds, and then disturbed. Not thread-safe.
  */
 public final class ShardIsolationBenchmark {
     /** The first group of a workload. */
@@ -35,7 +35,7 @@ public final class ShardIsolationBenchmark {
     private final int idleS;
     private final int bystanderShard;
     private final Map<String, Object> figures = new LinkedHashMap<>();
-    private int runs;
+    private int measurements;
     private boolean isVerified = true;
 
     /** @param target two empty shards, over which all queues are partitioned */
@@ -106,7 +106,7 @@ public final class ShardIsolationBenchmark {
         Phases phases = new Phases(disturbance, measured);
         RawMeasurements result;
         try {
-            result = new LoadRun(target.driver(workload), workload, ++runs, List.of(), phases).run();
+            result = new LoadMeasurement(target.driver(workload), workload, ++measurements, List.of(), phases).run();
         } finally {
             measured.countDown();
         }

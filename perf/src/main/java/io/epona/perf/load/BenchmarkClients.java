@@ -5,15 +5,15 @@ import io.epona.harness.ledger.SentMessages;
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All producers and consumers of a run, with their send and receive records. Confined to the run's thread. */
+/** All producers and consumers of a measurement, with their send and receive records. Confined to the measurement's thread. */
 final class BenchmarkClients implements AutoCloseable {
     private final BenchmarkDriver driver;
-    private final BenchmarkRunContext context;
+    private final MeasurementContext context;
     private final ErrorCollector errors;
     private final BodyPool bodies;
     private final DeliveryVerifier verifier;
@@ -23,7 +23,7 @@ final class BenchmarkClients implements AutoCloseable {
     /** Closed in this order. */
     private final List<AutoCloseable> resources = new ArrayList<>();
 
-    BenchmarkClients(BenchmarkDriver driver, BenchmarkRunContext context, ErrorCollector errors) {
+    BenchmarkClients(BenchmarkDriver driver, MeasurementContext context, ErrorCollector errors) {
         this.driver = driver;
         this.context = context;
         this.errors = errors;
@@ -60,7 +60,7 @@ final class BenchmarkClients implements AutoCloseable {
             BenchmarkDriverConsumer consumer = driver.openConsumer(
                     context,
                     number,
-                    new DeliveryRecorder(context.run(), bodies, receipts.get(number), latencies, errors));
+                    new DeliveryRecorder(context.measurement(), bodies, receipts.get(number), latencies, errors));
             resources.add(0, consumer::close);
             consumers.add(consumer);
         }
@@ -93,7 +93,7 @@ final class BenchmarkClients implements AutoCloseable {
         return receipts.stream().mapToLong(ReceiptCheck::received).sum();
     }
 
-    /** The number of deliveries expected by the end of the run. */
+    /** The number of deliveries expected by the end of the measurement. */
     long expectedCount() {
         long sure = streams.stream()
                 .mapToLong(sent -> sent.count() - sent.count(SendOutcome.UNKNOWN))

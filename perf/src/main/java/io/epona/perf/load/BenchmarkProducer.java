@@ -2,11 +2,11 @@ package io.epona.perf.load;
 
 import io.epona.harness.ledger.SentMessages;
 import io.epona.perf.driver.BenchmarkDriverProducer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.machine.TimedWaitPrecision;
 import io.epona.perf.workload.ProducerSettings;
 
-/** One producer of a load run. Sends until the run ends or it has sent its share of the messages. */
+/** One producer of a load measurement. Sends until the measurement ends or it has sent its share of the messages. */
 final class BenchmarkProducer {
 
     private final SendStrategy sender;
@@ -25,7 +25,7 @@ final class BenchmarkProducer {
 
     static BenchmarkProducer of(
             BenchmarkDriverProducer client,
-            BenchmarkRunContext context,
+            MeasurementContext context,
             BodyPool bodies,
             int number,
             ProducerTracking tracking) {
@@ -58,7 +58,7 @@ final class BenchmarkProducer {
     /**
      * Sends, and returns once all sends are confirmed.
      *
-     * @param dropsOverdueSends whether to stop at the end of the run even if sends that were due earlier are left
+     * @param dropsOverdueSends whether to stop at the end of the measurement even if sends that were due earlier are left
      */
     void run(SendPacer pace, Timeline timeline, boolean dropsOverdueSends) throws Exception {
         TimedWaitPrecision.minimise();

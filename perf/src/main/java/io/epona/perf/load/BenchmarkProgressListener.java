@@ -2,13 +2,13 @@ package io.epona.perf.load;
 
 import org.HdrHistogram.Histogram;
 
-/** Receives the progress of a run. Called on the run's thread, and must not block. */
+/** Receives the progress of a measurement. Called on the measurement's thread, and must not block. */
 @FunctionalInterface
 public interface BenchmarkProgressListener {
     /** Called about once per second. */
     void onTick(Tick tick);
 
-    /** The phase of a run. */
+    /** The phase of a measurement. */
     enum Stage {
         WARM_UP,
         MEASURING,

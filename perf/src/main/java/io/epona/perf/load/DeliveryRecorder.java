@@ -4,7 +4,7 @@ import io.epona.perf.driver.BenchmarkDeliveryListener;
 
 /** Verifies the whole body of each message that one consumer receives, and records the receipt and its latency. */
 final class DeliveryRecorder implements BenchmarkDeliveryListener {
-    private final int run;
+    private final int measurement;
     private final BodyPool bodies;
     private final ReceiptCheck receipts;
     private final LatencyRecorder latencies;
@@ -13,8 +13,8 @@ final class DeliveryRecorder implements BenchmarkDeliveryListener {
 
     /** @param latencies null to record no latencies, as when draining a backlog */
     DeliveryRecorder(
-            int run, BodyPool bodies, ReceiptCheck receipts, LatencyRecorder latencies, ErrorCollector errors) {
-        this.run = run;
+            int measurement, BodyPool bodies, ReceiptCheck receipts, LatencyRecorder latencies, ErrorCollector errors) {
+        this.measurement = measurement;
         this.bodies = bodies;
         this.receipts = receipts;
         this.latencies = latencies;
@@ -23,7 +23,7 @@ final class DeliveryRecorder implements BenchmarkDeliveryListener {
 
     @Override
     public void onMessage(byte[] body, int length, int destination) {
-        if (!header.read(body, length) || header.run() != run) {
+        if (!header.read(body, length) || header.measurement() != measurement) {
             receipts.acceptForeign();
             return;
         }

@@ -3,7 +3,7 @@ package io.epona.perf.load;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects the exceptions thrown in the threads of a run. Thread-safe. */
+/** Collects the exceptions thrown in the threads of a measurement. Thread-safe. */
 final class ErrorCollector {
     private static final int LIMIT = 10;
 

@@ -7,11 +7,11 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Records the send and end-to-end latencies of a run, both from each message's intended send time. Only messages whose
- * intended send time is in the measurement interval count. Any thread may record; only one may take histograms.
+ * Records the send and end-to-end latencies of a measurement, both from each message's intended send time. Only messages whose
+ * intended send time is in the measured interval count. Any thread may record; only one may take histograms.
  *
  * <p>The JIT compiles only paths that it has seen, and a new path causes a deoptimization that stalls the threads. So
- * no code here may run for the first time when the measurement starts: warm-up messages are recorded too, the choice of
+ * no code here may run for the first time when the measured interval starts: warm-up messages are recorded too, the choice of
  * histogram is branch-free, and histograms never resize.
  */
 final class LatencyRecorder {
@@ -54,7 +54,7 @@ final class LatencyRecorder {
         return deliveries.take(stage);
     }
 
-    /** Forgets the counted latencies, because the measurement starts anew. */
+    /** Forgets the counted latencies, because the measured interval starts anew. */
     void discardCounted() {
         for (Series series : List.of(sends, deliveries)) {
             series.take(Stage.MEASURING);

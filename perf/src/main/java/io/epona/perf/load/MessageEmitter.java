@@ -1,7 +1,7 @@
 package io.epona.perf.load;
 
 import io.epona.perf.driver.BenchmarkDriverProducer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.workload.MessagePlan;
 import io.epona.perf.workload.MessageSizeDistribution;
 import java.nio.ByteBuffer;
@@ -13,19 +13,19 @@ final class MessageEmitter {
     private final BodyPool bodies;
     private final MessageSizeDistribution sizes;
     private final MessagePlan plan;
-    private final int run;
+    private final int measurement;
     private final int number;
     private final Random random;
     private final byte[] body;
     private final ByteBuffer view;
 
-    MessageEmitter(BenchmarkDriverProducer producer, BenchmarkRunContext context, BodyPool bodies, int number) {
+    MessageEmitter(BenchmarkDriverProducer producer, MeasurementContext context, BodyPool bodies, int number) {
         this.producer = producer;
         this.bodies = bodies;
         this.number = number;
         sizes = context.workload().messageSettings().sizes();
         plan = new MessagePlan(context.workload());
-        run = context.run();
+        measurement = context.measurement();
         random = new Random(number);
         body = new byte[sizes.largest()];
         view = ByteBuffer.wrap(body);
@@ -45,7 +45,7 @@ final class MessageEmitter {
     private int fill(long sequence, long intendedNs) {
         int length = sizes.next(random);
         view.limit(length);
-        MessageHeader.write(view, run, number, plan.destinationIndex(sequence), sequence, intendedNs);
+        MessageHeader.write(view, measurement, number, plan.destinationIndex(sequence), sequence, intendedNs);
         bodies.fill(body, length, number, sequence);
         return length;
     }

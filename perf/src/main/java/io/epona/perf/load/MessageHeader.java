@@ -3,7 +3,7 @@ package io.epona.perf.load;
 import java.nio.ByteBuffer;
 
 /**
- * The header at the start of every benchmark message body: run, producer, destination index, sequence, body size and
+ * The header at the start of every benchmark message body: measurement, producer, destination index, sequence, body size and
  * intended send time. One thread reuses an instance for many messages.
  */
 final class MessageHeader {
@@ -26,8 +26,8 @@ final class MessageHeader {
     }
 
     /** Writes a stamp at the start of a body. */
-    static void write(ByteBuffer body, int run, int producer, int destination, long sequence, long intendedNs) {
-        body.putInt(0, run)
+    static void write(ByteBuffer body, int measurement, int producer, int destination, long sequence, long intendedNs) {
+        body.putInt(0, measurement)
                 .putInt(4, producer)
                 .putInt(8, destination)
                 .putInt(12, body.limit())
@@ -36,7 +36,7 @@ final class MessageHeader {
         body.putInt(32, checksum(body));
     }
 
-    int run() {
+    int measurement() {
         return buffer.getInt(0);
     }
 

@@ -7,7 +7,7 @@ import io.epona.perf.result.WarmUpResult;
 import org.HdrHistogram.Histogram;
 
 /**
- * The raw measurements of a load run.
+ * The raw figures of a load measurement.
  *
  * @param throughput messages per second
  * @param sends send latencies in nanoseconds
@@ -25,7 +25,7 @@ public record RawMeasurements(
         WarmUpResult warmUp,
         CpuCost cpu,
         Histogram quietDeliveries) {
-    /** Adds the run on the quiet queue. If that is not verified, neither is the whole. */
+    /** Adds the measurement on the quiet queue. If that is not verified, neither is the whole. */
     RawMeasurements withQuietQueue(RawMeasurements quiet) {
         DeliveryCheckResult both = quiet.deliveryCheck.isGood()
                 ? deliveryCheck

@@ -36,7 +36,7 @@ final class ReceiptCheck {
         laneEnds = new int[plan.destinationCount()];
     }
 
-    /** Records a message of this run that was received from the destination {@code destination}. */
+    /** Records a message of this measurement that was received from the destination {@code destination}. */
     void accept(int producer, long sequence, int destination) {
         // The ledger reports a negative sequence as never sent.
         int index = sequence >= 0 && sequence <= Integer.MAX_VALUE ? (int) sequence : -1;
@@ -84,17 +84,17 @@ final class ReceiptCheck {
         return true;
     }
 
-    /** Counts a message of this run whose body differs from what was sent. */
+    /** Counts a message of this measurement whose body differs from what was sent. */
     void acceptDamaged() {
         damaged++;
     }
 
-    /** Counts a message from another run or program. */
+    /** Counts a message from another measurement or program. */
     void acceptForeign() {
         foreign++;
     }
 
-    /** The number of this run's messages received so far. Thread-safe. */
+    /** The number of this measurement's messages received so far. Thread-safe. */
     long received() {
         return plan.hasDisconnects() ? receivedWithOpen.get() : log.consumedCount();
     }

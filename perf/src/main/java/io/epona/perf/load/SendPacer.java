@@ -35,7 +35,7 @@ public interface SendPacer {
      * slow.
      *
      * @param startNs time of the first message
-     * @param warmUpEndNs end of the warm-up, which moves if the measurement is restarted
+     * @param warmUpEndNs end of the warm-up, which moves if the measured interval is restarted
      * @param ratePerS messages per second
      */
     static SendPacer openLoop(long startNs, LongSupplier warmUpEndNs, double ratePerS) {
@@ -47,7 +47,7 @@ public interface SendPacer {
             public long awaitNext() {
                 long measuredNs = warmUpEndNs.getAsLong();
                 long firstMeasured = (long) Math.ceil((measuredNs - startNs) / intervalNs);
-                // Branch-free: a branch first taken at the start of the measurement would cause a deoptimization.
+                // Branch-free: a branch first taken at the start of the measured interval would cause a deoptimization.
                 long isLeftOut = (count - firstMeasured & measuredNs - 1 - System.nanoTime()) >> Long.SIZE - 1;
                 count += firstMeasured - count & isLeftOut;
                 long dueNs = startNs + (long) (count++ * intervalNs);

@@ -5,14 +5,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Restarts a measurement during which the hypervisor steals CPU time. Steal comes in bursts of seconds, and would otherwise
+ * Restarts a measured interval during which the hypervisor steals CPU time. Steal comes in bursts of seconds, and would otherwise
  * decide which provider wins a row. The decision never looks at the provider's figures. Not thread-safe.
  */
 final class StealMonitor {
     /** How often {@link #check} should be called. */
     static final long CHECK_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
-    /** After this long, the measurement is completed whatever is stolen. */
+    /** After this long, the measured interval is completed whatever is stolen. */
     private static final long RETRY_LIMIT_NS = TimeUnit.SECONDS.toNanos(30);
 
     /** Lets an open loop catch up with its schedule. */
@@ -36,14 +36,14 @@ final class StealMonitor {
         this.mayRestart = mayRestart;
     }
 
-    /** Called whenever the measurement starts. */
+    /** Called whenever the measured interval starts. */
     void onStart(long nowNs) {
         firstStartNs = hasStarted ? firstStartNs : nowNs;
         hasStarted = true;
         stolenAtStartNs = stolenNs.getAsLong();
     }
 
-    /** Called during the measurement, and at its end. */
+    /** Called during the measured interval, and at its end. */
     void check(long nowNs) {
         long durationNs = timeline.endNs() - timeline.measuredNs();
         share = (double) (stolenNs.getAsLong() - stolenAtStartNs) / Math.max(1, durationNs);
@@ -55,7 +55,7 @@ final class StealMonitor {
         }
     }
 
-    /** The stolen share of the last measurement's time. */
+    /** The stolen share of the last measured interval's time. */
     double share() {
         return share;
     }

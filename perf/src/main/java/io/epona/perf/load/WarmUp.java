@@ -6,7 +6,7 @@ import io.epona.perf.result.WarmUpResult;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.util.concurrent.TimeUnit;
 
-/** Sets a run's timeline: at once if the warm-up has a fixed length, otherwise when the run is steady. Not thread-safe. */
+/** Sets a measurement's timeline: at once if the warm-up has a fixed length, otherwise when the measurement is steady. Not thread-safe. */
 final class WarmUp {
     /** Lets all threads see the timeline before its first phase begins. */
     private static final long NOTICE_NS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -17,7 +17,7 @@ final class WarmUp {
     private final SteadyStateDetector detector = new SteadyStateDetector();
     private final long minNs;
     private final long maxNs;
-    /** How long an open loop follows its schedule before the measurement. */
+    /** How long an open loop follows its schedule before the measured interval. */
     private final long settleNs;
 
     private long firstNs;

@@ -58,7 +58,7 @@ public final class ThirdPartyBrokerMain {
         startMain("kafka.Kafka", new String[] {configuration});
     }
 
-    /** The name server, which is idle during a run, shares the broker's process. */
+    /** The name server, which is idle during a measurement, shares the broker's process. */
     private static void startRocketMq(String nameServerConfiguration, String brokerConfiguration)
             throws ReflectiveOperationException {
         Class<?> nameServer = Class.forName("org.apache.rocketmq.namesrv.NamesrvStartup");

@@ -60,7 +60,7 @@ public final class FsyncDelay {
         }
     }
 
-    /** The system only warns of a library that it cannot preload, and the run would then have no delay. */
+    /** The system only warns of a library that it cannot preload, and the measurement would then have no delay. */
     public static void requireLoaded(String provider, long pid) throws ProviderException, IOException {
         String mappings = Files.readString(Path.of("/proc/" + pid + "/maps"), StandardCharsets.ISO_8859_1);
         if (!mappings.contains(STATE)) {

@@ -126,7 +126,7 @@ record KafkaBenchmarkPreset(int nodes, boolean isSynced) implements ProviderPres
         // A follower that fetches several batches at once also fsyncs them at once.
         settings.put("replica.fetch.max.bytes", 8 << 20);
         settings.put("auto.create.topics.enable", false);
-        // A deleted topic's files must not be removed during the next run.
+        // A deleted topic's files must not be removed during the next measurement.
         settings.put("log.segment.delete.delay.ms", 1);
         settings.put("log.initial.task.delay.ms", 1);
         return settings;

@@ -31,7 +31,7 @@ public final class HtmlReport {
                 .filter(result -> !result.isQuotable())
                 .forEach(result -> page.append("<p class=\"bad\">")
                         .append(SvgBuilder.escaped(
-                                result.label() + ": " + result.mark() + ": do not quote these figures"))
+                                result.label() + ": " + result.caveat() + ": do not quote these figures"))
                         .append("</p>\n"));
         appendTable(page, results);
         Metric.all().stream()

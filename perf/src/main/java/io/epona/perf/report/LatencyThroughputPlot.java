@@ -22,7 +22,7 @@ public final class LatencyThroughputPlot {
     private LatencyThroughputPlot() {}
 
     /**
-     * One run.
+     * One measurement.
      *
      * @param ratePerS messages per second; positive
      * @param latencyMs its latency; positive

@@ -5,7 +5,7 @@ import java.io.PrintWriter;
 import java.util.Locale;
 import org.HdrHistogram.Histogram;
 
-/** Prints one progress line per second during a run. */
+/** Prints one progress line per second during a measurement. */
 public final class ProgressPrinter implements BenchmarkProgressListener {
     private static final double MEDIAN = 50;
     private static final double TAIL = 99;

@@ -22,7 +22,7 @@ final class RateBarChart {
             double width = (WIDTH - LEFT - RIGHT) * metric.value().applyAsDouble(result) / Math.max(most, 1e-9);
             svg.label(LEFT - GAP, y + BAR - 6, "end", result.label())
                     .bar(LEFT, y, width, BAR, SvgBuilder.colour(i))
-                    .label(LEFT + width + GAP, y + BAR - 6, "start", metric.text(result) + " " + result.mark());
+                    .label(LEFT + width + GAP, y + BAR - 6, "start", metric.text(result) + " " + result.caveat());
         }
         return svg.end();
     }

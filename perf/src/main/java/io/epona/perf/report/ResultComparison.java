@@ -26,9 +26,9 @@ public final class ResultComparison {
             }
             table.add(cells);
         }
-        List<String> marks = new ArrayList<>(List.of("verified"));
-        results.forEach(result -> marks.add(result.mark().isEmpty() ? "yes" : result.mark()));
-        table.add(marks);
+        List<String> caveats = new ArrayList<>(List.of("verified"));
+        results.forEach(result -> caveats.add(result.caveat().isEmpty() ? "yes" : result.caveat()));
+        table.add(caveats);
         return table;
     }
 }

@@ -10,7 +10,7 @@ public final class ScalingReport {
     private static final double NS_PER_US = 1e3;
     private static final double NS_PER_S = 1e9;
 
-    /** The measurements of a run. */
+    /** The figures of a measurement. */
     public enum Section {
         CPU("CPU time per message at a fixed rate per shard. Target: at most 1.2 x a single broker"),
         LIMITED("Throughput with a CPU limit per shard. Target: four shards reach 3.2 x one"),
@@ -71,7 +71,7 @@ public final class ScalingReport {
 
     private static List<String> cells(BenchmarkResult result, BenchmarkResult base) {
         double rate = result.throughput().receivedPerS();
-        String remarks = (result.isQuotable() ? "" : ", " + result.mark())
+        String remarks = (result.isQuotable() ? "" : ", " + result.caveat())
                 + (result.warmUp().isCutShort() ? ", NOT STEADY" : "")
                 + result.warmUp().stealRemark();
         return List.of(

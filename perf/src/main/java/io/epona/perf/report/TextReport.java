@@ -5,7 +5,7 @@ import io.epona.perf.result.CpuCost;
 import io.epona.perf.result.LatencySummary;
 import java.util.List;
 
-/** Formats the result of a run for a terminal. */
+/** Formats the result of a measurement for a terminal. */
 public final class TextReport {
     private TextReport() {}
 

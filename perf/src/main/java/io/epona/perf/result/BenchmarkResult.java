@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The result of one run, with everything needed to reproduce it.
+ * The result of one measurement, with everything needed to reproduce it.
  *
  * @param label the name in tables and plots
  * @param startedAt start time in UTC
@@ -48,7 +48,7 @@ public record BenchmarkResult(
     }
 
     /** A short table label for why the figures must not be quoted; empty if they may. */
-    public String mark() {
+    public String caveat() {
         if (!deliveryCheck.isGood()) {
             return "NOT VERIFIED";
         }

@@ -3,7 +3,7 @@ package io.epona.perf.result;
 import java.util.Map;
 
 /**
- * The CPU time in the measurement interval, per message received in it or, if a backlog was built, per message sent.
+ * The CPU time in the measured interval, per message received in it or, if a backlog was built, per message sent.
  *
  * @param brokerNs of all of the broker's processes; 0 if the harness did not start them
  * @param clientNs of producers and consumers, including the load generator

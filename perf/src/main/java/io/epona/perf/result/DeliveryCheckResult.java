@@ -10,13 +10,13 @@ import java.util.Map;
  *
  * @param sent messages passed to the provider
  * @param inDoubt sent messages whose outcome is unknown
- * @param received deliveries of this run's messages
+ * @param received deliveries of this measurement's messages
  * @param lost messages confirmed but not received, counted per subscriber for a topic
  * @param doubled duplicate deliveries
  * @param reordered deliveries after a later message of the same producer, destination and priority
  * @param misrouted deliveries from the wrong destination or to the wrong selector
  * @param damaged deliveries whose body differs from what was sent
- * @param foreign deliveries of messages that this run did not send
+ * @param foreign deliveries of messages that this measurement did not send
  * @param splitGroups groups delivered to more than one consumer; reported but not a failure, since JMS allows it
  * @param examples a sample of the lost messages
  * @param errors exceptions in producers and consumers

@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The throughput of a run over the measurement interval, in messages per second.
+ * The throughput of a measurement over the measured interval, in messages per second.
  *
  * @param targetPerS the scheduled rate; 0: closed loop
  * @param sentPerS confirmed sends; in an open loop, those whose intended send time is in the interval
@@ -14,10 +14,10 @@ import java.util.Map;
  */
 public record Throughput(
         double targetPerS, double sentPerS, double receivedPerS, double drainedPerS, double measuredS) {
-    /** A run more than 1% below its target rate did not measure the requested load. */
+    /** A measurement more than 1% below its target rate did not measure the requested load. */
     private static final double TOLERANCE = 0.99;
 
-    /** Whether the run missed its target rate, in which case its latencies must not be quoted. */
+    /** Whether the measurement missed its target rate, in which case its latencies must not be quoted. */
     public boolean isMissed() {
         return targetPerS > 0 && sentPerS < targetPerS * TOLERANCE;
     }

@@ -3,11 +3,11 @@ package io.epona.perf.result;
 import java.util.Map;
 
 /**
- * How the warm-up of a run went.
+ * How the warm-up of a measurement went.
  *
  * @param seconds its length
- * @param isCutShort whether it ended at its limit, before the run was steady; false if its length was fixed
- * @param stealShare the share of the CPU time that the hypervisor stole during the measurement that followed
+ * @param isCutShort whether it ended at its limit, before the measurement was steady; false if its length was fixed
+ * @param stealShare the share of the CPU time that the hypervisor stole during the measured interval that followed
  */
 public record WarmUpResult(double seconds, boolean isCutShort, double stealShare) {
     /** More steal than this disturbs a measurement. */

@@ -29,14 +29,14 @@ final class ForkingPerfCommandRunner implements PerfCommandRunner {
     }
 
     @Override
-    public RunFigures run(List<String> arguments, Path json, Consumer<ProcessHandle> onStarted)
+    public MeasuredFigures run(List<String> arguments, Path json, Consumer<ProcessHandle> onStarted)
             throws IOException, InterruptedException {
         Files.deleteIfExists(json);
         Path log = Path.of(json.toString().replaceFirst("\\.json$", "") + ".log");
         Files.deleteIfExists(log);
         List<String> command =
                 Jdk.javaCommand(ManagementFactory.getRuntimeMXBean().getInputArguments(), mainClass, arguments);
-        if (!arguments.get(0).equals(SeriesRun.COMMAND)) {
+        if (!arguments.get(0).equals(SeriesBenchmark.COMMAND)) {
             command.addAll(List.of("--json", json.toString()));
         }
         ChildProcess process = ChildProcess.start(new ProcessBuilder(command), log);
@@ -44,13 +44,13 @@ final class ForkingPerfCommandRunner implements PerfCommandRunner {
         try {
             onStarted.accept(process.handle());
             if (process.awaitExit(TimeUnit.MINUTES.toMillis(LIMIT_MINUTES)).isEmpty()) {
-                return RunFigures.failed("TIMED OUT");
+                return MeasuredFigures.failed("TIMED OUT");
             }
         } finally {
             process.sendTerminate();
             running.remove(process);
         }
-        return RunFigures.read(
+        return MeasuredFigures.read(
                 arguments.get(0), json, "FAILED: " + lastLine(process.out().lines()));
     }
 

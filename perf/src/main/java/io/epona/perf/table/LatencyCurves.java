@@ -29,7 +29,7 @@ public final class LatencyCurves {
     /** Adds a provider's round, or only a remark if its figures must not be quoted. */
     public void add(String provider, BenchmarkResult result) {
         if (!result.isQuotable()) {
-            remarks.append("- " + result.label() + " is left out: " + result.mark() + "\n");
+            remarks.append("- " + result.label() + " is left out: " + result.caveat() + "\n");
             return;
         }
         if (!result.warmUp().stealRemark().isEmpty()) {

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.stream.DoubleStream;
 
 /**
- * The median and range of one figure over several runs.
+ * The median and range of one figure over several measurements.
  *
  * @param median for an even count, the mean of the two middle values
  * @param min the minimum
  * @param max the maximum
- * @param count the number of runs
+ * @param count the number of measurements
  */
 public record MedianAndRange(double median, double min, double max, int count) {
     /** The spread of a figure over the samples that have it. */
-    static MedianAndRange of(List<RunFigures> samples, String figure) {
+    static MedianAndRange of(List<MeasuredFigures> samples, String figure) {
         return of(samples.stream()
                 .filter(figures -> figures.figures().containsKey(figure))
                 .mapToDouble(figures -> figures.figures().get(figure)));

@@ -16,6 +16,6 @@ interface PerfCommandRunner {
      * @param onStarted receives the child process, if there is one
      * @return the figures, or the reason for the failure
      */
-    RunFigures run(List<String> arguments, Path json, Consumer<ProcessHandle> onStarted)
+    MeasuredFigures run(List<String> arguments, Path json, Consumer<ProcessHandle> onStarted)
             throws IOException, InterruptedException;
 }

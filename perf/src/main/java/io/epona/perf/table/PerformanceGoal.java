@@ -54,7 +54,7 @@ record PerformanceGoal(String figure, Kind kind, double bound) {
         if (kind == Kind.AT_MOST) {
             return own;
         }
-        // A run that measured no message reports 0, which must not reach a goal.
+        // A measurement that measured no message reports 0, which must not reach a goal.
         return own == 0 || other == 0 ? Double.NaN : own / other;
     }
 

@@ -8,12 +8,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The results of all runs of one row.
+ * The results of all measurements of one row.
  *
  * @param samples by contender; the first is Epona or, with {@code variants}, the baseline
  * @param floors the hardware limits measured before each round; empty if no goal needs them
  */
-record RowResult(TableRow row, Map<String, List<RunFigures>> samples, List<LatencyFloor> floors) {
+record RowResult(TableRow row, Map<String, List<MeasuredFigures>> samples, List<LatencyFloor> floors) {
     List<String> contenders() {
         return List.copyOf(samples.keySet());
     }
@@ -27,18 +27,18 @@ record RowResult(TableRow row, Map<String, List<RunFigures>> samples, List<Laten
         return MedianAndRange.of(floors.stream().mapToDouble(floor -> floor.ms(kind)));
     }
 
-    /** How many of a contender's runs must not be quoted, with the first reason; empty if all may be. */
-    String marks(String contender) {
-        List<RunFigures> all = samples.getOrDefault(contender, List.of());
-        List<String> marks = all.stream()
-                .map(RunFigures::mark)
-                .filter(mark -> !mark.isEmpty())
+    /** How many of a contender's measurements must not be quoted, with the first reason; empty if all may be. */
+    String caveats(String contender) {
+        List<MeasuredFigures> all = samples.getOrDefault(contender, List.of());
+        List<String> caveats = all.stream()
+                .map(MeasuredFigures::caveat)
+                .filter(caveat -> !caveat.isEmpty())
                 .toList();
-        return marks.isEmpty() ? "" : marks.size() + " of " + all.size() + ": " + marks.get(0);
+        return caveats.isEmpty() ? "" : caveats.size() + " of " + all.size() + ": " + caveats.get(0);
     }
 
-    /** The distinct texts that a contender's runs have for one of their conditions. */
-    String condition(String contender, Function<RunFigures.RunConditions, String> text) {
+    /** The distinct texts that a contender's measurements have for one of their conditions. */
+    String condition(String contender, Function<MeasuredFigures.MeasurementConditions, String> text) {
         return samples.getOrDefault(contender, List.of()).stream()
                 .map(figures -> text.apply(figures.conditions()))
                 .filter(each -> !each.isEmpty())
@@ -53,7 +53,7 @@ record RowResult(TableRow row, Map<String, List<RunFigures>> samples, List<Laten
         map.put("arguments", row.arguments());
         Map<String, Object> all = new LinkedHashMap<>();
         samples.forEach((contender, list) ->
-                all.put(contender, list.stream().map(RunFigures::toMap).toList()));
+                all.put(contender, list.stream().map(MeasuredFigures::toMap).toList()));
         map.put("samples", all);
         map.put(
                 "limits",

@@ -32,20 +32,20 @@ final class TableReport {
 
     static String markdown(List<RowResult> outcomes, TableSettings settings) {
         TextTable table = new TextTable("row", "work", "figure", "own", "beside", "theirs", "measure", "goal", "");
-        StringBuilder marks = new StringBuilder();
+        StringBuilder caveats = new StringBuilder();
         for (RowResult result : outcomes) {
             for (PerformanceGoal goal : result.row().goals()) {
                 addLines(table, result, goal);
             }
             for (String contender : result.contenders()) {
-                String mark = result.marks(contender);
-                if (!mark.isEmpty()) {
-                    marks.append("- row ")
+                String caveat = result.caveats(contender);
+                if (!caveat.isEmpty()) {
+                    caveats.append("- row ")
                             .append(result.row().id())
                             .append(", ")
                             .append(contender)
                             .append(": runs not to be quoted: ")
-                            .append(mark)
+                            .append(caveat)
                             .append('\n');
                 }
             }
@@ -56,7 +56,7 @@ final class TableReport {
                 + (settings.times().isFixed()
                         ? settings.times().warmupS() + " s of warm-up each.\n"
                         : "a warm-up until the rate was steady.\n");
-        return table.markdown() + "\n" + method + (marks.isEmpty() ? "" : "\n" + marks) + details(outcomes);
+        return table.markdown() + "\n" + method + (caveats.isEmpty() ? "" : "\n" + caveats) + details(outcomes);
     }
 
     private static String details(List<RowResult> outcomes) {
@@ -67,30 +67,30 @@ final class TableReport {
         Set<String> providers = new LinkedHashSet<>();
         for (RowResult result : outcomes) {
             for (String contender : result.contenders()) {
-                String durability = result.condition(contender, RunFigures.RunConditions::durability);
+                String durability = result.condition(contender, MeasuredFigures.MeasurementConditions::durability);
                 if (durability.isEmpty()) {
                     continue;
                 }
-                String name = contender + (result.marks(contender).isEmpty() ? "" : " (not to be quoted)");
+                String name = contender + (result.caveats(contender).isEmpty() ? "" : " (not to be quoted)");
                 List<String> cells = new ArrayList<>(List.of(result.row().id(), name, durability));
                 for (String figure : MAIN_FIGURES) {
                     MedianAndRange spread = result.spread(contender, figure);
                     cells.add(spread.max() > 0 ? spread.text(figure) : "-");
                 }
-                cells.add(result.condition(contender, RunFigures.RunConditions::warmUp));
+                cells.add(result.condition(contender, MeasuredFigures.MeasurementConditions::warmUp));
                 table.add(cells);
                 if (result.row().variants().isEmpty()) {
                     providers.add("- `" + contender + "`: "
-                            + result.condition(contender, RunFigures.RunConditions::provider) + "\n");
+                            + result.condition(contender, MeasuredFigures.MeasurementConditions::provider) + "\n");
                 }
             }
         }
-        boolean hasRuns =
+        boolean hasMeasurements =
                 outcomes.stream().anyMatch(result -> result.row().command().equals(TableRow.RUN));
-        return hasRuns ? "\n" + table.markdown() + "\n" + String.join("", providers) : "";
+        return hasMeasurements ? "\n" + table.markdown() + "\n" + String.join("", providers) : "";
     }
 
-    /** The plot of latency against throughput as SVG; empty if no run of its row may be quoted. */
+    /** The plot of latency against throughput as SVG; empty if no measurement of its row may be quoted. */
     static Optional<String> latencyCurve(List<RowResult> outcomes) {
         Map<String, List<LatencyThroughputPlot.PlotPoint>> lines = new LinkedHashMap<>();
         for (RowResult result : outcomes) {
@@ -98,7 +98,7 @@ final class TableReport {
                 double ratePerS = result.spread(contender, RECEIVED).median();
                 double latencyMs = result.spread(contender, SeriesRows.P99).median();
                 if (result.row().number().equals(SeriesRows.CURVE)
-                        && result.marks(contender).isEmpty()
+                        && result.caveats(contender).isEmpty()
                         && ratePerS > 0
                         && latencyMs > 0) {
                     lines.computeIfAbsent(contender, name -> new ArrayList<>())
@@ -114,15 +114,15 @@ final class TableReport {
                         lines));
     }
 
-    /** A progress line with the figures of one run. */
-    static String progress(TableRow row, String contender, int round, RunFigures run) {
+    /** A progress line with the figures of one measurement. */
+    static String progress(TableRow row, String contender, int round, MeasuredFigures measurement) {
         Stream<String> figures = row.goals().isEmpty()
                 ? Stream.of(RECEIVED, SeriesRows.P99)
                 : row.goals().stream().map(PerformanceGoal::figure).distinct();
         String values = figures.map(figure ->
-                        figure + " " + MedianAndRange.of(List.of(run), figure).text(figure) + "  ")
+                        figure + " " + MedianAndRange.of(List.of(measurement), figure).text(figure) + "  ")
                 .collect(Collectors.joining());
-        return ("row " + row.id() + " round " + round + " " + contender + ": " + values + run.mark()).strip();
+        return ("row " + row.id() + " round " + round + " " + contender + ": " + values + measurement.caveat()).strip();
     }
 
     private static void addLines(TextTable table, RowResult result, PerformanceGoal goal) {
@@ -151,7 +151,7 @@ final class TableReport {
         MedianAndRange mine = result.spread(own, goal.figure());
         MedianAndRange theirs = goal.kind().isLimit() ? result.limit(goal.kind()) : result.spread(peer, goal.figure());
         double measure = goal.measure(mine.median(), theirs.median());
-        boolean isSure = result.marks(own).isEmpty() && result.marks(peer).isEmpty();
+        boolean isSure = result.caveats(own).isEmpty() && result.caveats(peer).isEmpty();
         boolean hasGoal = !TableSettings.isBaseline(peer);
         table.add(List.of(
                 result.row().id(),

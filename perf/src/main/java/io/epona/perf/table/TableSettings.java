@@ -12,18 +12,18 @@ import java.util.stream.Stream;
  * @param rows row numbers or ids; if empty, all rows
  * @param peers the providers to compare Epona with, or null for each row's default; the first determines the open-loop
  *     rates. A row with contenders of its own keeps only those that are named
- * @param rounds runs per contender and row
- * @param times the lengths of a run
+ * @param rounds measurements per contender and row
+ * @param times the lengths of a measurement
  * @param isTimeSliced whether to time-slice the contenders where possible; durations then count each one's own slices
  * @param rates open-loop rates by row, instead of half of the peer's maximum
  * @param paths the directories and programs
- * @param isResumed whether to keep the runs that the output directory already has
+ * @param isResumed whether to keep the measurements that the output directory already has
  */
 public record TableSettings(
         List<String> rows,
         List<String> peers,
         int rounds,
-        RunLengths times,
+        MeasurementLengths times,
         boolean isTimeSliced,
         Map<String, Double> rates,
         TablePaths paths,
@@ -37,13 +37,13 @@ public record TableSettings(
     private static final List<String> DEFAULT_PEERS = List.of("artemis-best");
 
     /**
-     * The lengths of a run, in seconds.
+     * The lengths of a measurement, in seconds.
      *
      * @param warmupS the warm-up; with {@code maxWarmupS} its minimum; null to warm up until the rate is steady
      * @param maxWarmupS the limit for a warm-up that waits for a steady rate, or null for the default
-     * @param durationS the measurement
+     * @param durationS the measured interval
      */
-    public record RunLengths(Double warmupS, Double maxWarmupS, double durationS) {
+    public record MeasurementLengths(Double warmupS, Double maxWarmupS, double durationS) {
         private static final double MIN_WARMUP_S = 4;
         /** Where a steady rate cannot be detected: under time slicing, and on an idle broker. */
         private static final double FIXED_WARMUP_S = 15;
@@ -60,9 +60,9 @@ public record TableSettings(
             return warmupS == null ? FIXED_WARMUP_S : warmupS;
         }
 
-        /** The lengths for a run that has only {@code 1/count} of the time. */
-        RunLengths timeSliced(int count) {
-            return new RunLengths(fixedWarmupS() * count, null, durationS * count);
+        /** The lengths for a measurement that has only {@code 1/count} of the time. */
+        MeasurementLengths timeSliced(int count) {
+            return new MeasurementLengths(fixedWarmupS() * count, null, durationS * count);
         }
 
         /** The options of {@code run}, with a limit for the warm-up that applies unless one was given. */

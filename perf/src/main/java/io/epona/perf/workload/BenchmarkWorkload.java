@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The complete definition of the load in a run.
+ * The complete definition of the load in a measurement.
  *
  * @param producerSettings the producer settings
  * @param consuming the consumer settings

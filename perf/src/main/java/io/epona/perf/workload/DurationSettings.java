@@ -3,14 +3,14 @@ package io.epona.perf.workload;
 import java.util.Map;
 
 /**
- * The phases and stop conditions of a run.
+ * The phases and stop conditions of a measurement.
  *
  * @param warmupMs minimum duration of the unmeasured warm-up
  * @param maxWarmupMs the warm-up continues until the rate is steady, but no longer than this
- * @param durationMs duration of the measurement
+ * @param durationMs duration of the measured interval
  * @param messageLimit total number of messages after which the producers stop early; 0: no limit
  * @param isBacklog whether consumers start only after the producers have finished
- * @param drainMs time without a delivery after which the run stops waiting for missing messages
+ * @param drainMs time without a delivery after which the measurement stops waiting for missing messages
  */
 public record DurationSettings(
         long warmupMs, long maxWarmupMs, long durationMs, long messageLimit, boolean isBacklog, long drainMs) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The runs of {@code perf amqp}, against an embedded broker. {@code NativePeerSystemTest} starts the peers. */
+/** The measurements of {@code perf amqp}, against an embedded broker. {@code NativePeerSystemTest} starts the peers. */
 @Full
 class AmqpComparisonTest {
     @TempDir

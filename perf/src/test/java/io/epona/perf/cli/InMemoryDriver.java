@@ -5,7 +5,7 @@ import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkPollingConsumer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,7 +27,7 @@ public final class InMemoryDriver implements BenchmarkDriver {
     public void checkReady() {}
 
     @Override
-    public BenchmarkDriverProducer openProducer(BenchmarkRunContext context, Consumer<Exception> onFailure) {
+    public BenchmarkDriverProducer openProducer(MeasurementContext context, Consumer<Exception> onFailure) {
         return new BenchmarkDriverProducer() {
             @Override
             public void send(long sequence, byte[] body, int length) {
@@ -51,7 +51,7 @@ public final class InMemoryDriver implements BenchmarkDriver {
 
     @Override
     public BenchmarkDriverConsumer openConsumer(
-            BenchmarkRunContext context, int number, BenchmarkDeliveryListener listener) {
+            MeasurementContext context, int number, BenchmarkDeliveryListener listener) {
         return new BenchmarkPollingConsumer(
                 () -> {
                     byte[] body = queue.poll(1, TimeUnit.MILLISECONDS);

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One broker for all tests of a class: each run has destinations of its own. */
+/** One broker for all tests of a class: each measurement has destinations of its own. */
 @TestInstance(Lifecycle.PER_CLASS)
 abstract class BrokerTest {
-    private final AtomicInteger runs = new AtomicInteger();
+    private final AtomicInteger measurements = new AtomicInteger();
 
     private EponaBroker broker;
 
@@ -55,10 +55,10 @@ abstract class BrokerTest {
     }
 
     private RawMeasurements run(ConnectionSupplier connector, BenchmarkWorkload workload) throws Exception {
-        return new LoadRun(
+        return new LoadMeasurement(
                         new JmsBenchmarkDriver(connector::connect),
                         workload,
-                        runs.incrementAndGet(),
+                        measurements.incrementAndGet(),
                         List.of(),
                         tick -> {})
                 .run();

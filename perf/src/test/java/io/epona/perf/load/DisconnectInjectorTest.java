@@ -50,7 +50,7 @@ class DisconnectInjectorTest {
                 ProxiedConnections detours = target.proxiedConnections()) {
             DisconnectInjector cutter = new DisconnectInjector(detours, 1, 1);
 
-            RawMeasurements outcome = new LoadRun(
+            RawMeasurements outcome = new LoadMeasurement(
                             new JmsBenchmarkDriver(target.connector(false)::connect, detours::connect),
                             workload,
                             1,

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/** A complete run detects a provider that violates the delivery guarantees. */
+/** A complete measurement detects a provider that violates the delivery guarantees. */
 @Extended
 class PlantedFaultTest extends BrokerTest {
     private static final int VICTIM = 20;

@@ -3,7 +3,7 @@ package io.epona.perf.provider;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.perf.load.LoadRun;
+import io.epona.perf.load.LoadMeasurement;
 import io.epona.perf.result.DeliveryCheckResult;
 import io.epona.perf.workload.BenchmarkDestinationSettings;
 import io.epona.perf.workload.ConsumerSettings;
@@ -62,7 +62,7 @@ class NativePeerSystemTest {
         try (BenchmarkTarget target = BenchmarkTarget.start(PresetRegistry.named(name), directory)) {
             int number = 0;
             for (Workloads workload : workloads()) {
-                DeliveryCheckResult found = new LoadRun(
+                DeliveryCheckResult found = new LoadMeasurement(
                                 target.driver(workload.build()),
                                 workload.build(),
                                 ++number,

@@ -63,7 +63,7 @@ class BenchmarkResultTest {
         BenchmarkResult missed = SampleResults.of("missed", new Throughput(1000, 10, 10, 0, 1), 1);
 
         assertFalse(missed.isQuotable());
-        assertEquals("MISSED RATE", missed.mark());
+        assertEquals("MISSED RATE", missed.caveat());
         assertTrue(SampleResults.of("good", 10, 1).isQuotable());
     }
 

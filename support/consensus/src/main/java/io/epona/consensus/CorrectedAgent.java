@@ -15,7 +15,7 @@ import java.util.Map;
 /** Checks consensus messages before Aeron handles them, and guards its truncations. Confined to the module's thread. */
 public final class CorrectedAgent extends ConsensusModuleAgent {
     private final CorrectedContext context;
-    private final TermFence fence;
+    private final TermGuard guard;
     private final MemberListSwitch members;
 
     /** By member, the last term in which it has asked this node for a catch-up. */
@@ -27,7 +27,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
     public CorrectedAgent(ConsensusModule.Context context) {
         super(context);
         this.context = (CorrectedContext) context;
-        fence = new TermFence(this, this.context);
+        guard = new TermGuard(this, this.context);
         members = new MemberListSwitch(this, this.context);
     }
 
@@ -80,7 +80,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
 
     @Override
     public void onRequestVote(long logTerm, long logPosition, long term, int candidateId, int protocolVersion) {
-        fence.onCandidate(term, candidateId);
+        guard.onCandidate(term, candidateId);
         super.onRequestVote(logTerm, logPosition, term, candidateId, protocolVersion);
     }
 
@@ -102,7 +102,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
             boolean isStartup) {
         // During its election, a leader tells followers of its own term that this ends at its base.
         boolean isOwnTerm = logTerm == term && context.has(Correction.DELAYED_ANNOUNCEMENTS);
-        if (fence.admitsLeader(term, leaderId)) {
+        if (guard.admitsLeader(term, leaderId)) {
             super.onNewLeadershipTerm(
                     logTerm,
                     nextTerm,
@@ -123,7 +123,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
 
     @Override
     public void onCommitPosition(long term, long logPosition, int leaderId) {
-        if (fence.admitsLeader(term, leaderId)) {
+        if (guard.admitsLeader(term, leaderId)) {
             super.onCommitPosition(term, logPosition, leaderId);
         }
     }

@@ -21,7 +21,7 @@ public final class CorrectedContext extends ConsensusModule.Context {
     private long membershipVersion;
     private String learners = "";
 
-    /** @param committedPosition how far the node knows from earlier runs that its log is committed */
+    /** @param committedPosition how far the node knows from earlier incarnations that its log is committed */
     public CorrectedContext(Set<Correction> corrections, long committedPosition, TruncationListener truncations) {
         this.corrections = corrections;
         this.committedPosition = committedPosition;

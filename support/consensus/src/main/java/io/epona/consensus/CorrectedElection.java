@@ -198,7 +198,7 @@ public final class CorrectedElection extends Election {
     @Override
     public void resetMembers() {
         super.resetMembers();
-        if (context.has(Correction.TERM_FENCING)) {
+        if (context.has(Correction.TERM_CHECK)) {
             thisMember.leadershipTermId(logLeadershipTermId);
         }
     }

@@ -6,7 +6,7 @@ public enum Correction {
     OWN_TERM_ACKNOWLEDGEMENTS,
 
     /** A node ignores the leaders of terms before the latest that it knows, and steps down when it learns of a later one. */
-    TERM_FENCING,
+    TERM_CHECK,
 
     /** A node records its leader's term before it acknowledges anything, so that it votes by the log that was counted. */
     TERM_BEFORE_ACKNOWLEDGEMENT,

@@ -4,7 +4,7 @@ package io.epona.tck.support;
 public final class TestClock {
     private TestClock() {}
 
-    /** Milliseconds since the epoch. */
+    /** Unix time in milliseconds. */
     public static long nowMs() {
         return System.currentTimeMillis();
     }

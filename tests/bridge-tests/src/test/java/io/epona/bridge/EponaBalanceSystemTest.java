@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** The source is a second Epona. Also covers the runs that do not reach their end. */
+/** The source is a second Epona. Also covers the migrations that do not reach their end. */
 @Full
 class EponaBalanceSystemTest extends BalanceTest {
     private static final int SIGTERM_EXIT_CODE = 143;
@@ -56,7 +56,7 @@ class EponaBalanceSystemTest extends BalanceTest {
     }
 
     @Test
-    void shouldPrintTheBalanceWhenItIsInterruptedAndContinueInTheNextRun() throws Exception {
+    void shouldPrintTheBalanceWhenItIsInterruptedAndContinueInTheNextIncarnation() throws Exception {
         Numbers.send(source(), "stopped", 0, 10);
         limitTarget("stopped", 4);
         String command =

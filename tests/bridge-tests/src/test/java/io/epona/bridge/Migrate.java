@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** A run of {@code epona migrate} in this JVM. */
+/** An execution of {@code epona migrate} in this JVM. */
 record Migrate(int exitCode, String out, String err) {
     static Migrate run(List<String> options, String... more) {
         StringWriter out = new StringWriter();

@@ -38,7 +38,7 @@ class OpenBatchTest {
     private static EponaBroker east;
     private static EponaBroker west;
 
-    private record Run(String queue, Flow flow, AtomicInteger callsUntilFault) {}
+    private record Trial(String queue, Flow flow, AtomicInteger callsUntilFault) {}
 
     @BeforeAll
     static void start() throws Exception {
@@ -75,30 +75,30 @@ class OpenBatchTest {
     @ParameterizedTest
     @EnumSource
     void shouldMoveOrParkEachMessageOnceAndInOrder(Fault fault) throws Exception {
-        List<Run> runs = new ArrayList<>();
+        List<Trial> trials = new ArrayList<>();
         for (Guarantee guarantee : List.of(Guarantee.XA, Guarantee.AT_LEAST_ONCE)) {
             for (int call = 2; call <= fault.lastCall(); call++) {
-                runs.add(prepare(fault, guarantee, call));
+                trials.add(prepare(fault, guarantee, call));
             }
         }
 
-        Bridge bridge = Bridge.start(runs.stream().map(Run::flow).toList());
+        Bridge bridge = Bridge.start(trials.stream().map(Trial::flow).toList());
         try (EponaAdmin admin = EponaAdmin.connect(east.uri())) {
-            for (Run run : runs) {
-                FlowStatus status = run.flow().status();
+            for (Trial trial : trials) {
+                FlowStatus status = trial.flow().status();
                 await(status, COUNT);
 
-                assertTrue(run.callsUntilFault().get() <= 0 && status.failures() > 0, run.queue());
-                Numbers.assertReceived(factory(west), run.queue(), COUNT, run::queue);
-                assertEquals(0, admin.queue(run.queue()).messages(), run.queue());
-                assertEquals(1, admin.queue("PARKED." + run.queue()).messages(), run.queue());
+                assertTrue(trial.callsUntilFault().get() <= 0 && status.failures() > 0, trial.queue());
+                Numbers.assertReceived(factory(west), trial.queue(), COUNT, trial::queue);
+                assertEquals(0, admin.queue(trial.queue()).messages(), trial.queue());
+                assertEquals(1, admin.queue("PARKED." + trial.queue()).messages(), trial.queue());
             }
         } finally {
             bridge.stop();
         }
     }
 
-    private static Run prepare(Fault fault, Guarantee guarantee, int call) throws JMSException {
+    private static Trial prepare(Fault fault, Guarantee guarantee, int call) throws JMSException {
         String queue = fault + "." + guarantee.name() + "." + call;
         // A failure of the target must cost no delivery attempt.
         try (EponaAdmin admin = EponaAdmin.connect(east.uri());
@@ -110,7 +110,7 @@ class OpenBatchTest {
             Numbers.send(factory(east), queue, 2, COUNT);
         }
         AtomicInteger callsUntilFault = new AtomicInteger(call);
-        return new Run(queue, flow(queue, guarantee, new Injector(fault, callsUntilFault)), callsUntilFault);
+        return new Trial(queue, flow(queue, guarantee, new Injector(fault, callsUntilFault)), callsUntilFault);
     }
 
     private static void await(FlowStatus status, int movedCount) throws Exception {

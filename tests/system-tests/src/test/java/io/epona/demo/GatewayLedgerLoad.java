@@ -136,7 +136,7 @@ public final class GatewayLedgerLoad implements AutoCloseable {
         String totals = findings + " " + repeats;
         assertEquals(List.of(), workers.failures(), () -> "clients have failed: " + totals);
         assertTrue(findings.isClean(), () -> "ledger does not balance: " + totals);
-        assertEquals(0, repeats.unmarkedRepeats(), () -> "repeats are not marked as redelivered: " + totals);
+        assertEquals(0, repeats.unflaggedRepeats(), () -> "repeats are not marked as redelivered: " + totals);
         return totals;
     }
 

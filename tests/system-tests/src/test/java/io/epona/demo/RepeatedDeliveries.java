@@ -11,13 +11,13 @@ final class RepeatedDeliveries {
     private volatile boolean isOutage;
     private int maxDeliveryCount;
     private long repeats;
-    private long unmarkedRepeats;
+    private long unflaggedRepeats;
 
     /** Returns whether this is the message's first delivery. */
     synchronized boolean count(int stream, int sequence, boolean isRedelivered, int deliveryCount) {
         long id = (long) stream << Integer.SIZE | sequence;
         if (!isOutage && !seenSinceOutage.add(id) && !isRedelivered) {
-            unmarkedRepeats++;
+            unflaggedRepeats++;
         }
         maxDeliveryCount = Math.max(maxDeliveryCount, deliveryCount);
         boolean isFirst = seen.add(id);
@@ -27,11 +27,11 @@ final class RepeatedDeliveries {
 
     /** Requires a repeat of this very message to be marked as redelivered, also after an outage. */
     synchronized void checkMark(String messageId, boolean isRedelivered) {
-        unmarkedRepeats += seenMessageIds.add(messageId) || isRedelivered ? 0 : 1;
+        unflaggedRepeats += seenMessageIds.add(messageId) || isRedelivered ? 0 : 1;
     }
 
     /**
-     * An outage may leave repeats that have no mark: a job's result can be sent twice, and a transacted Qpid JMS session may
+     * An outage may leave repeats that have no flag: a job's result can be sent twice, and a transacted Qpid JMS session may
      * process a message that it has released.
      */
     synchronized void setOutage(boolean isNowOutage) {
@@ -43,12 +43,12 @@ final class RepeatedDeliveries {
         return isOutage;
     }
 
-    synchronized long unmarkedRepeats() {
-        return unmarkedRepeats;
+    synchronized long unflaggedRepeats() {
+        return unflaggedRepeats;
     }
 
     @Override
     public synchronized String toString() {
-        return "repeats=" + repeats + " unmarkedRepeats=" + unmarkedRepeats + " maxDeliveryCount=" + maxDeliveryCount;
+        return "repeats=" + repeats + " unmarkedRepeats=" + unflaggedRepeats + " maxDeliveryCount=" + maxDeliveryCount;
     }
 }

@@ -8,7 +8,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * One run of a test class. Each test JVM appends these to a file of its own, beside Surefire's reports.
+ * One execution of a test class. Each test JVM appends these to a file of its own, beside Surefire's reports.
  *
  * @param cpuMs of the test JVM and the processes that it started
  */

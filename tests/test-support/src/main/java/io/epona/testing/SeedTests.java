@@ -21,7 +21,7 @@ public final class SeedTests {
         AtomicInteger failureCount = new AtomicInteger();
         return seeds.takeWhile(seed -> failureCount.get() < MAX_FAILURES)
                 .mapToObj(seed -> dynamicTest("seed=" + seed, () -> {
-                    // Counted in advance, since a run that times out may never return.
+                    // Counted in advance, since a trial that times out may never return.
                     failureCount.incrementAndGet();
                     run.accept(seed);
                     failureCount.decrementAndGet();

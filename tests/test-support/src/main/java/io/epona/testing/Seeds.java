@@ -33,7 +33,7 @@ public final class Seeds {
         return announce(given().orElse(seed));
     }
 
-    /** For a long run, which should reach what no earlier run has. */
+    /** For a long execution, which should reach what no earlier execution has. */
     public static long fresh() {
         return fixed(draw());
     }
@@ -64,7 +64,7 @@ public final class Seeds {
         return each(LongStream.concat(fixed, LongStream.range(first, first + freshCount)));
     }
 
-    /** With {@code -Depona.minutes}, fresh seeds for so long; otherwise those of a short run. */
+    /** With {@code -Depona.minutes}, fresh seeds for so long; otherwise those of a short execution. */
     public static LongStream soakOr(LongStream shortRun) {
         long minutes = Long.getLong("epona.minutes", 0);
         return minutes > 0 ? freshFor(minutes) : shortRun;

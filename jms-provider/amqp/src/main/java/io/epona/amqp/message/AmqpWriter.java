@@ -33,15 +33,15 @@ final class AmqpWriter {
         code(FormatCode.DESCRIBED).put((byte) FormatCode.SMALL_ULONG).put((byte) section.code());
     }
 
-    /** Begins a list or map, and returns the mark for {@link #end}. */
+    /** Begins a list or map, and returns its start for {@link #end}. */
     int begin(int wideCode) {
         return code(wideCode).putLong(0).position();
     }
 
     /** @param count the number of elements; for a map, keys and values together */
-    void end(int mark, int count) {
-        out.putInt(mark - 2 * Integer.BYTES, out.position() - mark + Integer.BYTES);
-        out.putInt(mark - Integer.BYTES, count);
+    void end(int start, int count) {
+        out.putInt(start - 2 * Integer.BYTES, out.position() - start + Integer.BYTES);
+        out.putInt(start - Integer.BYTES, count);
     }
 
     /** Copies bytes, and leaves the position of their buffer. */

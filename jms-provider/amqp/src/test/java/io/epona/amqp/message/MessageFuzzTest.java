@@ -40,7 +40,7 @@ import org.apache.qpid.protonj2.types.messaging.Header;
 import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.junit.jupiter.api.Test;
 
-/** Random messages, intact and damaged. {@code -Depona.seed} repeats a run, and {@code -Depona.rounds} extends it. */
+/** Random messages, intact and damaged. {@code -Depona.seed} repeats a trial, and {@code -Depona.rounds} extends it. */
 class MessageFuzzTest {
     private static final int ROUNDS = Integer.getInteger("epona.rounds", 1000);
     private static final int DAMAGES = 10;

@@ -14,7 +14,7 @@ final class BatchLimit {
     private final int batchSize;
     private final FlowStatus status;
 
-    /** The first message is one of them, since an earlier run may have halted there. */
+    /** The first message is one of them, since an earlier incarnation may have halted there. */
     private int singlesLeft = 1;
 
     /** The size of the current batch if one of its messages may make it fail; otherwise 0. */

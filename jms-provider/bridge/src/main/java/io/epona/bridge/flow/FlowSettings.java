@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * The settings that all flows between two brokers share.
  *
- * @param name identifies the bridge across its runs; null for one that is derived from the brokers' addresses
+ * @param name identifies the bridge across its incarnations; null for one that is derived from the brokers' addresses
  * @param guarantee null for the best one that suits the brokers
  * @param selector null for all messages
  * @param batchSize the maximum number of messages in a transaction

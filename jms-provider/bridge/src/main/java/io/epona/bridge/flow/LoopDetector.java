@@ -7,14 +7,14 @@ import java.util.UUID;
 
 /**
  * Recognizes the messages that bridges pass around in a loop, by a path that each flow extends. An entry has the id of the
- * flow's source, and that of its run.
+ * flow's source, and that of its incarnation.
  *
  * <p>Between queues, a message may return: an operator reverses a bridge to go back, and starts it again later. It is in a
- * loop once the same run takes it a second time. A topic's subscribers already have a message that returns, so a flow with
+ * loop once the same incarnation takes it a second time. A topic's subscribers already have a message that returns, so a flow with
  * a topic rejects the first return.
  */
 final class LoopDetector {
-    private static final int RUN_ID_LENGTH = 8;
+    private static final int INCARNATION_LENGTH = 8;
 
     private final String sourceId;
     private final String targetId;
@@ -40,7 +40,7 @@ final class LoopDetector {
         if (sourceId.equals(targetId)) {
             throw new IllegalArgumentException("source and target are the same: destination=" + ends.source());
         }
-        entry = sourceId + ":" + UUID.randomUUID().toString().substring(0, RUN_ID_LENGTH);
+        entry = sourceId + ":" + UUID.randomUUID().toString().substring(0, INCARNATION_LENGTH);
         hasTopic = ends.source().isTopic() || ends.target().isTopic();
         targetUri = ends.target().toString();
         String sourceAddress = settings.source().settings().address();

@@ -40,7 +40,7 @@ record MessageBody(Kind kind, Object value) {
         if (message instanceof TextMessage text) {
             return new MessageBody(Kind.TEXT, text.getText());
         } else if (message instanceof BytesMessage bytes) {
-            return Boolean.TRUE.equals(message.getObjectProperty(NativeAmqpBody.MARK))
+            return Boolean.TRUE.equals(message.getObjectProperty(NativeAmqpBody.FLAG_PROPERTY))
                     ? NativeAmqpBody.decode(read(bytes), message)
                     : new MessageBody(Kind.BYTES, read(bytes));
         } else if (message instanceof MapMessage map) {

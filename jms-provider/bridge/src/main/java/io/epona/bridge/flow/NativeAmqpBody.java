@@ -23,7 +23,7 @@ import org.apache.qpid.protonj2.types.messaging.Properties;
  */
 final class NativeAmqpBody {
     /** The boolean property that marks such a message. */
-    static final String MARK = "JMS_AMQP_NATIVE";
+    static final String FLAG_PROPERTY = "JMS_AMQP_NATIVE";
 
     private static final String OBJECT_TYPE = "application/x-java-serialized-object";
 

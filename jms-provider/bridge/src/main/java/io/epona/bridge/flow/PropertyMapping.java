@@ -36,7 +36,7 @@ final class PropertyMapping {
             "AMQ_SCHEDULED_REPEAT",
             "AMQ_SCHEDULED_CRON",
             "scheduledJobId",
-            NativeAmqpBody.MARK,
+            NativeAmqpBody.FLAG_PROPERTY,
             "JMS_AMQP_HEADER",
             "JMS_AMQP_HEADERDURABLE",
             "JMS_AMQP_HEADERPRIORITY",

@@ -44,7 +44,7 @@ final class ArtemisMessages {
     private static final String AMQP_MESSAGE_ID = "NATIVE_MESSAGE_ID";
 
     /** A message that was sent with AMQP has one of these, unless it has neither a header nor an id, and an encoded body. */
-    private static final List<String> AMQP_MARKS = List.of(AMQP_ENCODING, AMQP_MESSAGE_ID, "JMS_AMQP_HEADER");
+    private static final List<String> AMQP_MARKERS = List.of(AMQP_ENCODING, AMQP_MESSAGE_ID, "JMS_AMQP_HEADER");
 
     private static final String AMQP_JMS_TYPE = "JMS_AMQP_MA_x-opt-jms-msg-type";
 
@@ -188,8 +188,8 @@ final class ArtemisMessages {
     }
 
     private static boolean isFromAmqp(Object core) throws JMSException {
-        for (String mark : AMQP_MARKS) {
-            if ((Boolean) call(core, "containsProperty", mark)) {
+        for (String marker : AMQP_MARKERS) {
+            if ((Boolean) call(core, "containsProperty", marker)) {
                 return true;
             }
         }
@@ -204,7 +204,7 @@ final class ArtemisMessages {
         return "encoded";
     }
 
-    /** The broker leaves no mark, but such a message has no JMS id, and names the address that it was sent to. */
+    /** The broker leaves no marker, but such a message has no JMS id, and names the address that it was sent to. */
     private static boolean isFromStomp(Object core, Map<String, Object> properties) throws JMSException {
         return properties.get("destination") instanceof String destination
                 && call(core, "getUserID") == null

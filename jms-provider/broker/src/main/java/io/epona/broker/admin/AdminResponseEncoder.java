@@ -139,7 +139,7 @@ public final class AdminResponseEncoder {
         CutTakenEncoder frame = new CutTakenEncoder()
                 .wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder())
                 .request(request)
-                .runId(progress.runId())
+                .incarnation(progress.incarnation())
                 .lastSequence(progress.lastSequence())
                 .spooledSequence(progress.spooledSequence())
                 .ready((short) (progress.isReady() ? 1 : 0))

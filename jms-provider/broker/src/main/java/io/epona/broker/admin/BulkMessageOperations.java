@@ -50,7 +50,7 @@ import java.util.function.LongSupplier;
  * the client continues. A long queue therefore blocks no other client, and no state is kept between requests.
  *
  * <p>In-flight messages, including those locked by XA branches, are skipped and counted. Expired messages are left to
- * {@link ExpiredMessageHandler}, which may have to dead-letter them. A request waits for a handover's open batch, whose messages the client
+ * {@link ExpiredMessageHandler}, which may have to dead-letter them. A request waits for a handover's open transfer, whose messages the client
  * then finds here or on their target.
  */
 public final class BulkMessageOperations {
@@ -62,11 +62,11 @@ public final class BulkMessageOperations {
 
     private static final long MAX_MOVED_BYTES = 1024 * 1024;
 
-    /** The polling interval while a queue awaits its consumers from before a restart, or the outcome of a batch. */
+    /** The polling interval while a queue awaits its consumers from before a restart, or the outcome of a transfer. */
     private static final long HOLDER_CHECK_MS = 20;
 
-    /** Longer than a supervisor needs to take over a handover whose command has died. The batch then counts as in flight. */
-    private static final long BATCH_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
+    /** Longer than a supervisor needs to take over a handover whose command has died. The transfer then counts as in flight. */
+    private static final long TRANSFER_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final DestinationRegistry destinations;
     private final JournalEffectWriter effects;
@@ -89,8 +89,8 @@ public final class BulkMessageOperations {
     private int waitingCount;
     private long skippedCount;
     private boolean isScheduled;
-    /** The last batch that a request has waited for, and when that began. */
-    private long awaitedBatch;
+    /** The last transfer that a request has waited for, and when that began. */
+    private long awaitedTransfer;
 
     private long awaitedSinceNs;
 
@@ -102,7 +102,7 @@ public final class BulkMessageOperations {
             MessageHistoryMetadata history,
             DeliveryScheduler deliveries,
             ProducerThrottle throttle,
-            CrossShardMover.BatchSource batches,
+            CrossShardMover.TransferSource transfers,
             BrokerEventLoop loop) {
         this.destinations = destinations;
         this.effects = effects;
@@ -110,7 +110,7 @@ public final class BulkMessageOperations {
         this.router = router;
         this.history = history;
         this.handover = destinations.shards().outgoing();
-        this.mover = new CrossShardMover(destinations.shards(), effects.versions(), batches);
+        this.mover = new CrossShardMover(destinations.shards(), effects.versions(), transfers);
         this.deliveries = deliveries;
         this.throttle = throttle;
         this.loop = loop;
@@ -144,7 +144,7 @@ public final class BulkMessageOperations {
         BulkRequest bounded = bulkRequest.cursor().lastMessage() == 0 ? bulkRequest.upTo(numbers.last()) : bulkRequest;
         request.whenDurable(() -> {
             handover.pause(queue.number());
-            enqueue(queue, bulkRequest.isForced(), () -> awaitedBatch(request, bounded, queue), () -> {
+            enqueue(queue, bulkRequest.isForced(), () -> awaitedTransfer(request, bounded, queue), () -> {
                 handover.resume(queue.number());
                 if (request.isAwaited()) {
                     step(request, bounded, queue, selector);
@@ -154,12 +154,12 @@ public final class BulkMessageOperations {
     }
 
     /** After a restart, a client that has not resumed yet may hold a message, and moving it would duplicate it. */
-    private void enqueue(MessageQueue queue, boolean isForced, LongSupplier batch, Runnable work) {
-        if (!isForced && (!queue.awaitedHolders().isEmpty() || awaits(batch.getAsLong())) && !queue.isDiscarded()) {
+    private void enqueue(MessageQueue queue, boolean isForced, LongSupplier transfer, Runnable work) {
+        if (!isForced && (!queue.awaitedHolders().isEmpty() || awaits(transfer.getAsLong())) && !queue.isDiscarded()) {
             waitingCount++;
             loop.schedule(HOLDER_CHECK_MS, () -> {
                 waitingCount--;
-                enqueue(queue, false, batch, work);
+                enqueue(queue, false, transfer, work);
             });
         } else {
             pending.add(work);
@@ -167,22 +167,22 @@ public final class BulkMessageOperations {
         }
     }
 
-    /** Returns 0 for none. A shard has one batch at a time, so a move to another shard waits for any, unless its client carries that. */
-    private long awaitedBatch(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue) {
+    /** Returns 0 for none. A shard has one transfer at a time, so a move to another shard waits for any, unless its client carries that. */
+    private long awaitedTransfer(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue) {
         if (!mover.isLeaving(bulkRequest)) {
-            return handover.batchOf(queue.number());
+            return handover.transferOf(queue.number());
         }
         return handover.open() == null || CrossShardMover.mayCarry(request.authorizer())
                 ? 0
                 : handover.open().number();
     }
 
-    private boolean awaits(long batch) {
-        if (batch != 0 && batch != awaitedBatch) {
-            awaitedBatch = batch;
+    private boolean awaits(long transfer) {
+        if (transfer != 0 && transfer != awaitedTransfer) {
+            awaitedTransfer = transfer;
             awaitedSinceNs = loop.nanoTime();
         }
-        return batch != 0 && loop.nanoTime() - awaitedSinceNs < BATCH_WAIT_NS;
+        return transfer != 0 && loop.nanoTime() - awaitedSinceNs < TRANSFER_WAIT_NS;
     }
 
     private void schedule() {
@@ -241,7 +241,7 @@ public final class BulkMessageOperations {
         }
         BulkResult result = request.get(() -> {
             BulkResult all = find(request, bulkRequest, queue, selector, MAX_MESSAGES);
-            int count = countForOneBatch();
+            int count = countForOneTransfer();
             return count == all.count() ? all : find(request, bulkRequest, queue, selector, count);
         });
         List<TakenMessage> messages = new ArrayList<>();
@@ -252,8 +252,8 @@ public final class BulkMessageOperations {
         return messages.isEmpty() ? result : mover.begin(queue, bulkRequest, request.authorizer(), messages, result);
     }
 
-    /** A handover's batch has messages of one priority, or a single one with an external body. */
-    private int countForOneBatch() {
+    /** A handover's transfer has messages of one priority, or a single one with an external body. */
+    private int countForOneTransfer() {
         int priority = 0;
         for (int i = 0; i < foundChunks.size(); i++) {
             StoredMessage message = deliveries.reader().intact(foundChunks.get(i), foundIndexes.getInt(i));

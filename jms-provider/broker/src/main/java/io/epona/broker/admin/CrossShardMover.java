@@ -36,12 +36,12 @@ public final class CrossShardMover {
 
     private final ShardMembership shards;
     private final EffectsSchemaVersions versions;
-    private final BatchSource source;
+    private final TransferSource source;
     private final Map<Step, Outcome> outcomes = new LinkedHashMap<>();
     private final Set<Position> positions = new LinkedHashSet<>();
 
     /** The part of the handover that sends the messages to the other shard. */
-    public interface BatchSource {
+    public interface TransferSource {
         /**
          * Locks messages as the shard's open transfer. No other transfer may be open.
          *
@@ -59,7 +59,7 @@ public final class CrossShardMover {
     /** @param refusal null if the messages have moved */
     private record Outcome(BulkResult result, long mapVersion, String refusal) {}
 
-    public CrossShardMover(ShardMembership shards, EffectsSchemaVersions versions, BatchSource source) {
+    public CrossShardMover(ShardMembership shards, EffectsSchemaVersions versions, TransferSource source) {
         this.shards = shards;
         this.versions = versions;
         this.source = source;
@@ -129,7 +129,7 @@ public final class CrossShardMover {
         return new Position(queue.number(), hash, cursor, shards.map().version(), whyImpossible(user) == null);
     }
 
-    /** A batch passes through its carrier, which could alter it. */
+    /** A transfer passes through its carrier, which could alter it. */
     static boolean mayCarry(ConnectionAuthorizer user) {
         return user.has(Permission.ADMINISTER, PermissionScope.BROKER);
     }

@@ -189,7 +189,7 @@ public final class ReplayRequestHandler {
         long after = Math.max(1, ages.lastNumberBefore(parameters.fromMs()));
         MessageHistoryReader.requireComplete(metadata, source(parameters), after);
         MessageHistoryReader history = open(parameters, selector, after);
-        long replay = numbers.takeAndMark();
+        long replay = numbers.takeWithWatermark();
         cursors.put(replay, new ReplayCursor(parameters.source(), parameters.selector(), history));
         long last = parameters.toMs() == 0 ? replay : ages.lastNumberBefore(parameters.toMs());
         note(replay, after);

@@ -104,9 +104,9 @@ public final class ShardMapHandler {
                         ErrorCode.ILLEGAL_STATE, "task does not fit the map: task=\"" + task.describe() + '"');
             }
             if (task instanceof ShardTask.Cancel && map.moving().phase() != MovePhase.ASSIGNED) {
-                // All clients would repeat a retreat that is rejected, while the senders stay fenced.
-                ShardRule fenced = isFenced(map) ? map.moving() : map.moving().retreat();
-                request.check(() -> checkPartitionable(map.with(fenced.retreat())));
+                // All clients would repeat a retreat that is rejected, while the senders stay paused.
+                ShardRule pausing = pausesSenders(map) ? map.moving() : map.moving().retreat();
+                request.check(() -> checkPartitionable(map.with(pausing.retreat())));
             }
             adopt(request, 0, map.withVersion(mapVersion + 1), task);
         } else if (map.version() != mapVersion + 1
@@ -308,7 +308,7 @@ public final class ShardMapHandler {
         } else if (current != null && !current.equals(map) && map.version() != current.version() + 1) {
             throw wrongShard("map was changed meanwhile, or a shard was restored without the others: shard=" + shard
                     + " version=" + current.version() + " offered=" + map.version());
-        } else if (shard == 0 && !map.equals(current) && (isFenced(map) || cancels(map))) {
+        } else if (shard == 0 && !map.equals(current) && (pausesSenders(map) || cancels(map))) {
             // Check only on shard 0 and when a move starts or is cancelled. A rejection at another step would leave
             // the move stuck.
             checkPartitionable(map);
@@ -319,18 +319,18 @@ public final class ShardMapHandler {
     /** Parses the map with which a move would start, and rejects it as {@link #set} would. It changes nothing. */
     public ShardMap checkPlanned(String text) throws RequestRejectedException {
         ShardMap map = parse(() -> ShardMap.parse(text));
-        if (shards.shard() == 0 && isFenced(map)) {
+        if (shards.shard() == 0 && pausesSenders(map)) {
             checkPartitionable(map);
         }
         return map;
     }
 
-    private static boolean isFenced(ShardMap map) {
+    private static boolean pausesSenders(ShardMap map) {
         return map != null && map.moving() != null && map.moving().phase() == MovePhase.FENCED;
     }
 
     private boolean cancels(ShardMap next) {
-        return isFenced(shards.map()) && next.moving() == null;
+        return pausesSenders(shards.map()) && next.moving() == null;
     }
 
     private static RequestRejectedException wrongShard(String text) {

@@ -275,7 +275,7 @@ public final class BrokerCore {
         boolean isOrderly = code == ErrorCode.BROKER_CLOSING;
         if (isOrderly && isDurable) {
             // Without a checkpoint, the restart would flag all messages of the queues that gateways consume from.
-            if (connections.redeliveryMarks().needsCheckpoint()) {
+            if (connections.redeliveryFlags().needsCheckpoint()) {
                 checkpoints.request();
             }
             checkpoints.finish(() -> LockSupport.parkNanos(STOP_PAUSE_NS));

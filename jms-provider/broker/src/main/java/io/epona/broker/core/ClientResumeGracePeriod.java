@@ -44,10 +44,10 @@ final class ClientResumeGracePeriod {
 
     /** Starts the grace period. */
     void start() {
-        connections.redeliveryMarks().recover(destinations.durableQueues());
+        connections.redeliveryFlags().recover(destinations.durableQueues());
         for (MessageQueue queue : destinations.durableQueues()) {
             if (followsForcedPromotion) {
-                connections.redeliveryMarks().onForcedPromotion(queue);
+                connections.redeliveryFlags().onForcedPromotion(queue);
             } else if (!queue.awaitedHolders().isEmpty()) {
                 queues.add(queue);
             }
@@ -61,7 +61,7 @@ final class ClientResumeGracePeriod {
         for (MessageQueue queue = queues.poll(); queue != null; queue = queues.poll()) {
             for (Object holder : queue.awaitedHolders().all()) {
                 ConnectionId connection = (ConnectionId) holder;
-                connections.redeliveryMarks().mark(queue);
+                connections.redeliveryFlags().flag(queue);
                 // A connection that has reconnected but not finished its resume stays attached, so that the next
                 // restart awaits it too.
                 if (!connections.isAttached(connection, queue)) {

@@ -92,7 +92,7 @@ import io.epona.broker.transaction.SendKeyReader;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.UndecidedIds;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
-import io.epona.broker.transaction.xa.BackupFence;
+import io.epona.broker.transaction.xa.BackupGuard;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.broker.transaction.xa.CrossShardResolver;
 import io.epona.broker.transaction.xa.TransactionStatusCheckSender;
@@ -174,7 +174,7 @@ final class CoreComponents {
         ArrivingKeyHold hold = new ArrivingKeyHold(policies, reader, clock);
         ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects, hold);
         RedeliveryHandler redelivery =
-                new RedeliveryHandler(deadLetters, policies, expiry, removal, state.marks(), effects, clock, loop);
+                new RedeliveryHandler(deadLetters, policies, expiry, removal, state.flags(), effects, clock, loop);
         this.deliveries = new DeliveryScheduler(
                 indexedJournal,
                 loop,
@@ -420,10 +420,10 @@ final class CoreComponents {
     }
 
     private BackupRequestHandler backups() {
-        BackupFence fence = branches.backupFence();
+        BackupGuard guard = branches.backupGuard();
         Optional<PrimaryCuts> cuts = site.map(SiteAgent::cuts);
         return new BackupRequestHandler(
-                indexedJournal, state.shards(), effects, fence, cuts, settings.isDurable(), loop, clock);
+                indexedJournal, state.shards(), effects, guard, cuts, settings.isDurable(), loop, clock);
     }
 
     private HandoverComponents moves() {
@@ -469,7 +469,7 @@ final class CoreComponents {
                 windows,
                 loop,
                 deliveries.redelivery(),
-                new BackupFence(state.shards(), effects));
+                new BackupGuard(state.shards(), effects));
     }
 
     private CrossShardKeyHolds keyHolds() {
@@ -539,7 +539,7 @@ final class CoreComponents {
                 destinations,
                 temporaryRequests,
                 sessions,
-                state.marks(),
+                state.flags(),
                 state.duplicateDetector(),
                 new PromotionGuard(state.site(), state.duplicateDetector(), effects));
     }

@@ -105,7 +105,7 @@ public final class CoreRecovery {
                     siteState.epoch().number());
             state.site().setMarkWriter(() -> state.site().continueMarks(clock.time(), journal));
             if (state.site().endsAtSeal()) {
-                // The next run must not assume that the shard has been down since.
+                // The next incarnation must not assume that the shard has been down since.
                 state.site().continueMarks(clock.time(), journal);
             }
         }

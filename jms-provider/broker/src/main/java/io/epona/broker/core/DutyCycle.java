@@ -111,7 +111,7 @@ final class DutyCycle {
         }
         pause.beginTurn();
         if (!journal.isFull()) {
-            numbers.mark();
+            numbers.advanceWatermark();
         }
         // Index before expiry and before each dispatch: a new last value replaces the old one even if it leaves the
         // queue at once.

@@ -1,6 +1,6 @@
 package io.epona.broker.core;
 
-import io.epona.broker.admin.handover.BatchStore;
+import io.epona.broker.admin.handover.TransferStore;
 import io.epona.broker.admin.handover.HandoverProgress;
 import io.epona.broker.admin.handover.HandoverSource;
 import io.epona.broker.admin.handover.HandoverTarget;
@@ -75,7 +75,7 @@ final class HandoverComponents {
                 frameLimit);
         this.progress = new HandoverProgress(source, work, shards, connections, state.branches(), loop);
 
-        BatchStore store = new BatchStore(
+        TransferStore store = new TransferStore(
                 destinations, effects, numbers, state.bodies(), state.references(), router, throttle.heap(), catchUp);
         HoldRelease release = new HoldRelease(shards, work, deliveries);
         this.target = new HandoverTarget(destinations, effects, state.bodies(), throttle, store, release, schedules);

@@ -40,7 +40,7 @@ public final class DeliveryHistory {
     }
 
     /** Marks the message as redelivered, unless it is marked already. */
-    public static int withMark(int history) {
+    public static int withFlag(int history) {
         return history == 0 ? of(1, true) : history;
     }
 

@@ -5,7 +5,7 @@ import io.epona.broker.destination.SendDestinationRegistry;
 import io.epona.broker.destination.delivery.MessageAppender;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
-import io.epona.broker.destination.delivery.RedeliveryMarks;
+import io.epona.broker.destination.delivery.RedeliveryFlags;
 import io.epona.broker.destination.delivery.RelocationOrigins;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
@@ -49,7 +49,7 @@ public record BrokerState(
         ExternalBodyStore bodies,
         PendingCorruptionReports corruption,
         RelocationOrigins origins,
-        RedeliveryMarks marks,
+        RedeliveryFlags flags,
         MessageNumberSequence numbers,
         MessageAges ages,
         DuplicateSendDetector duplicateDetector,
@@ -109,7 +109,7 @@ public record BrokerState(
                 bodies,
                 new PendingCorruptionReports(),
                 new RelocationOrigins(),
-                new RedeliveryMarks(effects, numbers),
+                new RedeliveryFlags(effects, numbers),
                 numbers,
                 sendDestinations.ages(),
                 duplicateDetector,

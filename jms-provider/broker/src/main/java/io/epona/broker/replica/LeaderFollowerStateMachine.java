@@ -31,7 +31,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     private static final long SETTLE_NS = TimeUnit.SECONDS.toNanos(5);
 
     private static final long SETTLE_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(1);
-    private static final int MARKS_PER_SEGMENT = 16;
+    private static final int SAMPLES_PER_SEGMENT = 16;
     private static final long NOT_ELECTED = -1;
 
     private final Agreement consensus;
@@ -87,7 +87,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
             throws JournalOpenException {
         admit(config);
         ReplicationProgress recovered = new ReplicationProgress(
-                onRecovered, new ReplicationBatchIndex(config.segmentLength() / MARKS_PER_SEGMENT));
+                onRecovered, new ReplicationBatchIndex(config.segmentLength() / SAMPLES_PER_SEGMENT));
         SegmentJournal opened = SegmentJournal.open(config, recovered, new FilesListener());
         opened.setWantedFreeSpace(consensus.wantedFreeSpace(config.segmentLength()));
         Journal journal = null;

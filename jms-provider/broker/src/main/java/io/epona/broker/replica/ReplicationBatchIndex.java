@@ -7,10 +7,10 @@ import java.util.ArrayDeque;
  * not, so the leader names a batch when it drops the start of the log. Not thread-safe.
  */
 final class ReplicationBatchIndex {
-    private final ArrayDeque<Mark> marks = new ArrayDeque<>();
+    private final ArrayDeque<Sample> samples = new ArrayDeque<>();
     private final int spacing;
 
-    private record Mark(BatchId batchId, long position) {}
+    private record Sample(BatchId batchId, long position) {}
 
     /** @param spacing the minimum distance between two entries, in bytes */
     ReplicationBatchIndex(int spacing) {
@@ -21,20 +21,20 @@ final class ReplicationBatchIndex {
     void add(BatchId batchId, long position) {
         if (batchId.equals(BatchId.START)) {
             // The journal has become the initial state of a new cluster.
-            marks.clear();
-        } else if (marks.isEmpty() || position - marks.getLast().position() >= spacing) {
-            marks.addLast(new Mark(batchId, position));
+            samples.clear();
+        } else if (samples.isEmpty() || position - samples.getLast().position() >= spacing) {
+            samples.addLast(new Sample(batchId, position));
         }
     }
 
     /** The last indexed batch that ends before a position, or {@link BatchId#START}. */
     BatchId lastBefore(long position) {
         BatchId found = BatchId.START;
-        for (Mark mark : marks) {
-            if (mark.position() >= position) {
+        for (Sample sample : samples) {
+            if (sample.position() >= position) {
                 break;
             }
-            found = mark.batchId();
+            found = sample.batchId();
         }
         return found;
     }
@@ -42,8 +42,8 @@ final class ReplicationBatchIndex {
     /** Removes the entries up to and including a batch, and returns the end position of the last one, or -1. */
     long takeUpTo(BatchId batchId) {
         long position = -1;
-        while (!marks.isEmpty() && marks.getFirst().batchId().compareTo(batchId) <= 0) {
-            position = marks.removeFirst().position();
+        while (!samples.isEmpty() && samples.getFirst().batchId().compareTo(batchId) <= 0) {
+            position = samples.removeFirst().position();
         }
         return position;
     }

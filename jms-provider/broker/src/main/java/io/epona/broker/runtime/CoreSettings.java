@@ -21,7 +21,7 @@ import io.epona.protocol.Protocol;
  * @param xa the timeout and retention of XA branches
  * @param maxHeartbeatMs the upper bound of the heartbeat interval
  * @param heapBudget the heap available to the broker's state, in bytes; see {@link HeapBudget}
- * @param rejectionLimit how many rejections are remembered per producer; it must be the same in every run
+ * @param rejectionLimit how many rejections are remembered per producer; it must be the same in every incarnation
  * @param queueMemory how the entries of queues are stored and paged
  * @param wholeFrameLimit a message that is sent in a longer frame gets an external body; only tests lower it
  * @param duplicateIdLimit how many duplicate ids all destinations remember together

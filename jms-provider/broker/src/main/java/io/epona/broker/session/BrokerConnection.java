@@ -399,7 +399,7 @@ public final class BrokerConnection implements SendingClient {
 
     /** @param sendTimeoutMs the send timeout, see {@link io.epona.broker.destination.flow.BlockedSendQueue#begin} */
     public void openSession(
-            long request, int number, long producerId, long sendTimeoutMs, long earlierRunTo, boolean isEarly)
+            long request, int number, long producerId, long sendTimeoutMs, long lastSequenceBeforeRestart, boolean isEarly)
             throws RequestRejectedException {
         BrokerSession session = sessions.get(number);
         if (session == null) {
@@ -419,7 +419,7 @@ public final class BrokerConnection implements SendingClient {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "session number in use: session=" + number);
         }
-        session.sendPipeline().setEarlierRunTo(earlierRunTo);
+        session.sendPipeline().setLastSequenceBeforeRestart(lastSequenceBeforeRestart);
         session.open(generation(), sendTimeoutMs);
         session.confirmOpen(request, isEarly, isResuming, isResuming ? 0 : permits.grant());
     }

@@ -388,7 +388,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
                     .requeue(consumer, from, Math.min(to, claims.countedTo()), RedeliveryCause.INTERRUPTED);
         }
         deliveries.redelivery().requeue(consumer, from, to, cause);
-        if (cause.isMarked()) {
+        if (cause.isFlagged()) {
             if (connection.isGateway()) {
                 connection.consumers().onRolledBack(deliveries.nowMs());
             }

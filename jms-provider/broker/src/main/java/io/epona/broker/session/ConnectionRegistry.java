@@ -2,7 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendingConnectionIdentity;
-import io.epona.broker.destination.delivery.RedeliveryMarks;
+import io.epona.broker.destination.delivery.RedeliveryFlags;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
@@ -62,7 +62,7 @@ public final class ConnectionRegistry implements JournaledState {
     private final BrokerSessionFactory sessionFactory;
     private final Map<ConnectionId, BrokerConnection> byId = new HashMap<>();
     private final AllConnectionsTotals totals;
-    private final RedeliveryMarks marks;
+    private final RedeliveryFlags flags;
     private final AbandonedSubscribers abandoned;
     private final PromotionGuard promotions;
     private final QuotaAccounts quotaAccounts;
@@ -86,7 +86,7 @@ public final class ConnectionRegistry implements JournaledState {
             DestinationRegistry destinations,
             TemporaryDestinationHandler temporaryRequests,
             BrokerSessionFactory sessionFactory,
-            RedeliveryMarks marks,
+            RedeliveryFlags flags,
             DuplicateSendDetector producers,
             PromotionGuard promotions) {
         this.abandoned = new AbandonedSubscribers(producers, effects);
@@ -102,7 +102,7 @@ public final class ConnectionRegistry implements JournaledState {
         this.temporaryRequests = temporaryRequests;
         this.sessionFactory = sessionFactory;
         this.totals = new AllConnectionsTotals(this::slowestAt, heap, loop::nanoTime);
-        this.marks = marks;
+        this.flags = flags;
         this.quotaAccounts =
                 new QuotaAccounts(access, loop, destinations.creators().counts());
     }
@@ -115,8 +115,8 @@ public final class ConnectionRegistry implements JournaledState {
         return promotions;
     }
 
-    public RedeliveryMarks redeliveryMarks() {
-        return marks;
+    public RedeliveryFlags redeliveryFlags() {
+        return flags;
     }
 
     private String slowestAt(MessageQueue queue) {
@@ -240,7 +240,7 @@ public final class ConnectionRegistry implements JournaledState {
                 socket,
                 new ConnectionAuthorizer(
                         access, heap, effects.reserve(), shards, destinations.addresses(), user, quotas, socket),
-                new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, marks, effects, destinations, loop),
+                new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, flags, effects, destinations, loop),
                 totals,
                 sessionFactory,
                 abandoned,
@@ -474,20 +474,20 @@ public final class ConnectionRegistry implements JournaledState {
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         byId.values().forEach(connection -> statements.add(connection.consumedQueues()::recordAttachments));
-        // The marks come last, since they replace attachments when the broker stops.
-        statements.add(marks::record);
+        // The flags come last, since they replace attachments when the broker stops.
+        statements.add(flags::record);
         return statements;
     }
 
     @Override
     public void rewriteBefore(long position, JournalEffectWriter effects, RewriteBudget budget) {
         byId.values().forEach(connection -> connection.consumedQueues().recordAttachmentsAgain(position, budget));
-        marks.recordAgain(position, budget);
+        flags.recordAgain(position, budget);
     }
 
     @Override
     public long recordedLength() {
-        return (long) RECORD_LENGTH * (totals.consumers() + marks.count());
+        return (long) RECORD_LENGTH * (totals.consumers() + flags.count());
     }
 
     /** Disconnects all clients at broker shutdown. */
@@ -497,7 +497,7 @@ public final class ConnectionRegistry implements JournaledState {
             if (connection.isGateway()) {
                 // The end of its socket must not write to the journal of a stopped broker.
                 connection.detach();
-                marks.onStopping(
+                flags.onStopping(
                         connection.consumers().all().stream()
                                 .map(BrokerConsumer::queueConsumer)
                                 .toList(),

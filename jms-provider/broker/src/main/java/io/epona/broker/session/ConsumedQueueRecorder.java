@@ -1,7 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.RedeliveryMarks;
+import io.epona.broker.destination.delivery.RedeliveryFlags;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.effect.ConnectionId;
@@ -18,7 +18,7 @@ import java.util.Set;
 
 /**
  * Records in the journal the durable queues from which one connection may have unacknowledged messages. After a crash
- * the broker reserves the messages of these queues until that connection resumes, and {@linkplain RedeliveryMarks marks}
+ * the broker reserves the messages of these queues until that connection resumes, and {@linkplain RedeliveryFlags flags}
  * them if it does not. Event loop only.
  */
 public final class ConsumedQueueRecorder {
@@ -28,7 +28,7 @@ public final class ConsumedQueueRecorder {
     private static final long LINGER_MS = 1_000;
 
     private final ConnectionId id;
-    private final RedeliveryMarks marks;
+    private final RedeliveryFlags flags;
     private final JournalEffectWriter effects;
     private final DestinationRegistry destinations;
     private final BrokerEventLoop loop;
@@ -59,12 +59,12 @@ public final class ConsumedQueueRecorder {
 
     ConsumedQueueRecorder(
             ConnectionId id,
-            RedeliveryMarks marks,
+            RedeliveryFlags flags,
             JournalEffectWriter effects,
             DestinationRegistry destinations,
             BrokerEventLoop loop) {
         this.id = id;
-        this.marks = marks;
+        this.flags = flags;
         this.effects = effects;
         this.destinations = destinations;
         this.loop = loop;
@@ -145,7 +145,7 @@ public final class ConsumedQueueRecorder {
     /**
      * Ends the reservations from before a restart, and detaches from the queues that the client has not reopened.
      *
-     * @param hadShortLived whether the client may just be between two consumers. Its queues then get no mark, as if it had reopened one
+     * @param hadShortLived whether the client may just be between two consumers. Its queues then get no flag, as if it had reopened one
      */
     void releaseReservations(boolean hadShortLived) {
         detachedWhileAwaited.clear();
@@ -154,7 +154,7 @@ public final class ConsumedQueueRecorder {
                 if (hadShortLived) {
                     effects.consumersDetached(id, queue.number());
                 } else if (!claimedForBranches.contains(queue)) {
-                    marks.onHolderLost(id, queue);
+                    flags.onHolderLost(id, queue);
                 }
             }
         }

@@ -61,7 +61,7 @@ final class DeliveryOrder {
         lastTurn = -1;
     }
 
-    /** Returns 0 for a delivery that an earlier run of the broker or another consumer has made. */
+    /** Returns 0 for a delivery that an earlier incarnation of the broker or another consumer has made. */
     long turnOf(long deliveryId) {
         long turn = 0;
         for (int i = 0; runs != null && i < runs.size() && runs.getLong(i) <= deliveryId; i += 2) {

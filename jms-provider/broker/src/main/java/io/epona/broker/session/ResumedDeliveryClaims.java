@@ -139,7 +139,7 @@ final class ResumedDeliveryClaims {
             }
             if (hasReservationEnded) {
                 // This client has had the message before, so a redelivery must be marked as one.
-                chunk.setHistory(index, DeliveryHistory.withMark(chunk.history(index)));
+                chunk.setHistory(index, DeliveryHistory.withFlag(chunk.history(index)));
             }
         });
         return state == MessageReclaimResult.LOCKED || state == MessageReclaimResult.GONE && !hasReservationEnded;

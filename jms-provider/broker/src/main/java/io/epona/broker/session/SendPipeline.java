@@ -62,8 +62,8 @@ public final class SendPipeline {
     private final ProducerThrottle throttle;
     private final ConsumerBackpressure backpressure;
 
-    /** The last sequence that the client may have sent to an earlier run of the broker. */
-    private long earlierRunTo;
+    /** The last sequence that the client may have sent to an earlier incarnation of the broker. */
+    private long lastSequenceBeforeRestart;
 
     SendPipeline(
             SendingClient connection,
@@ -95,8 +95,8 @@ public final class SendPipeline {
         this.backpressure = flow.backpressure();
     }
 
-    void setEarlierRunTo(long sequence) {
-        earlierRunTo = sequence;
+    void setLastSequenceBeforeRestart(long sequence) {
+        lastSequenceBeforeRestart = sequence;
     }
 
     /**
@@ -196,8 +196,8 @@ public final class SendPipeline {
             batch.remove(1);
             return null;
         }
-        boolean isResent = mode == SendMode.CONFIRMED && sequence <= earlierRunTo;
-        int maxCount = isResent ? 1 + (int) Math.min(batch.size() - 1, earlierRunTo - sequence) : batch.size();
+        boolean isResent = mode == SendMode.CONFIRMED && sequence <= lastSequenceBeforeRestart;
+        int maxCount = isResent ? 1 + (int) Math.min(batch.size() - 1, lastSequenceBeforeRestart - sequence) : batch.size();
         boolean isDiskFull = throttle.isDiskFull();
         Run run;
         try {

@@ -93,8 +93,8 @@ public final class XaRequestExecutor {
     /** Responds immediately: neither start nor end promises durability. */
     private void respond(BrokerConnection connection, BrokerSession session, long request, XaBranchResult result) {
         if (request != NO_REQUEST) {
-            long epoch = branches.backupFence().epoch();
-            connection.write(socket -> frames.branchResponse(socket, request, session.number(), result, epoch));
+            long backupGeneration = branches.backupGuard().generation();
+            connection.write(socket -> frames.branchResponse(socket, request, session.number(), result, backupGeneration));
         }
     }
 
@@ -189,14 +189,14 @@ public final class XaRequestExecutor {
         if (isHeuristic(verb)) {
             connection.authorizer().audit("decided", "xid", xid, "as", verb, "xaCode", result.code());
         }
-        long epoch = branches.backupFence().epoch();
+        long backupGeneration = branches.backupGuard().generation();
         boolean isVote = verb == BranchVerb.PREPARE && !requested.isCrossShard();
         session.afterDurable(socket -> {
             if (isVote) {
                 // The transaction manager may commit another branch through a process without the cut's token.
                 socket.holdUntilCutEnds();
             }
-            frames.branchResponse(socket, request, session.number(), result, epoch);
+            frames.branchResponse(socket, request, session.number(), result, backupGeneration);
         });
     }
 

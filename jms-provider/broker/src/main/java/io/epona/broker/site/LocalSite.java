@@ -96,7 +96,7 @@ public final class LocalSite implements AutoCloseable {
 
     /** The settings for an agent. A journal that was emptied for a bootstrap must not start a deployment. */
     public SiteSettings settings(boolean isJournalEmpty) {
-        return isJournalEmpty && directory.wasEmptiedForSeed()
+        return isJournalEmpty && directory.wasEmptiedForBootstrap()
                 ? new SiteSettings(true, settings.maxLagBytes(), settings.historyMs())
                 : settings;
     }

@@ -8,13 +8,13 @@ import java.util.zip.CRC32C;
  *
  * @param start the point that the chunk follows: an earlier chunk if it names one, or else a mark. With neither, the
  *     chunk begins a bootstrap
- * @param seedSequence if it begins a bootstrap, the mark that completes it
+ * @param bootstrapSequence if it begins a bootstrap, the mark that completes it
  * @param records as {@link ShippedRecords} encodes them
  * @param checksum their CRC-32C
  * @param hasMore whether the primary has further durable records
  */
 public record LogChunk(
-        SiteRequest.Fetch start, LogOffset end, long seedSequence, ByteBuffer records, int checksum, boolean hasMore) {
+        SiteRequest.Fetch start, LogOffset end, long bootstrapSequence, ByteBuffer records, int checksum, boolean hasMore) {
     /** Returns a view of the records that has its own buffer position. */
     @Override
     public ByteBuffer records() {

@@ -43,8 +43,8 @@ final class LogReceiver {
     private final StandbyCuts cuts;
     private final JournalRecordView view = new JournalRecordView();
     private LogOffset received = LogOffset.NONE;
-    private long seedSequence;
-    private boolean hasPartialSeed;
+    private long bootstrapSequence;
+    private boolean hasPartialBootstrap;
 
     /** The spooled mark that was last found to have effects beyond the cut. */
     private long withheldSequence;
@@ -66,25 +66,25 @@ final class LogReceiver {
         this.cuts = new StandbyCuts(store, siteJournal);
     }
 
-    private boolean isSeeding() {
+    private boolean isBootstrapping() {
         return store.state().role() == SiteRole.SEEDING;
     }
 
     /** The next request for records; empty while the disk has no room for them. */
     Optional<SiteRequest.Fetch> nextFetch() {
-        if (neededLength > 0 && !isSeeding()) {
+        if (neededLength > 0 && !isBootstrapping()) {
             retention.dropUnneeded(lacksRoom());
         }
         return lacksRoom() ? Optional.empty() : Optional.of(new SiteRequest.Fetch(storedMark(), received));
     }
 
     private MarkId storedMark() {
-        return isSeeding() ? MarkId.NONE : store.storedMark();
+        return isBootstrapping() ? MarkId.NONE : store.storedMark();
     }
 
     /** Whether a chunk begins the bootstrap again, which cannot be applied on top of the part that the journal has. */
-    boolean restartsSeed(LogChunk chunk) {
-        return isSeeding() && hasPartialSeed && chunk.start().received().equals(LogOffset.NONE);
+    boolean restartsBootstrap(LogChunk chunk) {
+        return isBootstrapping() && hasPartialBootstrap && chunk.start().received().equals(LogOffset.NONE);
     }
 
     /**
@@ -106,10 +106,10 @@ final class LogReceiver {
         }
         if (isFirst) {
             pending.clear();
-            seedSequence = chunk.seedSequence();
+            bootstrapSequence = chunk.bootstrapSequence();
         }
-        if (isSeeding()) {
-            // Checked before the chunk is taken, so that the seed can continue once there is room.
+        if (isBootstrapping()) {
+            // Checked before the chunk is taken, so that the bootstrap can continue once there is room.
             requireRoom(4L * (pending.length() + chunk.length()));
         }
         long start = journal.appendPosition();
@@ -139,12 +139,12 @@ final class LogReceiver {
         int applied = 0;
         while (pending.next()) {
             check(maxVersion);
-            if (isSeeding() ? pending.endsGroup() : isNextMark()) {
+            if (isBootstrapping() ? pending.endsGroup() : isNextMark()) {
                 int end = pending.end();
                 store(applied, end);
                 applied = end;
                 onApplied(primary);
-            } else if (!isSeeding() && pending.mark().id().equals(storedMark())) {
+            } else if (!isBootstrapping() && pending.mark().id().equals(storedMark())) {
                 applied = pending.end();
             }
         }
@@ -156,7 +156,7 @@ final class LogReceiver {
 
     private void store(int start, int end) throws SiteProblemException {
         SiteMark mark = pending.mark();
-        if (isSeeding()) {
+        if (isBootstrapping()) {
             apply(pending, start, end);
         } else if (cuts.mustSpool(mark)) {
             // Each spooled record is written again, and a promotion must find room for that.
@@ -288,13 +288,13 @@ final class LogReceiver {
 
     private void onApplied(SiteState primary) {
         long sequence = store.lastMark().sequence();
-        if (!isSeeding()) {
+        if (!isBootstrapping()) {
             retention.dropUnneeded(false);
-        } else if (sequence >= seedSequence) {
+        } else if (sequence >= bootstrapSequence) {
             siteJournal.write(new SiteState(
                     primary.deploymentId(), store.state().siteId(), SiteRole.STANDBY, primary.epoch(), sequence));
         } else {
-            hasPartialSeed = true;
+            hasPartialBootstrap = true;
         }
     }
 }

@@ -39,7 +39,7 @@ final class LogShipper {
     private final MarkWriter marks;
     private final StandbyProgress progress;
     private final LongSupplier nanoTime;
-    private final long runId;
+    private final long incarnation;
     private final JournalRecordView view = new JournalRecordView();
 
     /**
@@ -64,14 +64,14 @@ final class LogShipper {
             MarkWriter marks,
             StandbyProgress progress,
             LongSupplier nanoTime,
-            long runId) {
+            long incarnation) {
         this.journal = journal;
         this.siteJournal = siteJournal;
         this.store = store;
         this.marks = marks;
         this.progress = progress;
         this.nanoTime = nanoTime;
-        this.runId = runId;
+        this.incarnation = incarnation;
     }
 
     /** Takes a standby's acknowledgement, and returns the first chunk that it lacks. */
@@ -79,17 +79,17 @@ final class LogShipper {
         marks.resumeShipping();
         syncLastMark();
         seenAppended = journal.appendPosition();
-        boolean isSeed = fetch.after().equals(MarkId.NONE);
+        boolean isBootstrap = fetch.after().equals(MarkId.NONE);
         boolean isContinued = canContinue(fetch.received());
         SiteRequest.Fetch start = isContinued ? fetch : new SiteRequest.Fetch(fetch.after(), LogOffset.NONE);
-        if (isSeed && !isContinued) {
-            progress.onSeedStarted();
+        if (isBootstrap && !isContinued) {
+            progress.onBootstrapStarted();
             // The live records of the last dropped segment may have their only copies at the very end of the log.
             return read(start, journal.oldestPosition(), marks.request(), records);
         }
         long position = isContinued ? fetch.received().position() : positionOf(fetch.after(), standby.markTimeMs());
-        if (isSeed) {
-            progress.onSeeded(position);
+        if (isBootstrap) {
+            progress.onBootstrapped(position);
         } else if (standby.role() == SiteRole.STANDBY) {
             marks.onShipped(fetch.after().sequence());
             progress.onAcknowledged(standby.mark(), standby.markTimeMs());
@@ -109,7 +109,7 @@ final class LogShipper {
     }
 
     private boolean canContinue(LogOffset offset) {
-        return offset.runId() == runId
+        return offset.incarnation() == incarnation
                 && chunkEnds.contains(offset.position())
                 && offset.position() >= journal.oldestPosition();
     }
@@ -144,7 +144,7 @@ final class LogShipper {
         }
     }
 
-    private LogChunk read(SiteRequest.Fetch start, long position, long seedSequence, ShippedRecords records)
+    private LogChunk read(SiteRequest.Fetch start, long position, long bootstrapSequence, ShippedRecords records)
             throws SiteProblemException {
         records.clear();
         boolean mayShip = marks.admitRead(siteJournal.durablePosition());
@@ -176,8 +176,8 @@ final class LogShipper {
         }
         return new LogChunk(
                 start,
-                new LogOffset(runId, end),
-                seedSequence,
+                new LogOffset(incarnation, end),
+                bootstrapSequence,
                 records.view(),
                 LogChunk.checksumOf(records.view()),
                 end < limit);

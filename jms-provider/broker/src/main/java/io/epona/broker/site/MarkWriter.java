@@ -32,7 +32,7 @@ final class MarkWriter {
     private final StandbyProgress progress;
     private final EpochClock clock;
     private final LongSupplier nanoTime;
-    private final long runId;
+    private final long incarnation;
 
     /**
      * The bytes that the effect writer had written at the last mark. Initially a mark is due, because an earlier
@@ -69,7 +69,7 @@ final class MarkWriter {
             StandbyProgress progress,
             EpochClock clock,
             LongSupplier nanoTime,
-            long runId) {
+            long incarnation) {
         this.journal = journal;
         this.store = store;
         this.effects = effects;
@@ -77,7 +77,7 @@ final class MarkWriter {
         this.progress = progress;
         this.clock = clock;
         this.nanoTime = nanoTime;
-        this.runId = runId;
+        this.incarnation = incarnation;
     }
 
     /** Restores the shipping state of the previous incarnation or leader from the last mark. */
@@ -182,7 +182,7 @@ final class MarkWriter {
                 || journal.appendPosition() - index.floor(last.sequence()).position() >= indexSpacing();
         store.append(
                 new SiteMark(
-                        new MarkId(last.sequence() + 1, runId),
+                        new MarkId(last.sequence() + 1, incarnation),
                         clock.time(),
                         dropped,
                         progress.keptSequence(dropped),

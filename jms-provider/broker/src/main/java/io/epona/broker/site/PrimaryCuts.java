@@ -6,7 +6,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
-import io.epona.broker.transaction.xa.BackupFence;
+import io.epona.broker.transaction.xa.BackupGuard;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.protocol.XidFormat;
@@ -28,7 +28,7 @@ public final class PrimaryCuts {
     private final JournalEffectWriter effects;
     private final MarkWriter marks;
     private final PartnerSite partner;
-    private final long runId;
+    private final long incarnation;
 
     /**
      * The last cut up to which the standby may apply its log. It need not be durable, because a standby that misses it
@@ -45,14 +45,14 @@ public final class PrimaryCuts {
             SiteStore store,
             MarkWriter marks,
             PartnerSite partner,
-            long runId) {
+            long incarnation) {
         this.store = store;
         this.membership = membership;
         this.branches = branches;
         this.effects = effects;
         this.marks = marks;
         this.partner = partner;
-        this.runId = runId;
+        this.incarnation = incarnation;
     }
 
     /** Writes a mark, unless no standby follows or the disk is full. No group may be open. */
@@ -108,11 +108,11 @@ public final class PrimaryCuts {
 
     /**
      * Writes the last mark of a shutdown, and returns this shard's part of a cut at that mark. If this incarnation has
-     * released no cut yet, it first raises the {@link BackupFence} against XA branches that a restart has lost.
+     * released no cut yet, it first raises the {@link BackupGuard} against XA branches that a restart has lost.
      */
     ShardCut sealShutdown(long nowMs) {
         if (!released.isWhole()) {
-            new BackupFence(membership, effects).beforeSnapshot(nowMs);
+            new BackupGuard(membership, effects).beforeSnapshot(nowMs);
         }
         marks.write();
         return contribution();
@@ -166,9 +166,9 @@ public final class PrimaryCuts {
                 || !standby.shard().cut().isWhole()
                 || !standby.mark().equals(store.lastMark().id());
         return new CutProgress(
-                runId,
+                incarnation,
                 store.lastMark().sequence(),
-                stored().runId() == runId ? stored().sequence() : 0,
+                stored().incarnation() == incarnation ? stored().sequence() : 0,
                 mayBegin && isReady(),
                 isNeeded,
                 contribution);

@@ -73,7 +73,7 @@ final class RoleChangeChecks {
             throw rejection(
                     "a cluster cannot be seeded; stop its nodes, and start one as a single broker with an empty data directory");
         }
-        requireRoomForSeed(journal);
+        requireRoomForBootstrap(journal);
     }
 
     private RequestRejectedException rejection(String reason) {
@@ -84,9 +84,9 @@ final class RoleChangeChecks {
     }
 
     /** The old journal stays on the disk, with its spares and the rest of its last segment. Queries the file system. */
-    private void requireRoomForSeed(Journal journal) throws RequestRejectedException {
-        long seedLength = dialed.logLength() > 0 ? dialed.logLength() : journal.logLength();
-        long needed = seedLength + journal.reserveLength() + journal.segmentLength();
+    private void requireRoomForBootstrap(Journal journal) throws RequestRejectedException {
+        long bootstrapLength = dialed.logLength() > 0 ? dialed.logLength() : journal.logLength();
+        long needed = bootstrapLength + journal.reserveLength() + journal.segmentLength();
         if (!journal.hasRoomFor(needed)) {
             // The journal counts free space in whole segments after a margin, so the operator is asked for more.
             throw rejection("the disk has no room for a seed beside the old journal; free space, or stop this site,"

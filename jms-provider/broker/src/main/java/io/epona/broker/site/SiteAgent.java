@@ -99,20 +99,20 @@ public final class SiteAgent {
         this.clock = clock;
         this.nanoTime = nanoTime;
         this.randomIds = randomIds;
-        long runId = randomIds.getAsLong();
+        long incarnation = randomIds.getAsLong();
         siteJournal = new SiteJournal(journal, store);
         partner = new PartnerSite(nanoTime);
         progress = new StandbyProgress(journal, siteJournal, store, settings.maxLagBytes(), clock);
-        marks = new MarkWriter(journal, store, effects, shards, progress, clock, nanoTime, runId);
+        marks = new MarkWriter(journal, store, effects, shards, progress, clock, nanoTime, incarnation);
         store.setMarkWriter(marks::write);
-        LogShipper shipper = new LogShipper(journal, siteJournal, store, marks, progress, nanoTime, runId);
+        LogShipper shipper = new LogShipper(journal, siteJournal, store, marks, progress, nanoTime, incarnation);
         receiver = new LogReceiver(
                 journal,
                 siteJournal,
                 store,
                 recovery,
                 new StandbyRetention(journal, siteJournal, store, settings.historyMs()));
-        PrimaryCuts cuts = new PrimaryCuts(shards, effects, branches, store, marks, partner, runId);
+        PrimaryCuts cuts = new PrimaryCuts(shards, effects, branches, store, marks, partner, incarnation);
         shutdownSeal = new ShutdownSeal(store, siteJournal, cuts, clock);
         shard = new ShardSite(
                 shards, versions, branches, store, journal, siteJournal, recovery, cuts, shutdownSeal, nanoTime);
@@ -228,7 +228,7 @@ public final class SiteAgent {
 
     private void start() throws JournalOpenException {
         SiteStartup.Decision decision = startup.decide();
-        if (decision == SiteStartup.Decision.SEED) {
+        if (decision == SiteStartup.Decision.BOOTSTRAP) {
             siteJournal.write(new SiteState(0, randomIds.getAsLong(), SiteRole.SEEDING, SiteEpoch.NONE, 0));
             transitionTo(SitePhase.PASSIVE);
         } else if (decision == SiteStartup.Decision.SERVE && !shutdownSeal.holds()) {
@@ -399,7 +399,7 @@ public final class SiteAgent {
             if (response.refusal().exists()) {
                 diagnosis.setStreamProblem(response.refusal());
             }
-        } else if (receiver.restartsSeed(response.chunk().get())) {
+        } else if (receiver.restartsBootstrap(response.chunk().get())) {
             transitionTo(SitePhase.DISCARD);
         } else {
             receive(response.chunk().get(), primary);

@@ -29,7 +29,7 @@ final class SiteDirectory {
         this.aside = data.resolve("reseeded");
     }
 
-    boolean wasEmptiedForSeed() {
+    boolean wasEmptiedForBootstrap() {
         return Files.isDirectory(aside);
     }
 

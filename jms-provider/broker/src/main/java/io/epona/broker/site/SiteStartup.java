@@ -59,7 +59,7 @@ final class SiteStartup {
 
     enum Decision {
         WAIT,
-        SEED,
+        BOOTSTRAP,
         SERVE
     }
 
@@ -151,7 +151,7 @@ final class SiteStartup {
                         "an empty cluster cannot be seeded as a standby; seed a single broker, and turn that into a cluster",
                         null);
             }
-            return Decision.SEED;
+            return Decision.BOOTSTRAP;
         }
         // A restored copy of a site's journal keeps its marks, and the start of its epoch.
         boolean isNewToSites = !isEmpty
@@ -187,7 +187,7 @@ final class SiteStartup {
         return mark.sequence() == 0
                 ? isCompacted
                 : mark.sequence() < standby.mark().sequence()
-                        && mark.id().runId() != standby.mark().runId()
+                        && mark.id().incarnation() != standby.mark().incarnation()
                         && mark.timeMs() > standby.markTimeMs();
     }
 }

@@ -32,7 +32,7 @@ final class StandbyProgress {
     private long behindSinceMs;
 
     /** The part of the lag that is left of a bootstrap, and does not count against the limit. */
-    private long seedLength;
+    private long bootstrapLength;
 
     StandbyProgress(Journal journal, SiteJournal siteJournal, SiteStore store, long maxLagBytes, EpochClock clock) {
         this.journal = journal;
@@ -59,7 +59,7 @@ final class StandbyProgress {
                 advanceTo(kept.get());
             } else if (last.acknowledgedSequence() > last.droppedSequence()) {
                 // The standby has advanced since the last mark, and compaction has followed it.
-                onSeeded(journal.oldestPosition());
+                onBootstrapped(journal.oldestPosition());
             }
         } catch (JournalFailedException e) {
             // Damage must not keep the broker from starting. The standby's next request reports it.
@@ -117,13 +117,13 @@ final class StandbyProgress {
         updatePin();
     }
 
-    void onSeedStarted() {
-        seedLength = journal.logLength();
-        onSeeded(journal.oldestPosition());
+    void onBootstrapStarted() {
+        bootstrapLength = journal.logLength();
+        onBootstrapped(journal.oldestPosition());
     }
 
     /** Notes that a bootstrap has reached this position, and pins the log from there. */
-    void onSeeded(long position) {
+    void onBootstrapped(long position) {
         acknowledgedSequence = 0;
         neededPosition = position;
         updatePin();
@@ -142,10 +142,10 @@ final class StandbyProgress {
      */
     void updatePin() {
         long length = lag().bytes();
-        seedLength = Math.min(seedLength, length);
+        bootstrapLength = Math.min(bootstrapLength, length);
         boolean isKept = neededPosition != NONE
                 && neededPosition >= journal.oldestPosition()
-                && length - seedLength <= maxLagBytes
+                && length - bootstrapLength <= maxLagBytes
                 && (neededPosition >= journal.oldestEndPosition() || !siteJournal.isFillingUp());
         store.pin(isKept ? neededPosition : NONE);
     }

@@ -49,12 +49,12 @@ class AbandonedDeliveryTest {
     }
 
     @Test
-    void shouldCompleteAllJobsInOrderWhateverNumberEachRunTakes() {
+    void shouldCompleteAllJobsInOrderWhateverNumberEachIncarnationTakes() {
         List<String> sent = send(NORMAL, 30);
 
         List<String> done = new ArrayList<>();
-        for (int run = 0; run < 15; run++) {
-            int count = 1 + run % 3;
+        for (int incarnation = 0; incarnation < 15; incarnation++) {
+            int count = 1 + incarnation % 3;
             run(GATEWAY, count).stream().limit(count).forEach(job -> done.add(job.id()));
         }
 
@@ -65,9 +65,9 @@ class AbandonedDeliveryTest {
     void shouldKeepAJobThatIsAlwaysNextForAWorkerThatTakesOne() {
         send(NORMAL, 1);
 
-        for (int run = 0; run < 20; run++) {
+        for (int incarnation = 0; incarnation < 20; incarnation++) {
             send(URGENT, 1);
-            assertEquals(run == 0 ? 1 : 2, run(GATEWAY, 1).get(1).count());
+            assertEquals(incarnation == 0 ? 1 : 2, run(GATEWAY, 1).get(1).count());
         }
     }
 
@@ -103,7 +103,7 @@ class AbandonedDeliveryTest {
     void shouldKeepAJobThatIsPassedAlongAFleetThatShutsDown() {
         String job = send(NORMAL, 1).get(0);
 
-        for (int run = 0; run < 20; run++) {
+        for (int incarnation = 0; incarnation < 20; incarnation++) {
             send(URGENT, 2);
             run(GATEWAY, 2);
         }

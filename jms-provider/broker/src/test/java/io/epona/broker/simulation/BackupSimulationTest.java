@@ -134,7 +134,7 @@ class BackupSimulationTest implements BackupProgress {
     }
 
     @Test
-    void shouldFindDamageInEachFileAndReplaceItInTheNextRun() throws IOException {
+    void shouldFindDamageInEachFileAndReplaceItInTheNextBackup() throws IOException {
         send(30);
         backUp();
 

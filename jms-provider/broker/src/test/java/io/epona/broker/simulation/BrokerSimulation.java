@@ -42,8 +42,8 @@ final class BrokerSimulation implements FaultDriver {
     /** Size of the records of the largest fan-out. */
     private static final int SUBSCRIPTIONS_LENGTH = 5_000 * 128;
 
-    /** Size of the redelivery marks that a forced promotion adds to those subscriptions. */
-    private static final int REDELIVERY_MARKS_LENGTH = 5_000 * 48;
+    /** Size of the redelivery flags that a forced promotion adds to those subscriptions. */
+    private static final int REDELIVERY_FLAGS_LENGTH = 5_000 * 48;
 
     private static final long HOLDER_CHECK_MS = 20;
     private static final int ADMIN = ModelSessionId.CLIENTS;
@@ -441,7 +441,7 @@ final class BrokerSimulation implements FaultDriver {
 
     private void checkLogLength(long retainedLength) {
         Journal journal = broker.journal();
-        int fanOutLength = SUBSCRIPTIONS_LENGTH + (standby.isPresent() ? REDELIVERY_MARKS_LENGTH : 0);
+        int fanOutLength = SUBSCRIPTIONS_LENGTH + (standby.isPresent() ? REDELIVERY_FLAGS_LENGTH : 0);
         long bound =
                 2 * (journal.liveLength() + retainedLength + (setup.has(ModelTestFeature.FAN_OUT) ? fanOutLength : 0))
                         + (long) SPARE_SEGMENTS * journal.segmentLength()

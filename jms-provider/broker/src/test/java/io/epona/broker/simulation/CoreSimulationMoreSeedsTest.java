@@ -22,7 +22,7 @@ class CoreSimulationMoreSeedsTest {
             setup -> new SimulationDriver(setup, coverage),
             EnumSet.allOf(ModelTestFeature.class),
             CoreSimulationTest.OPERATIONS,
-            CoreSimulationTest.SHRINK_RUNS);
+            CoreSimulationTest.SHRINK_TRIALS);
 
     @Test
     void shouldCompactRecordsOfHalfASegmentOnAFullDisk() {

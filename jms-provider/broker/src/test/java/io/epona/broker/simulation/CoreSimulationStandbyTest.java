@@ -22,12 +22,12 @@ class CoreSimulationStandbyTest {
             setup -> new SimulationDriver(BrokerSimulation.withStandby(setup, coverage)),
             EnumSet.allOf(ModelTestFeature.class),
             CoreSimulationTest.OPERATIONS,
-            Integer.getInteger("epona.shrinkRuns", CoreSimulationTest.SHRINK_RUNS));
+            Integer.getInteger("epona.shrinkRuns", CoreSimulationTest.SHRINK_TRIALS));
 
-    /** This run seeds a compacted log, promotes it, restores its backup, and replays from before the seed. */
+    /** This trial bootstraps a compacted log, promotes it, restores its backup, and replays from before the bootstrap. */
     @Test
     @Full
-    void shouldReportAHistoryGapInTheBackupOfASeededSite() {
+    void shouldReportAHistoryGapInTheBackupOfABootstrappedSite() {
         check.run(Seeds.fixed(685_848_011_911L));
     }
 

@@ -47,7 +47,7 @@ class CoreSimulationTest {
     static final int SEED_COUNT = 200;
 
     static final int OPERATIONS = 300;
-    static final int SHRINK_RUNS = 150;
+    static final int SHRINK_TRIALS = 150;
     private static final Pattern FRAME = Pattern.compile("<sbe:message name=\"(\\w+)\" id=\"(\\d+)\"");
 
     /**
@@ -93,7 +93,7 @@ class CoreSimulationTest {
             "BacklogTaken",
             "PutBacklog",
             "BacklogPut",
-            "BacklogBatch",
+            "BacklogTransfer",
             "EndBackupHold",
             "CreateSubscription");
 
@@ -102,7 +102,7 @@ class CoreSimulationTest {
             setup -> new SimulationDriver(setup, coverage),
             EnumSet.allOf(ModelTestFeature.class),
             OPERATIONS,
-            SHRINK_RUNS);
+            SHRINK_TRIALS);
 
     @TestFactory
     @AlsoExtended
@@ -191,7 +191,7 @@ class CoreSimulationTest {
 
     @Test
     @Extended
-    void shouldRepeatARunExactlyFromItsSeed() {
+    void shouldRepeatATrialExactlyFromItsSeed() {
         for (long seed = 1; seed <= 5; seed++) {
             assertEquals(check.trace(seed), check.trace(seed), "seed=" + seed);
         }
@@ -201,7 +201,7 @@ class CoreSimulationTest {
     @Extended
     void shouldShrinkALostMessageToAFewOperations() {
         ModelTestRunner lossy =
-                new ModelTestRunner(this::lossyDriver, Set.of(ModelTestFeature.VIRTUAL_TIME), OPERATIONS, SHRINK_RUNS);
+                new ModelTestRunner(this::lossyDriver, Set.of(ModelTestFeature.VIRTUAL_TIME), OPERATIONS, SHRINK_TRIALS);
 
         String failure = assertThrows(AssertionError.class, () -> lossy.run(1)).getMessage();
 

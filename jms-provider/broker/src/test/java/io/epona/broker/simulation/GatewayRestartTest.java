@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** After a restart, the broker waits only for consumers that can resume, and marks what the others may have seen. */
+/** After a restart, the broker waits only for consumers that can resume, and flags what the others may have seen. */
 class GatewayRestartTest {
     private static final ModelDestinationName ORDERS = ModelDestinationName.queue("orders");
     private static final int SUCCESSOR = 2;
@@ -45,7 +45,7 @@ class GatewayRestartTest {
 
     @ParameterizedTest
     @CsvSource({"0, KILL", "0, GRACEFUL", "1, KILL", "1, GRACEFUL"})
-    void shouldMarkWhatALostClientMayHaveSeenAndKeepTheMarkOverRestarts(int holder, RestartKind how) {
+    void shouldFlagWhatALostClientMayHaveSeenAndKeepTheFlagOverRestarts(int holder, RestartKind how) {
         send(holder, "before");
         receive(1, holder);
 

@@ -99,7 +99,7 @@ final class MeteredClient implements ClientSocket {
         NioBuffer buffer = NioBuffer.allocate(MessageBatch.MAX_LENGTH);
         StartBranchEncoder start = new StartBranchEncoder()
                 .wrapAndApplyHeader(buffer, 0, WireConnection.HEADER)
-                .backupEpoch(0)
+                .backupGeneration(0)
                 .session(1)
                 .part(1)
                 .start(BranchStart.BEGIN)

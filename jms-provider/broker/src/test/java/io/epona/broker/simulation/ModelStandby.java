@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * The second site of a run of the model-based test, and its operator. To the model, a switchover is just a restart.
+ * The second site of a trial of the model-based test, and its operator. To the model, a switchover is just a restart.
  */
 final class ModelStandby {
     /** The sites' segments end at different records, and a drop follows at an indexed mark. */
@@ -29,12 +29,12 @@ final class ModelStandby {
     private final boolean mayBeCluster;
     private final int startOneIn;
 
-    /** Whether the standby has a complete seed, which must last. */
-    private boolean isSeeded;
+    /** Whether the standby has a complete bootstrap, which must last. */
+    private boolean isBootstrapped;
 
-    /** The coverage that the runs must reach together. */
+    /** The coverage that the trials must reach together. */
     enum Event {
-        SEED_OF_COMPACTED_LOG,
+        BOOTSTRAP_OF_COMPACTED_LOG,
         SWITCHOVER,
         PROMOTION,
         CLUSTER_TAKES_OVER,
@@ -52,7 +52,7 @@ final class ModelStandby {
         mayBeCluster = random.nextInt(3) == 0 && !setup.has(ModelTestFeature.MAXIMUM_BODIES);
         startOneIn = random.nextBoolean() ? 3 : 60;
         if (random.nextInt(4) > 0 || !setup.has(ModelTestFeature.RESTARTS)) {
-            // The other runs add the site settings to a journal that has been in use.
+            // The other trials add the site settings to a journal that has been in use.
             broker.restart(RestartKind.GRACEFUL);
         }
     }
@@ -81,19 +81,19 @@ final class ModelStandby {
 
     /** After a restore or with a full disk, the primary may lack the standby's mark. */
     void allowReseed() {
-        isSeeded = false;
+        isBootstrapped = false;
     }
 
     private void reseedIfNeeded() {
         SiteStatus status = standby().status();
-        if (SimulatedSites.needsSeed(standby())) {
-            ModelViolation.unless(!isSeeded, "standby needs a new seed", sites::toString);
+        if (SimulatedSites.needsBootstrap(standby())) {
+            ModelViolation.unless(!isBootstrapped, "standby needs a new seed", sites::toString);
             note(Event.RESEED, SimulatedSites.reseed(standby()));
         } else if (status.role() == SiteRole.SEEDING) {
-            ModelViolation.unless(!isSeeded, "standby is seeded again", sites::toString);
-            note(Event.SEED_OF_COMPACTED_LOG, broker.journal().oldestPosition() > 0);
+            ModelViolation.unless(!isBootstrapped, "standby is seeded again", sites::toString);
+            note(Event.BOOTSTRAP_OF_COMPACTED_LOG, broker.journal().oldestPosition() > 0);
         } else if (!broker.isDiskFull() && sites.isFollowed(broker.site())) {
-            isSeeded = true;
+            isBootstrapped = true;
         }
     }
 
@@ -120,7 +120,7 @@ final class ModelStandby {
     boolean trySwitchover() {
         return tryTakeover(Event.SWITCHOVER, () -> {
             sites.await(() -> broker.site().command(SiteAgent::switchOver).isEmpty(), "the start of a switchover");
-            isSeeded = true;
+            isBootstrapped = true;
         });
     }
 
@@ -139,7 +139,7 @@ final class ModelStandby {
             return false;
         }
         broker.requireDeliveryCounts();
-        if (!isSeeded || !standby().isUp()) {
+        if (!isBootstrapped || !standby().isUp()) {
             awaitFollowing();
         }
         standby().crashAfter(0);

@@ -9,7 +9,7 @@ import io.epona.tools.backup.BackupSummary;
 import io.epona.tools.backup.BackupWriter;
 import java.io.IOException;
 
-/** The backups of a run of the model-based test. Those between two restores go to one directory, incrementally. */
+/** The backups of a trial of the model-based test. Those between two restores go to one directory, incrementally. */
 final class SimulatedBackups implements BackupProgress {
     /** Keeps a backup of a long log cheap. */
     private static final int CHURNS_PER_BACKUP = 8;

@@ -128,7 +128,7 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                 setup.has(ModelTestFeature.MAXIMUM_BODIES) ? 1024L * MIB : ProductionConditions.HEAP_BUDGET,
                 CoreSettings.REJECTION_LIMIT,
                 queueMemory(chunkCapacity, random),
-                // Half of the runs give ordinary messages an external body.
+                // Half of the trials give ordinary messages an external body.
                 oneOf(random, 600, 20_000, Protocol.MAX_FRAME_LENGTH, Protocol.MAX_FRAME_LENGTH));
         return new SimulatedSettings(
                 core.withDuplicateIdLimit(setup.duplicateIdLimit()), journal, diskLatencyNs, pipelineOneIn);

@@ -161,6 +161,6 @@ final class SimulatedSiteLink {
 
     static LogChunk withRecords(LogChunk chunk, byte[] records, int checksum) {
         return new LogChunk(
-                chunk.start(), chunk.end(), chunk.seedSequence(), ByteBuffer.wrap(records), checksum, chunk.hasMore());
+                chunk.start(), chunk.end(), chunk.bootstrapSequence(), ByteBuffer.wrap(records), checksum, chunk.hasMore());
     }
 }

@@ -182,7 +182,7 @@ final class SimulatedSites {
     }
 
     /** Whether the site's problem tells the operator to reseed it. */
-    static boolean needsSeed(SimulatedSite site) {
+    static boolean needsBootstrap(SimulatedSite site) {
         SiteStatus status = site.status();
         SiteProblem.Kind kind = status.problem().kind();
         return status.phase() == SitePhase.PASSIVE

@@ -15,7 +15,7 @@ import io.epona.testing.driver.FaultDriver;
 import io.epona.testing.driver.GatewayDriver;
 import org.slf4j.LoggerFactory;
 
-/** Runs the model's operations against a simulated broker. An error in the broker's log fails the run. */
+/** Runs the model's operations against a simulated broker. An error in the broker's log fails the trial. */
 final class SimulationDriver implements BrokerDriver {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.epona");
     private final ListAppender<ILoggingEvent> errors = new ListAppender<>();

@@ -125,7 +125,7 @@ final class SiteFaults {
                 checkShippedMark(site);
             }
             assertTrue(
-                    isEmptied || mayHaveDiverged() || !SimulatedSites.needsSeed(site),
+                    isEmptied || mayHaveDiverged() || !SimulatedSites.needsBootstrap(site),
                     () -> "site needs a new seed" + sites);
             assertNotEquals(SiteProblem.Kind.DAMAGED_JOURNAL, site.problem());
             // This phase lasts one turn of the site, which the other faults rarely hit.
@@ -240,7 +240,7 @@ final class SiteFaults {
     }
 
     private void reseed(SimulatedSite site) {
-        if (SimulatedSites.needsSeed(site) && sites.partnerOf(site).isServing()) {
+        if (SimulatedSites.needsBootstrap(site) && sites.partnerOf(site).isServing()) {
             coverage.add("reseed when " + site.problem());
             SimulatedSites.reseed(site);
         }

@@ -23,7 +23,7 @@ class SitePartialBatchTest {
     private final SimulatedSites sites = scenario.sites;
 
     @BeforeEach
-    void seedStandby() {
+    void bootstrapStandby() {
         sites.second.start();
         sites.catchUp(sites.first);
     }
@@ -41,7 +41,7 @@ class SitePartialBatchTest {
     }
 
     @Test
-    void shouldSeedFromALogThatRepeatsMarks() {
+    void shouldBootstrapFromALogThatRepeatsMarks() {
         sites.second.empty();
         failOverUntilMarksRepeat();
 

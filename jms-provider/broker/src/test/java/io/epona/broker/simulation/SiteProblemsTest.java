@@ -33,7 +33,7 @@ class SiteProblemsTest {
     private final SimulatedSite standby = sites.second;
 
     @BeforeEach
-    void seedStandby() {
+    void bootstrapStandby() {
         scenario.write(1);
         standby.start();
         sites.catchUp(primary);
@@ -124,10 +124,10 @@ class SiteProblemsTest {
 
     @ParameterizedTest(name = "seeding={0}")
     @ValueSource(booleans = {false, true})
-    void shouldContinueOnceAFullStandbyHasRoom(boolean isSeeding) {
+    void shouldContinueOnceAFullStandbyHasRoom(boolean isBootstrapping) {
         standby.stop(RestartKind.GRACEFUL);
         scenario.store(8);
-        if (isSeeding) {
+        if (isBootstrapping) {
             standby.empty();
         }
         standby.limitDisks(7L * SiteScenario.SEGMENT_LENGTH);
@@ -266,7 +266,7 @@ class SiteProblemsTest {
     }
 
     @Test
-    void shouldReseedOnlyOnceTheSeedFitsBesideTheOldJournal() {
+    void shouldReseedOnlyOnceTheBootstrapFitsBesideTheOldJournal() {
         standby.stop(RestartKind.KILL);
         scenario.store(8);
         for (int i = 0; i < 3 * LAG_SEGMENTS; i++) {
@@ -274,13 +274,13 @@ class SiteProblemsTest {
         }
         standby.start();
         awaitProblem(Kind.CUT_OFF, standby);
-        long seedLength = primary.journal().logLength();
+        long bootstrapLength = primary.journal().logLength();
 
-        standby.limitDisks(seedLength + 4L * SiteScenario.SEGMENT_LENGTH);
+        standby.limitDisks(bootstrapLength + 4L * SiteScenario.SEGMENT_LENGTH);
         assertRejected(standby, SiteAgent::reseed, "no room for a seed");
         assertStandbyStoresNothing(Kind.CUT_OFF);
 
-        standby.limitDisks(seedLength + 14L * SiteScenario.SEGMENT_LENGTH);
+        standby.limitDisks(bootstrapLength + 14L * SiteScenario.SEGMENT_LENGTH);
         assertTrue(SimulatedSites.reseed(standby));
         scenario.assertSwitchesOver(primary);
     }

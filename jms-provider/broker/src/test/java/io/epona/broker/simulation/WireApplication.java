@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
-/** One run of an application: a connection with a session of each mode, its consumers and temporary destinations. */
+/** One incarnation of an application: a connection with a session of each mode, its consumers and temporary destinations. */
 final class WireApplication {
     final WireConnection wire;
     final Map<Integer, WireConsumer> consumers = new LinkedHashMap<>();

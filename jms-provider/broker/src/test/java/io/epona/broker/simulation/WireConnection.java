@@ -48,7 +48,7 @@ final class WireConnection {
 
     private SimulatedPeer socket;
     private long lastRequest;
-    private long brokerRun;
+    private long brokerIncarnation;
     private String subscriptionScope;
     private String disconnection;
 
@@ -134,11 +134,11 @@ final class WireConnection {
                 .product("simulation")
                 .limit());
         Frame welcome = nextOfHandshake();
-        long formerRun = brokerRun;
+        long formerIncarnation = brokerIncarnation;
         WelcomeDecoder fields = new WelcomeDecoder().wrapAndApplyHeader(welcome.buffer(), 0, welcome.header());
-        brokerRun = fields.brokerRunId();
+        brokerIncarnation = fields.brokerIncarnation();
         isCompressionAccepted = fields.acceptsCompression() == 1;
-        return brokerRun != formerRun;
+        return brokerIncarnation != formerIncarnation;
     }
 
     /** Makes the subscription names of later frames those of a client id. Only a gateway may choose another than its own. */

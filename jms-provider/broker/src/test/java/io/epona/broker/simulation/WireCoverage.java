@@ -11,7 +11,7 @@ import java.util.EnumSet;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Records what the runs have sent on the wire and written to the journal, to find gaps in the generator. */
+/** Records what the trials have sent on the wire and written to the journal, to find gaps in the generator. */
 final class WireCoverage {
     /** The template ids of frames in both directions. */
     final Set<Integer> templates = new TreeSet<>();

@@ -87,7 +87,7 @@ final class WireSession {
                         .producerId(producerId)
                         .sendTimeoutMs(SEND_TIMEOUT_MS)
                         .early((short) 0)
-                        .earlierRunTo(0)
+                        .lastSequenceBeforeRestart(0)
                         .limit())
                 .accepted();
         credit = new SessionOpenedDecoder()
@@ -341,7 +341,7 @@ final class WireSession {
     private int encodeStart(long request, BranchStart start, int part, long firstProducerId, int firstPart) {
         return new StartBranchEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
-                .backupEpoch(0)
+                .backupGeneration(0)
                 .request(request)
                 .session(number())
                 .part(part)

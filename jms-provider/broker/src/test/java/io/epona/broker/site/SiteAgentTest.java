@@ -153,7 +153,7 @@ class SiteAgentTest {
     }
 
     @BeforeEach
-    void seedStandby() throws JournalOpenException {
+    void bootstrapStandby() throws JournalOpenException {
         east = new Site("east");
         west = new Site("west", true);
         runUntil(() -> west.is(SiteRole.STANDBY), east, west);
@@ -236,9 +236,9 @@ class SiteAgentTest {
         assertWaits(emptied, "has no role");
         emptied.ask(new Site("other"));
         assertWaits(emptied, "not a standby yet");
-        Site seededElsewhere = new Site("seeding", true);
-        runUntil(() -> seededElsewhere.is(SiteRole.SEEDING), seededElsewhere);
-        emptied.ask(seededElsewhere);
+        Site bootstrappedElsewhere = new Site("seeding", true);
+        runUntil(() -> bootstrappedElsewhere.is(SiteRole.SEEDING), bootstrappedElsewhere);
+        emptied.ask(bootstrappedElsewhere);
         assertWaits(emptied, "otherRole=seeding");
 
         runUntil(() -> emptied.is(SiteRole.STANDBY), emptied, east);

@@ -26,7 +26,7 @@ final class MessageMovePlan implements BulkOperations.Plan {
     private final String target;
     private final String selector;
 
-    /** Whether this client carries the batches between the shards. Otherwise their supervisors do. */
+    /** Whether this client carries the transfers between the shards. Otherwise their supervisors do. */
     private boolean isCarrier;
 
     MessageMovePlan(ShardFanOut shards, MergedListings listings, String queue, String target, String selector) {
@@ -67,8 +67,8 @@ final class MessageMovePlan implements BulkOperations.Plan {
             requests.add(MessageRequests.move(queue, target, selector, owner));
         }
         for (AdminSession source : isCarrier ? sources : List.<AdminSession>of()) {
-            // An interrupted command may have left a batch locked.
-            ShardHandover.carryOpenBatch(shards, source);
+            // An interrupted command may have left a transfer locked.
+            ShardHandover.carryOpenTransfer(shards, source);
         }
         return requests;
     }
@@ -101,7 +101,7 @@ final class MessageMovePlan implements BulkOperations.Plan {
 
     @Override
     public void onUnfinished(AdminSession shard) throws JMSException {
-        String blocker = isCarrier ? ShardHandover.carryOpenBatch(shards, shard) : "";
+        String blocker = isCarrier ? ShardHandover.carryOpenTransfer(shards, shard) : "";
         if (!blocker.isEmpty()) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,

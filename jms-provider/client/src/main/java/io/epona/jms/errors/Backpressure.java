@@ -50,13 +50,13 @@ public final class Backpressure {
         return hasFailedSince(0);
     }
 
-    /** @param mark from {@link #onNewWork}, which another thread may have called */
-    public static boolean hasFailedSince(long mark) {
+    /** @param stamp from {@link #onNewWork}, which another thread may have called */
+    public static boolean hasFailedSince(long stamp) {
         Long failure = LAST_FAILURE.get();
-        return failure != null && failure > mark;
+        return failure != null && failure > stamp;
     }
 
-    /** Called when the current thread receives the first message of a transaction or batch. Returns a mark of that moment. */
+    /** Called when the current thread receives the first message of a transaction or batch. Returns a stamp of that moment. */
     public static long onNewWork() {
         if (hasFailedWork()) {
             LAST_FAILURE.remove();

@@ -215,7 +215,7 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
                 loaded.returnDeliveries();
                 due.session().transactions().returnPrefetched();
             } catch (JMSException e) {
-                // The messages stay in the session and are delivered on its next run.
+                // The messages stay in the session and are delivered when it next runs.
                 failure.addSuppressed(e);
             }
         }

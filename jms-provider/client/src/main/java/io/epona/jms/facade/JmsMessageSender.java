@@ -129,7 +129,7 @@ final class JmsMessageSender {
     }
 
     private void setHeaders(EponaMessage message, EponaDestination destination, SendOptions options) {
-        long nowMs = session.lock().epochMs();
+        long nowMs = session.lock().unixTimeMs();
         message.setJMSDestination(destination);
         message.setJMSDeliveryMode(options.deliveryMode());
         message.setJMSPriority(options.priority());

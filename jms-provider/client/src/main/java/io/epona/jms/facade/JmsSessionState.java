@@ -466,6 +466,6 @@ final class JmsSessionState {
 
     boolean isExpired(InboundDelivery delivery) {
         long expirationMs = delivery.expirationMs();
-        return expirationMs != 0 && expirationMs <= lock.epochMs();
+        return expirationMs != 0 && expirationMs <= lock.unixTimeMs();
     }
 }

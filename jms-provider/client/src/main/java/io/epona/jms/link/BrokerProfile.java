@@ -12,7 +12,7 @@ import io.epona.protocol.wire.WelcomeDecoder;
  * @param countsUsage whether the objects that the client creates may count against quotas
  */
 record BrokerProfile(
-        long runId,
+        long incarnation,
         int protocolVersion,
         boolean checksSends,
         boolean verifiesSender,
@@ -29,7 +29,7 @@ record BrokerProfile(
                 ? (int) Math.min(Protocol.HIGHEST_MESSAGE_LIMIT, welcome.maxMessageLength())
                 : Protocol.MAX_MESSAGE_LENGTH;
         return new BrokerProfile(
-                welcome.brokerRunId(),
+                welcome.brokerIncarnation(),
                 welcome.protocolVersion(),
                 welcome.checksSends() == 1,
                 welcome.verifiesSender() == 1,

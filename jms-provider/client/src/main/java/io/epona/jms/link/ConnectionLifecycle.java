@@ -250,7 +250,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private void onAccepted(FrameReader from, WelcomeDecoder welcome, ErrorCodeAndText loss) {
         dialer.onSucceeded();
         repeats.onWelcomed(loop.nowNs());
-        boolean isSameRun = welcome.brokerRunId() == broker.runId();
+        boolean isSameIncarnation = welcome.brokerIncarnation() == broker.incarnation();
         broker = BrokerProfile.of(welcome);
         permits.onWelcome(welcome);
         int version = broker.protocolVersion();
@@ -275,7 +275,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
                 routingTable.sessions().forEach(session -> session.events().onForcedPromotion());
                 onFailure.accept(loss);
             }
-            resumer.begin(isSameRun);
+            resumer.begin(isSameIncarnation);
             checkResumed();
         }
     }

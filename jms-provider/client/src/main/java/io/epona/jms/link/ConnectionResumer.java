@@ -25,12 +25,12 @@ final class ConnectionResumer {
         this.consumerHistory = consumerHistory;
     }
 
-    /** @param isSameRun whether the broker has not restarted since the last link */
-    void begin(boolean isSameRun) {
+    /** @param isSameIncarnation whether the broker has not restarted since the last link */
+    void begin(boolean isSameIncarnation) {
         resuming.clear();
         resuming.addAll(routingTable.sessions());
         temporaryNames.reopen(writer);
-        routingTable.sessions().forEach(session -> session.events().onLink(isSameRun));
+        routingTable.sessions().forEach(session -> session.events().onLink(isSameIncarnation));
     }
 
     /** Completes the resume if all sessions have resumed, and returns whether they have. */

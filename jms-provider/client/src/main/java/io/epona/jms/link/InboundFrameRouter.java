@@ -458,7 +458,7 @@ final class InboundFrameRouter {
         ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();
-            session.branches().requests().onResponse((int) frame.request(), code, frame.text(), frame.backupEpoch());
+            session.branches().requests().onResponse((int) frame.request(), code, frame.text(), frame.backupGeneration());
         }
     }
 

@@ -431,9 +431,9 @@ public final class ResumableConnection implements XaSessionTransport {
         return lifecycle.broker().verifiesSender();
     }
 
-    /** The run id of the broker that it is or was last connected to; 0 before the first handshake. */
-    public long brokerRunId() {
-        return lifecycle.broker().runId();
+    /** The incarnation of the broker that it is or was last connected to; 0 before the first handshake. */
+    public long brokerIncarnation() {
+        return lifecycle.broker().incarnation();
     }
 
     @Override

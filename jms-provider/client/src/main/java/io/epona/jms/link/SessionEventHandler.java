@@ -46,7 +46,7 @@ final class SessionEventHandler {
         this.lock = link.lock();
         this.openRequest = openRequest;
         this.openFrame = SessionRequestEncoder.openSession(
-                openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri), sends::earlierRunTo, false);
+                openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri), sends::lastSequenceBeforeRestart, false);
         this.earlyOpenFrame = SessionRequestEncoder.openSession(
                 openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri), () -> 0, true);
         this.sends = sends;
@@ -67,10 +67,10 @@ final class SessionEventHandler {
     }
 
     /** Opens the session on a new link. */
-    void onLink(boolean isSameRun) {
+    void onLink(boolean isSameIncarnation) {
         locked(() -> {
             if (!isDiscarded() && !link.hasFailed()) {
-                opener.reopen(openFrame, isSameRun);
+                opener.reopen(openFrame, isSameIncarnation);
             }
         });
     }

@@ -82,17 +82,17 @@ final class SessionOpener {
     /**
      * Writes the frames that open the session and its consumers.
      *
-     * @param isSameRun whether the broker is the same run that made the session's unacknowledged deliveries
+     * @param isSameIncarnation whether the broker is the same incarnation that made the session's unacknowledged deliveries
      */
-    void reopen(OutgoingFrame openSession, boolean isSameRun) {
+    void reopen(OutgoingFrame openSession, boolean isSameIncarnation) {
         link.moveTo(LinkState.OPENING);
         hasSessionResponse = false;
         hasOpened = true;
-        if (!isSameRun) {
+        if (!isSameIncarnation) {
             sends.onBrokerRestarted();
         }
         writer.write(openSession);
-        consumers.reopen(isSameRun);
+        consumers.reopen(isSameIncarnation);
         acknowledgements.reopen();
     }
 

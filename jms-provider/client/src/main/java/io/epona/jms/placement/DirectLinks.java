@@ -32,8 +32,8 @@ final class DirectLinks implements AutoCloseable {
      * The id of the broker incarnation at an address. Two addresses have the same id only if they lead to the same
      * process.
      */
-    long runIdAt(String address) throws JMSException {
-        return link(address).brokerRunId();
+    long incarnationAt(String address) throws JMSException {
+        return link(address).brokerIncarnation();
     }
 
     private ResumableConnection link(String address) throws JMSException {

@@ -68,8 +68,8 @@ final class MoveCheck {
     }
 
     private void plan(ShardRule rule) throws JMSException {
-        ShardMap fenced = ShardMapEditor.valid(() -> after.with(rule));
-        after = ended(fenced);
+        ShardMap pausing = ShardMapEditor.valid(() -> after.with(rule));
+        after = ended(pausing);
         if (rule.phase() == MovePhase.NONE) {
             return;
         }
@@ -79,7 +79,7 @@ final class MoveCheck {
         for (AdminSession shard : all) {
             String which = "shard=" + shard.shard();
             if (shard.session().protocolVersion() >= Protocol.MOVE_CHECK_VERSION) {
-                shard.rows(ReportType.SHARD_MOVE_CHECK, fenced.toString())
+                shard.rows(ReportType.SHARD_MOVE_CHECK, pausing.toString())
                         .forEach(row -> findings.warn(CANNOT_MOVE, which + " " + row.subject()));
             } else if (ShardSets.contains(rule.sources() | rule.targets(), shard.shard())
                     && !ShardHandover.isSupportedBy(shard)) {

@@ -7,7 +7,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -44,7 +44,7 @@ final class MoveHolds {
     void survey(ShardMap map) throws JMSException {
         BacklogSelection selection = new BacklogSelection(HandoverScope.REMAINING_KEYS, 0, map.version(), 0);
         for (AdminSession source : supporting(map.moving().sources())) {
-            BatchFragment keys = source.call(HandoverRequests.take(selection, BacklogReceipt.NONE))
+            TransferFragment keys = source.call(HandoverRequests.take(selection, BacklogReceipt.NONE))
                     .fragment();
             int targets = keys.content().length == 0 ? 0 : map.moving().targets();
             for (AdminSession target : supporting(targets)) {

@@ -106,7 +106,7 @@ public final class ShardCutter implements AutoCloseable {
      * responded to a poll, so no cut begins while one is down.
      */
     private void advance(Map<String, CutProgress> polled) throws JMSException {
-        if (!polled.values().stream().allMatch(CutProgress::isReady) || !isSameRun(ended, polled)) {
+        if (!polled.values().stream().allMatch(CutProgress::isReady) || !isSameIncarnation(ended, polled)) {
             ended = Map.of();
         } else if (ended.isEmpty()) {
             if (polled.values().stream().anyMatch(CutProgress::isNeeded)) {
@@ -127,15 +127,15 @@ public final class ShardCutter implements AutoCloseable {
         cut = ShardCut.join(
                 begun.values().stream().map(CutProgress::contribution).toList());
         Map<String, CutProgress> responses = sendToAll(CutStep.END, ShardCut.NONE);
-        if (cut.isWhole() && isSameRun(begun, responses)) {
+        if (cut.isWhole() && isSameIncarnation(begun, responses)) {
             ended = responses;
         }
     }
 
-    private static boolean isSameRun(Map<String, CutProgress> earlier, Map<String, CutProgress> later) {
+    private static boolean isSameIncarnation(Map<String, CutProgress> earlier, Map<String, CutProgress> later) {
         return earlier.keySet().stream()
                 .allMatch(address ->
-                        earlier.get(address).runId() == later.get(address).runId());
+                        earlier.get(address).incarnation() == later.get(address).incarnation());
     }
 
     private Map<String, CutProgress> sendToAll(CutStep step, ShardCut argument) throws JMSException {

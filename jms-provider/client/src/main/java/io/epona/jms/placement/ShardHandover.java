@@ -11,12 +11,12 @@ import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.TransferOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -64,7 +64,7 @@ public final class ShardHandover {
         }
         for (int target : ShardSets.list(expected == 0 ? 0 : rule.targets())) {
             if (isSupportedBy(shards.on(target))) {
-                shards.on(target).call(HandoverRequests.put(BatchFragment.NONE, expected));
+                shards.on(target).call(HandoverRequests.put(TransferFragment.NONE, expected));
             }
         }
     }
@@ -89,7 +89,7 @@ public final class ShardHandover {
 
     private static String whyNotReady(AdminSession shard) throws JMSException {
         return isSupportedBy(shard)
-                ? shard.call(HandoverRequests.put(BatchFragment.NONE, 0)).reason()
+                ? shard.call(HandoverRequests.put(TransferFragment.NONE, 0)).reason()
                 : "broker is too old for a handover";
     }
 
@@ -200,7 +200,7 @@ public final class ShardHandover {
         if (!isSupportedBy(source)) {
             return List.of();
         }
-        carry(map, source, BacklogSelection.OPEN_BATCH);
+        carry(map, source, BacklogSelection.OPEN_TRANSFER);
         int left = leavingSchedules(map, source).size();
         while (left > 0) {
             List<String> lines = step(map, source, HandoverScope.SCHEDULES, 0);
@@ -245,9 +245,9 @@ public final class ShardHandover {
      *
      * @return why this client cannot do that; otherwise empty
      */
-    public static String carryOpenBatch(ShardFanOut shards, AdminSession source) throws JMSException {
+    public static String carryOpenTransfer(ShardFanOut shards, AdminSession source) throws JMSException {
         return new ShardHandover(shards, source.session().lock()::nowNs, line -> {})
-                .carry(shards.map(), source, BacklogSelection.OPEN_BATCH)
+                .carry(shards.map(), source, BacklogSelection.OPEN_TRANSFER)
                 .blocker();
     }
 
@@ -263,22 +263,22 @@ public final class ShardHandover {
             BacklogOffer offer = source.call(HandoverRequests.take(selection, receipt));
             if (offer.isComplete() || !offer.blocker().isEmpty()) {
                 return selection == wanted ? offer : BacklogOffer.SEARCHING;
-            } else if (selection != wanted && offer.fragment().batch() != receipt.batch()) {
-                // Another client has taken that batch.
+            } else if (selection != wanted && offer.fragment().transfer() != receipt.transfer()) {
+                // Another client has taken that transfer.
                 return BacklogOffer.SEARCHING;
             }
-            receipt = offer.fragment().batch() == 0 ? BacklogReceipt.NONE : put(map, offer.fragment());
+            receipt = offer.fragment().transfer() == 0 ? BacklogReceipt.NONE : put(map, offer.fragment());
             if (nanoTime.getAsLong() - startNs >= STEP_NS) {
-                selection = BacklogSelection.OPEN_BATCH;
+                selection = BacklogSelection.OPEN_TRANSFER;
             }
         }
     }
 
-    private BacklogReceipt put(ShardMap map, BatchFragment fragment) throws JMSException {
+    private BacklogReceipt put(ShardMap map, TransferFragment fragment) throws JMSException {
         if (fragment.mapVersion() <= map.version() && !ShardSets.contains(map.shards(), fragment.target())) {
-            // Only a client that is too old to settle the batch removes its target. A duplicate is then better than a
+            // Only a client too old to settle the transfer removes its target. A duplicate is then better than a
             // loss.
-            return new BacklogReceipt(fragment.batch(), BatchOutcome.REFUSED, 0, "target was removed");
+            return new BacklogReceipt(fragment.transfer(), TransferOutcome.REFUSED, 0, "target was removed");
         }
         return shards.on(fragment.target()).call(HandoverRequests.put(fragment, 0));
     }

@@ -38,7 +38,7 @@ final class ShardMapEditor {
      * How long senders are paused for a connection that does not confirm the new map. That connection's sends are then
      * rejected.
      */
-    private static final long FENCE_NS = TimeUnit.SECONDS.toNanos(5);
+    private static final long SENDER_PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
 
     /** How long senders wait for a target that cannot take the duplicate ids, before the move is cancelled. */
     private static final long CLOSED_NS = TimeUnit.SECONDS.toNanos(10);
@@ -184,7 +184,7 @@ final class ShardMapEditor {
         // A shard reports a map only once that is durable, but rejects offers and handovers for the former one at once.
         boolean isOvertaken =
                 hasLostRace || String.valueOf(failure.getMessage()).contains(BacklogSelection.MAP_CHANGED);
-        while (map.version() <= known.version() && isOvertaken && lock.nowNs() - startNs < FENCE_NS) {
+        while (map.version() <= known.version() && isOvertaken && lock.nowNs() - startNs < SENDER_PAUSE_NS) {
             pause(RACE_POLL_MS);
             map = current();
         }
@@ -248,7 +248,7 @@ final class ShardMapEditor {
         // A shard that has just joined, or whose leader is being elected, is reachable shortly.
         await(
                 "shards are unreachable",
-                () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : changeBlockers.unreachable(map));
+                () -> lock.nowNs() - startNs > SENDER_PAUSE_NS ? List.of() : changeBlockers.unreachable(map));
         for (AdminSession shard : shards.all()) {
             if (shard.shard() != 0) {
                 shard.call(BrokerRequests.setShardMap(shard.shard(), map));
@@ -340,7 +340,7 @@ final class ShardMapEditor {
                 long startNs = lock.nowNs();
                 await(
                         "connections may still be sending",
-                        () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : changeBlockers.behind());
+                        () -> lock.nowNs() - startNs > SENDER_PAUSE_NS ? List.of() : changeBlockers.behind());
                 copySubscriptions(rule);
                 handover.announce(rule);
             } else {
@@ -508,7 +508,7 @@ final class ShardMapEditor {
     /** Like {@link #await}, but goes on after the time that a link needs to reconnect. */
     void awaitBriefly(String what, Blockers blockers) throws JMSException {
         long startNs = lock.nowNs();
-        await(what, () -> lock.nowNs() - startNs > FENCE_NS ? List.of() : blockers.find());
+        await(what, () -> lock.nowNs() - startNs > SENDER_PAUSE_NS ? List.of() : blockers.find());
     }
 
     /** Polls until nothing blocks, and reports what does. */

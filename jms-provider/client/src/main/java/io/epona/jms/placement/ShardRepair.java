@@ -172,7 +172,7 @@ final class ShardRepair {
             // The usual case: the shard has left that address.
             return;
         }
-        if (found.isOf(map) && found.shard() == shard && links.runIdAt(former) != links.runIdAt(address)) {
+        if (found.isOf(map) && found.shard() == shard && links.incarnationAt(former) != links.incarnationAt(address)) {
             throw wrongBroker("broker is a copy of a shard that still runs at " + former, shard, address);
         }
     }

@@ -45,7 +45,7 @@ public final class ShardSupervisor implements AutoCloseable {
      * How long a move may pause its senders without progress before the supervisor takes over. This exceeds a live
      * command's own wait, because a command of an older release fails if it is overtaken.
      */
-    private static final long FENCE_TAKEOVER_NS = TimeUnit.SECONDS.toNanos(6);
+    private static final long PAUSE_TAKEOVER_NS = TimeUnit.SECONDS.toNanos(6);
 
     /**
      * How long the supervisor waits before it takes over any other change. This exceeds the time that a live command
@@ -218,7 +218,7 @@ public final class ShardSupervisor implements AutoCloseable {
             new ShardReconciler(shards.connection(), false, line -> LOG.info("{}", line)).run();
         } else if (local.hasMovedMessages() && unreachable(shards).isEmpty()) {
             // The command that moves them may have died, or its user may not carry them.
-            ShardHandover.carryOpenBatch(shards, shards.on(local.shard()));
+            ShardHandover.carryOpenTransfer(shards, shards.on(local.shard()));
         }
     }
 
@@ -239,8 +239,8 @@ public final class ShardSupervisor implements AutoCloseable {
             seenVersion = map.version();
             seenNs = nowNs;
         }
-        boolean isFenced = map.moving() != null && map.moving().phase() != MovePhase.ASSIGNED;
-        return map.version() != publishedVersion && nowNs - seenNs >= (isFenced ? FENCE_TAKEOVER_NS : TAKEOVER_NS);
+        boolean pausesSenders = map.moving() != null && map.moving().phase() != MovePhase.ASSIGNED;
+        return map.version() != publishedVersion && nowNs - seenNs >= (pausesSenders ? PAUSE_TAKEOVER_NS : TAKEOVER_NS);
     }
 
     /**
@@ -248,9 +248,9 @@ public final class ShardSupervisor implements AutoCloseable {
      * or a drain may leave either behind.
      */
     private void settleHandover(ShardMap map) throws JMSException {
-        boolean mayHaveBatch =
+        boolean mayHaveTransfer =
                 map.version() != settledVersion || !ShardSets.contains(map.shardsWithSlots(), local.shard());
-        if (mayHaveBatch
+        if (mayHaveTransfer
                 && map.moving() == null
                 && ShardSets.contains(map.shards(), local.shard())
                 && unreachable(shards).isEmpty()) {

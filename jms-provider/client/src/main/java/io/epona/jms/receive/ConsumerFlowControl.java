@@ -63,7 +63,7 @@ public final class ConsumerFlowControl {
         return isFlowing(consumer) && !orderGuard.isUp();
     }
 
-    /** Like {@link #mayDeliver}, but ignores the group fence. */
+    /** Like {@link #mayDeliver}, but ignores the group guard. */
     boolean isFlowing(ClientConsumer consumer) {
         return isStarted && !isRecovering && consumer.isOpenOnLink() && !consumer.isClosing();
     }

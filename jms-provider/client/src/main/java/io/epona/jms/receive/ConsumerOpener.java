@@ -88,19 +88,19 @@ public final class ConsumerOpener {
     /**
      * Reopens all consumers, reclaiming their unacknowledged deliveries.
      *
-     * @param isSameRun whether the broker is the same run that made those deliveries
+     * @param isSameIncarnation whether the broker is the same incarnation that made those deliveries
      */
-    public void reopen(boolean isSameRun) {
+    public void reopen(boolean isSameIncarnation) {
         beforeReopen.run();
         for (ClientConsumer consumer : consumers.all()) {
             if (consumer.failure() == null) {
                 ConsumerDeliveryTracker deliveries = consumer.deliveries();
-                if (!isSameRun) {
+                if (!isSameIncarnation) {
                     deliveries.loseNonPersistent();
                 }
                 // A restarted broker knows nothing of a non-durable subscription's deliveries, and may have reused
                 // their message numbers.
-                open(consumer, true, isSameRun || consumer.spec().survivesRestart());
+                open(consumer, true, isSameIncarnation || consumer.spec().survivesRestart());
             }
         }
     }
@@ -171,7 +171,7 @@ public final class ConsumerOpener {
     }
 
     /**
-     * Marks the non-persistent deliveries of an earlier broker run as possibly lost to other consumers. They were not
+     * Marks the non-persistent deliveries of an earlier broker incarnation as possibly lost to other consumers. They were not
      * reclaimed, so the broker cannot reject them. Call this before the open request completes.
      *
      * <p>Otherwise: 1. The hold ends, and another consumer commits the message. 2. The broker restarts. 3. This client

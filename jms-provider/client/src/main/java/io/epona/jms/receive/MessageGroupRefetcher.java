@@ -32,10 +32,10 @@ final class MessageGroupRefetcher {
     }
 
     /**
-     * Starts a refetch if only the fence blocks the consumer; does not block. Credit is revoked first, or the broker
+     * Starts a refetch if only the guard blocks the consumer; does not block. Credit is revoked first, or the broker
      * would resend the returned messages among later ones that are still in transit.
      */
-    void beginIfFenced(ClientConsumer asking) {
+    void beginIfGuarded(ClientConsumer asking) {
         if (!orderGuard.isUp() || orderGuard.isDraining() || !flow.isFlowing(asking)) {
             return;
         }

@@ -141,7 +141,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             throw consumer.failure().toException();
         }
         onDemand(consumer);
-        refetch.beginIfFenced(consumer);
+        refetch.beginIfGuarded(consumer);
         if (flow.mayDeliver(consumer)) {
             if (consumer.deliveries().hasPrefetched()) {
                 onReceiving(consumer);

@@ -29,7 +29,7 @@ public final class XaMessageGroupOrderGuard {
         }
     }
 
-    /** A committed branch requeues nothing, so it no longer needs the fence. */
+    /** A committed branch requeues nothing, so it no longer needs the guard. */
     public void onCommitted(BranchXid xid) {
         undecided.remove(xid);
     }

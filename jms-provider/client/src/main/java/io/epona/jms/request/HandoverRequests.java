@@ -7,7 +7,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.PutBacklogEncoder;
 import io.epona.protocol.wire.TakeBacklogEncoder;
@@ -35,7 +35,7 @@ public final class HandoverRequests {
                         .targets(selection.targets())
                         .mapVersion(selection.mapVersion())
                         .lastMessage(selection.lastMessage())
-                        .batch(receipt.batch())
+                        .transfer(receipt.transfer())
                         .outcome(receipt.outcome())
                         .received(receipt.received())
                         .reason(receipt.reason())
@@ -47,7 +47,7 @@ public final class HandoverRequests {
      *
      * @param expected how many messages the next move may bring; 0 if that is not known
      */
-    public static AdminRequest<BacklogReceipt> put(BatchFragment fragment, long expected) {
+    public static AdminRequest<BacklogReceipt> put(TransferFragment fragment, long expected) {
         return new AdminRequest<>(
                 VERSION,
                 ShardRouting.ADDRESSED,

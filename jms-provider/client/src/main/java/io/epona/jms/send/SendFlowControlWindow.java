@@ -81,7 +81,7 @@ public final class SendFlowControlWindow {
     /** The highest sequence that may have reached a broker. */
     private long writtenTo;
 
-    private long earlierRunTo;
+    private long lastSequenceBeforeRestart;
 
     /** The highest sequence that was written before the last forced promotion. */
     private long lostSiteTo;
@@ -357,12 +357,12 @@ public final class SendFlowControlWindow {
     }
 
     /**
-     * Gives up the unconfirmed non-persistent messages that were written to an earlier run of the broker. It may have
+     * Gives up the unconfirmed non-persistent messages that were written to an earlier incarnation of the broker. It may have
      * delivered them and lost their sequences, and such a message may be lost but never be delivered twice.
      */
     public void onBrokerRestarted() {
         log.voidNonPersistentTo(writtenTo);
-        earlierRunTo = writtenTo;
+        lastSequenceBeforeRestart = writtenTo;
     }
 
     /** The sends so far have an unknown outcome, unless the promoted site has them. */
@@ -370,9 +370,9 @@ public final class SendFlowControlWindow {
         lostSiteTo = writtenTo;
     }
 
-    /** The last sequence that an earlier run of the broker may have received. */
-    public long earlierRunTo() {
-        return earlierRunTo;
+    /** The last sequence that an earlier incarnation of the broker may have received. */
+    public long lastSequenceBeforeRestart() {
+        return lastSequenceBeforeRestart;
     }
 
     public void prepareReplay() {

@@ -14,10 +14,10 @@ final class UnsettledSendClock {
     private static final int SEQUENCES_PER_READING = 64;
 
     /** The time before a sequence, and all later ones, were sent. */
-    private record Reading(long sequence, long monotonicNs, long epochMs) {}
+    private record Reading(long sequence, long monotonicNs, long unixTimeMs) {}
 
     private final LongSupplier monotonicNs;
-    private final LongSupplier epochMs;
+    private final LongSupplier unixTimeMs;
     private final ArrayDeque<Reading> later = new ArrayDeque<>(1);
     /** Null if all sequences are settled. */
     private Reading oldest;
@@ -28,9 +28,9 @@ final class UnsettledSendClock {
         this(monotonicNs, System::currentTimeMillis);
     }
 
-    UnsettledSendClock(LongSupplier monotonicNs, LongSupplier epochMs) {
+    UnsettledSendClock(LongSupplier monotonicNs, LongSupplier unixTimeMs) {
         this.monotonicNs = monotonicNs;
-        this.epochMs = epochMs;
+        this.unixTimeMs = unixTimeMs;
     }
 
     /** Must precede the first write of the sequence. */
@@ -44,7 +44,7 @@ final class UnsettledSendClock {
     }
 
     private Reading read() {
-        return new Reading(lastSequence, monotonicNs.getAsLong(), epochMs.getAsLong());
+        return new Reading(lastSequence, monotonicNs.getAsLong(), unixTimeMs.getAsLong());
     }
 
     void onSettledTo(long sequence) {
@@ -62,6 +62,6 @@ final class UnsettledSendClock {
             return 0;
         }
         long monotonicMs = TimeUnit.NANOSECONDS.toMillis(monotonicNs.getAsLong() - oldest.monotonicNs());
-        return Math.max(monotonicMs, epochMs.getAsLong() - oldest.epochMs());
+        return Math.max(monotonicMs, unixTimeMs.getAsLong() - oldest.unixTimeMs());
     }
 }

@@ -48,5 +48,5 @@ public interface ClientPlatform {
     RandomGenerator newRandom();
 
     /** The time of day, for timestamps and expirations. */
-    long epochMs();
+    long unixTimeMs();
 }

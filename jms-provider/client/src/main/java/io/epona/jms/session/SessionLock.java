@@ -35,7 +35,7 @@ public final class SessionLock {
     /** Null until the session has delivered a message. */
     private BrokerWaits receiverWaits;
 
-    private volatile long workMark;
+    private volatile long workStamp;
 
     /** A single timed wait, for either a response or an arrival. */
     interface TimedWait {
@@ -55,9 +55,9 @@ public final class SessionLock {
         return loop.nowNs();
     }
 
-    /** See {@link ClientPlatform#epochMs}. Any thread. */
-    public long epochMs() {
-        return platform.epochMs();
+    /** See {@link ClientPlatform#unixTimeMs}. Any thread. */
+    public long unixTimeMs() {
+        return platform.unixTimeMs();
     }
 
     /** Takes an exception that may have left the guarded state half changed, if possible before the lock is released. Any thread. */
@@ -224,15 +224,15 @@ public final class SessionLock {
 
     /** Notes that the current thread takes the first message of a transaction or batch. Lock held. */
     public void onNewWork() {
-        long mark = Backpressure.onNewWork();
-        if (mark != workMark) {
-            workMark = mark;
+        long stamp = Backpressure.onNewWork();
+        if (stamp != workStamp) {
+            workStamp = stamp;
         }
     }
 
     /** Whether the current thread has met {@link Backpressure} since the session's present work began. Any thread. */
     public boolean isWorkBlocked() {
-        return Backpressure.hasFailedSince(workMark);
+        return Backpressure.hasFailedSince(workStamp);
     }
 
     /** The waits of the thread that has taken the session's latest message; null if there is none. Lock held. */

@@ -58,7 +58,7 @@ final class SystemClientPlatform implements ClientPlatform {
     }
 
     @Override
-    public long epochMs() {
+    public long unixTimeMs() {
         return WallClock.nowMs();
     }
 }

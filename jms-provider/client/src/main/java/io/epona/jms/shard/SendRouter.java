@@ -44,10 +44,10 @@ final class SendRouter {
         }
         boolean hasId = (group == null || group.isEmpty()) && takesIdSlot(destination, message);
         int shard = shardOf(destination, group, hasId);
-        if (shard == ShardRule.FENCED) {
+        if (shard == ShardRule.PAUSED) {
             shards.link()
                     .await(
-                            () -> shardOf(destination, group, hasId) != ShardRule.FENCED,
+                            () -> shardOf(destination, group, hasId) != ShardRule.PAUSED,
                             SessionLink.Wait.ofSend(
                                     LinkCall.LOCAL_WAIT,
                                     timeoutMs,
@@ -107,7 +107,7 @@ final class SendRouter {
     }
 
     private boolean isUsable(int shard) {
-        return shard != ShardRule.FENCED && shards.isConnected(shard);
+        return shard != ShardRule.PAUSED && shards.isConnected(shard);
     }
 
     private boolean hasWork(int shard) {

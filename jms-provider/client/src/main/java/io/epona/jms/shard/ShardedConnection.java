@@ -320,7 +320,7 @@ public final class ShardedConnection {
             }
             boolean isSameShard =
                     link.shard == 0 || next.version() == map().version() + 1 || next.version() == link.announcedVersion;
-            if (isSameShard || link.connection.brokerRunId() == 0) {
+            if (isSameShard || link.connection.brokerIncarnation() == 0) {
                 link.address = address;
                 link.connection.readdress(target.at(address).uri());
             } else if (link.connection.hasSocket()) {
@@ -467,7 +467,7 @@ public final class ShardedConnection {
     public boolean verifiesSender() {
         return isReady
                 && links.stream()
-                        .allMatch(link -> link.connection.verifiesSender() || link.connection.brokerRunId() == 0);
+                        .allMatch(link -> link.connection.verifiesSender() || link.connection.brokerIncarnation() == 0);
     }
 
     /** Whether the connection has failed permanently. */
@@ -521,7 +521,7 @@ public final class ShardedConnection {
         return new ResourceManagerIds.Endpoint(
                 address() == null ? target.uri().vmName() : address(),
                 isRouting(),
-                current.links().get(0).brokerRunId(),
+                current.links().get(0).brokerIncarnation(),
                 current.map() == null ? 0 : current.map().id(),
                 entry.connection.isConnected());
     }

@@ -19,7 +19,7 @@ final class EndedXaBranchParts implements Iterable<SessionXaBranchPart> {
     }
 
     /**
-     * Adds a part. The message groups that any part of its branch consumed from are fenced until the branch is decided.
+     * Adds a part. The message groups that any part of its branch consumed from are blocked until the branch is decided.
      */
     void add(SessionXaBranchPart ended) {
         parts.add(ended);

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 /**
  * Decides which connections of a runtime are the same resource manager. A connection gets its id once, after its handshake,
  * since {@code isSameRM} must never change: Narayana asks again at commit, and ends a joined resource only if it
- * still returns true. A broker identifies only its current run, so a new connection takes the id of an open one that leads to the
+ * still returns true. A broker identifies only its current incarnation, so a new connection takes the id of an open one that leads to the
  * same broker. If none is recognized it gets another id, which costs a second branch and is always safe. Thread-safe.
  */
 public final class ResourceManagerIds {
@@ -21,12 +21,12 @@ public final class ResourceManagerIds {
      * Where a connection leads at the moment.
      *
      * @param address the hosts of its URI
-     * @param runId of the broker, or shard 0, that it was last connected to; 0 for none
+     * @param incarnation of the broker, or shard 0, that it was last connected to; 0 for none
      * @param deploymentId that of the shard map; 0 for none
      */
-    public record Endpoint(String address, boolean isRouting, long runId, long deploymentId, boolean isConnected) {
+    public record Endpoint(String address, boolean isRouting, long incarnation, long deploymentId, boolean isConnected) {
         private boolean isSameBroker(Endpoint other) {
-            return runId != 0 && runId == other.runId || deploymentId != 0 && deploymentId == other.deploymentId;
+            return incarnation != 0 && incarnation == other.incarnation || deploymentId != 0 && deploymentId == other.deploymentId;
         }
 
         /** Whether it will reconnect to the other's broker, which has restarted or failed over. */
@@ -46,7 +46,7 @@ public final class ResourceManagerIds {
         Endpoint own = member.endpoint();
         Id id = find(own, other -> other.isSameBroker(own))
                 .or(() -> find(own, other -> other.isFollowing(own)))
-                .orElse(new Id(own.deploymentId == 0 ? own.runId : own.deploymentId, own.isRouting));
+                .orElse(new Id(own.deploymentId == 0 ? own.incarnation : own.deploymentId, own.isRouting));
         members.putIfAbsent(member, id);
         return members.get(member);
     }

@@ -42,7 +42,7 @@ final class SessionXaBranchPart {
     private boolean mayHaveCompletedAtLostSite;
 
     /** That of the response to the start; 0 without one. */
-    private long backupEpoch;
+    private long backupGeneration;
     /** Null until the branch's prepare or one-phase commit is first requested. */
     private RequestAgeClock ageClock;
 
@@ -170,12 +170,12 @@ final class SessionXaBranchPart {
         isUncounted = isNowUncounted;
     }
 
-    long backupEpoch() {
-        return backupEpoch;
+    long backupGeneration() {
+        return backupGeneration;
     }
 
-    void setBackupEpoch(long epoch) {
-        backupEpoch = epoch;
+    void setBackupGeneration(long generation) {
+        backupGeneration = generation;
     }
 
     void onCompletionRequested(LongSupplier monotonicNs) {

@@ -189,7 +189,7 @@ public final class SessionXaBranches {
         try {
             requests.await(part.startRequest(), "start branch xid=" + part.xid());
             requestSender.takeResponse(part.startRequest()).check();
-            part.setBackupEpoch(requestSender.backupEpoch());
+            part.setBackupGeneration(requestSender.backupGeneration());
             link.checkAlive();
             isGranted = true;
         } finally {

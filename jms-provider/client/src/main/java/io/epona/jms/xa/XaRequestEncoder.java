@@ -39,7 +39,7 @@ final class XaRequestEncoder {
                     .part(part.number())
                     .start(part.kind())
                     .timeoutMs(part.timeoutMs())
-                    .backupEpoch(part.backupEpoch())
+                    .backupGeneration(part.backupGeneration())
                     .firstProducerId(part.firstPart().producerId())
                     .firstPart(part.firstPart().number())
                     .formatId(part.xid().getFormatId())

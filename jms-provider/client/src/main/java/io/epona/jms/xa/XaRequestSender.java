@@ -30,7 +30,7 @@ public final class XaRequestSender {
     /** The commits of cross-shard transactions that have no response yet, by request number. */
     private final Map<Integer, BranchXid> unansweredCommits = new LinkedHashMap<>();
 
-    private long backupEpoch;
+    private long backupGeneration;
 
     private record DecidedCommit(int shards, RequestsAwaitingResponse.Request request, Runnable onCommitted) {}
 
@@ -104,8 +104,8 @@ public final class XaRequestSender {
     }
 
     /** That of the broker's last response; 0 if it is too old to have one. Lock held. */
-    long backupEpoch() {
-        return backupEpoch;
+    long backupGeneration() {
+        return backupGeneration;
     }
 
     private RequestsAwaitingResponse.Request begin(Completion completion) throws JMSException {
@@ -241,10 +241,10 @@ public final class XaRequestSender {
 
     // Called by the event loop; these methods take the lock
 
-    public void onResponse(int request, int code, String text, long epoch) {
+    public void onResponse(int request, int code, String text, long generation) {
         lock.lock();
         try {
-            backupEpoch = Math.max(0, epoch);
+            backupGeneration = Math.max(0, generation);
             unansweredCommits.remove(request);
             if (requests.isPending(request) && !ends.isOpen(request)) {
                 responses.put(request, new XaResponse(code, text));

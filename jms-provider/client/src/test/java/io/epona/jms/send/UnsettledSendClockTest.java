@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 
 class UnsettledSendClockTest {
     private long monotonicMs;
-    private long epochMs;
+    private long unixTimeMs;
     private final UnsettledSendClock clock =
-            new UnsettledSendClock(() -> TimeUnit.MILLISECONDS.toNanos(monotonicMs), () -> epochMs);
+            new UnsettledSendClock(() -> TimeUnit.MILLISECONDS.toNanos(monotonicMs), () -> unixTimeMs);
 
     @Test
     void shouldCountTimeInWhichTheMachineWasSuspended() {
         clock.onAdded(1);
-        epochMs += 500;
+        unixTimeMs += 500;
 
         assertEquals(500, clock.oldestAgeMs());
     }
@@ -24,7 +24,7 @@ class UnsettledSendClockTest {
     void shouldIgnoreAWallClockThatIsSetBack() {
         clock.onAdded(1);
         monotonicMs += 500;
-        epochMs -= 9_000;
+        unixTimeMs -= 9_000;
 
         assertEquals(500, clock.oldestAgeMs());
     }

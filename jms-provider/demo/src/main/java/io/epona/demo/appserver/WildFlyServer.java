@@ -58,8 +58,8 @@ final class WildFlyServer {
     }
 
     void start(String brokerUri, List<String> further) throws IOException, InterruptedException {
-        for (String mark : List.of(".deployed", ".failed")) {
-            Files.deleteIfExists(directory.resolve("deployments").resolve(APPLICATION + mark));
+        for (String marker : List.of(".deployed", ".failed")) {
+            Files.deleteIfExists(directory.resolve("deployments").resolve(APPLICATION + marker));
         }
         String options = "-Xms64m -Xmx512m -Djboss.http.port=0 -Djboss.https.port=0 -Djboss.management.http.port=0"
                 + " -Depona.url=" + brokerUri + " -Dorders.shared=true " + OrdersDatabase.LOOPBACK

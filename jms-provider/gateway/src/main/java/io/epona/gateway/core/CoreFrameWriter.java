@@ -161,7 +161,7 @@ final class CoreFrameWriter {
                 .producerId(producerId)
                 .sendTimeoutMs(OpenSessionEncoder.sendTimeoutMsNullValue())
                 .early((short) 0)
-                .earlierRunTo(0)
+                .lastSequenceBeforeRestart(0)
                 .encodedLength());
     }
 

@@ -10,7 +10,7 @@ import io.epona.protocol.wire.BackupBegunEncoder;
  * @param origin the id of the cluster, 0 if it has none yet; or that of a single broker's journal
  * @param start the base position of the oldest segment
  * @param end where the last record ends
- * @param timeMs the instant by the broker's clock, in epoch milliseconds
+ * @param timeMs the instant by the broker's clock, in Unix milliseconds
  */
 public record BackupSnapshot(long id, boolean isClustered, long origin, long start, long end, long timeMs) {
     public static BackupSnapshot decode(BackupBegunDecoder frame) {

@@ -8,24 +8,24 @@ import io.epona.protocol.wire.BacklogTakenDecoder;
  * @param isComplete whether it has nothing left to hand over
  * @param blocker what it waits for or, if it is complete, has left out; empty for nothing
  */
-public record BacklogOffer(boolean isComplete, BatchFragment fragment, String blocker) {
-    public static final BacklogOffer COMPLETE = new BacklogOffer(true, BatchFragment.NONE, "");
+public record BacklogOffer(boolean isComplete, TransferFragment fragment, String blocker) {
+    public static final BacklogOffer COMPLETE = new BacklogOffer(true, TransferFragment.NONE, "");
     public static final BacklogOffer SEARCHING = blockedBy("");
 
-    public static BacklogOffer of(BatchFragment fragment) {
+    public static BacklogOffer of(TransferFragment fragment) {
         return new BacklogOffer(false, fragment, "");
     }
 
     public static BacklogOffer blockedBy(String blocker) {
-        return new BacklogOffer(false, BatchFragment.NONE, blocker);
+        return new BacklogOffer(false, TransferFragment.NONE, blocker);
     }
 
     public static BacklogOffer completeWithout(String omitted) {
-        return new BacklogOffer(true, BatchFragment.NONE, omitted);
+        return new BacklogOffer(true, TransferFragment.NONE, omitted);
     }
 
     public static BacklogOffer decode(BacklogTakenDecoder frame) {
-        BatchFragment fragment = BatchFragment.decode(
+        TransferFragment fragment = TransferFragment.decode(
                 frame.fragment(),
                 frame.buffer(),
                 frame.limit() + BacklogTakenDecoder.contentHeaderLength(),

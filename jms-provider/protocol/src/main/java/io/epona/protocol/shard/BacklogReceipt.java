@@ -1,16 +1,16 @@
 package io.epona.protocol.shard;
 
 import io.epona.protocol.wire.BacklogPutDecoder;
-import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.TransferOutcome;
 
 /**
- * A target's response to a {@link BatchFragment}, which the client passes on to the source.
+ * A target's response to a {@link TransferFragment}, which the client passes on to the source.
  *
  * @param received while the outcome is pending, the offset of the fragment that the target needs next
  * @param reason why the target has refused the transfer or, in a receipt without a transfer, why it is not ready;
  *     otherwise empty
  */
-public record BacklogReceipt(long batch, BatchOutcome outcome, int received, String reason) {
+public record BacklogReceipt(long transfer, TransferOutcome outcome, int received, String reason) {
     /** The reason for refusing the backlog or the duplicate ids of a queue that the target lacks. */
     public static final String NO_SUCH_QUEUE = "target has no such queue";
 
@@ -24,9 +24,9 @@ public record BacklogReceipt(long batch, BatchOutcome outcome, int received, Str
     public static final String DISK_FULL = "disk is full";
 
     /** The receipt for no transfer. */
-    public static final BacklogReceipt NONE = new BacklogReceipt(0, BatchOutcome.PENDING, 0, "");
+    public static final BacklogReceipt NONE = new BacklogReceipt(0, TransferOutcome.PENDING, 0, "");
 
     public static BacklogReceipt decode(BacklogPutDecoder frame) {
-        return new BacklogReceipt(frame.batch(), frame.outcome(), frame.received(), frame.reason());
+        return new BacklogReceipt(frame.transfer(), frame.outcome(), frame.received(), frame.reason());
     }
 }

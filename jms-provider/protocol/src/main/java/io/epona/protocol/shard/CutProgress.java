@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 /**
  * A primary's response to each step of a {@link ShardCut}.
  *
- * @param runId changes with a restart or failover, which may undo marks
+ * @param incarnation changes with a restart or failover, which may undo marks
  * @param lastSequence its last mark
  * @param spooledSequence the last mark of this incarnation that its standby has stored; 0 for none
  * @param isReady whether it has a standby that follows, and can take part in a cut
@@ -14,14 +14,14 @@ import java.nio.charset.StandardCharsets;
  * @param contribution its part of the cut that has just begun; otherwise {@link ShardCut#NONE}
  */
 public record CutProgress(
-        long runId, long lastSequence, long spooledSequence, boolean isReady, boolean isNeeded, ShardCut contribution) {
+        long incarnation, long lastSequence, long spooledSequence, boolean isReady, boolean isNeeded, ShardCut contribution) {
     public static CutProgress decode(CutTakenDecoder frame) {
         int length = frame.cutLength();
         frame.buffer().boundsCheck(frame.limit() + CutTakenDecoder.cutHeaderLength(), length);
         byte[] text = new byte[length];
         frame.getCut(text, 0, length);
         return new CutProgress(
-                frame.runId(),
+                frame.incarnation(),
                 frame.lastSequence(),
                 frame.spooledSequence(),
                 frame.ready() == 1,

@@ -18,7 +18,7 @@ public final class ShardRule {
     public static final int SLOTS = 256;
 
     /** The result of {@link #route} for a slot whose senders must wait. */
-    public static final int FENCED = -1;
+    public static final int PAUSED = -1;
 
     private static final String QUEUE = "queue://";
     private static final String TOPIC = "topic://";
@@ -213,10 +213,10 @@ public final class ShardRule {
         return ShardSets.lowest(finalShards);
     }
 
-    /** The shard to which clients send a slot's messages, or {@link #FENCED}. */
+    /** The shard to which clients send a slot's messages, or {@link #PAUSED}. */
     public int route(int slot) {
         boolean isMoving = sourceSlots.charAt(slot) != targetSlots.charAt(slot);
-        return isMoving && phase != MovePhase.ASSIGNED ? FENCED : shardOf(targetSlots, slot);
+        return isMoving && phase != MovePhase.ASSIGNED ? PAUSED : shardOf(targetSlots, slot);
     }
 
     /** The only shard that accepts a slot's messages. */

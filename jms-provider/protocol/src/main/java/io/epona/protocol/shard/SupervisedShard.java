@@ -81,8 +81,8 @@ public final class SupervisedShard {
     }
 
     /** Sets {@link #hasMovedMessages}. Called by the broker. */
-    public void setHasMovedMessages(boolean hasBatch) {
-        hasMovedMessages = hasBatch;
+    public void setHasMovedMessages(boolean hasTransfer) {
+        hasMovedMessages = hasTransfer;
     }
 
     /** Makes the supervisor take its next step at once. */

@@ -36,7 +36,7 @@ public record StartPosition(long position, String messageId) {
             return new StartPosition(NOW, text);
         }
         try {
-            // Relative to the epoch, an age parses to a negative time.
+            // Relative to Unix time 0, an age parses to a negative time.
             long micros = TimeUnit.MILLISECONDS.toMicros(
                     TimeArgumentParser.parse(text, Instant.EPOCH).toEpochMilli());
             return new StartPosition(text.startsWith("-") ? micros : Math.max(OLDEST + 1, micros), null);

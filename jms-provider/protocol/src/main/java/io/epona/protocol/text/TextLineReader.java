@@ -19,7 +19,7 @@ import java.util.List;
  */
 public final class TextLineReader implements Closeable {
     private static final int END = -1;
-    private static final char MARK = '\uFEFF';
+    private static final char BYTE_ORDER_MARK = '\uFEFF';
     private static final char REPLACEMENT = '\uFFFD';
     private static final int BYTE = 0xFF;
 
@@ -97,7 +97,7 @@ public final class TextLineReader implements Closeable {
         }
         isAfterReturn = character == '\r';
         String text = text();
-        return isFileStart && text.indexOf(MARK) == 0 ? text.substring(1) : text;
+        return isFileStart && text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
     }
 
     /** Whether the next part continues the line of the last one. */

@@ -50,8 +50,8 @@ public final class ValueText {
 
     /** Returns the text that {@link #value} reads as this value. */
     public static String quote(String value) {
-        String mark = value.contains("\"") ? "'" : "\"";
-        return value(value).equals(value) ? value : mark + value + mark;
+        String delimiter = value.contains("\"") ? "'" : "\"";
+        return value(value).equals(value) ? value : delimiter + value + delimiter;
     }
 
     /**

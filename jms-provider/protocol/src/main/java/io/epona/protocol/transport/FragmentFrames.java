@@ -8,7 +8,7 @@ import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.ByteBufAllocator;
 
-/** Encodes the frames with which two sockets transfer a large frame. Each buffer has room for a mark. */
+/** Encodes the frames with which two sockets transfer a large frame. Each buffer has room for a tag. */
 final class FragmentFrames {
     /** A sender's unfinished frames take at most this much, and one more frame. */
     static final int OPEN_LENGTH = 24 * 1024 * 1024;
@@ -39,7 +39,7 @@ final class FragmentFrames {
     }
 
     private static ByteBuf begin(ByteBufAllocator allocator, int template, int blockLength, int dataLength) {
-        int room = SocketWriter.MARK_ROOM;
+        int room = SocketWriter.TAG_ROOM;
         int length = Protocol.HEADER_LENGTH + blockLength;
         return allocator
                 .directBuffer(room + Protocol.LENGTH_PREFIX + length + FragmentEncoder.contentHeaderLength())

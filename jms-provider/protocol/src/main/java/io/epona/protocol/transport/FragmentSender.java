@@ -151,7 +151,7 @@ final class FragmentSender {
     }
 
     private ByteBuf copy(ByteBuf frames, int start, int end) {
-        int room = SocketWriter.MARK_ROOM;
+        int room = SocketWriter.TAG_ROOM;
         return channel.alloc()
                 .directBuffer(room + end - start)
                 .setIndex(room, room)

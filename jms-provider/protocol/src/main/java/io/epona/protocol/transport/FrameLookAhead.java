@@ -33,7 +33,7 @@ final class FrameLookAhead {
             int length = view.getInt(at);
             int body = at + Protocol.LENGTH_PREFIX;
             if (length < Protocol.HEADER_LENGTH || length > available - body) {
-                // A mark, a partial frame, or malformed input.
+                // A tag, a partial frame, or malformed input.
                 break;
             }
             prefetcher.preview(view, body, length);

@@ -230,7 +230,7 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     }
 
     @Override
-    public long sentMark() {
+    public long sentProgress() {
         return writtenBytes - unreadBytes.get();
     }
 

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * with a reservation can be completed. Shorter frames pass those that wait; see {@link LargeFrameQuota}. Event loop only.
  */
 final class InboundFrameMemoryBudget {
-    private static final long NO_MARK = -1;
+    private static final long NO_PROGRESS = -1;
 
     private final EventLoop loop;
     private final long limit;
@@ -82,7 +82,7 @@ final class InboundFrameMemoryBudget {
     }
 
     private void grant(Claim frame) {
-        holders.put(frame, NO_MARK);
+        holders.put(frame, NO_PROGRESS);
         reserved.acquire(frame, frame.length());
         frame.onReserved();
     }
@@ -90,7 +90,7 @@ final class InboundFrameMemoryBudget {
     private void scheduleStallCheck() {
         if (!isStallCheckScheduled && !waiting.isEmpty()) {
             isStallCheckScheduled = true;
-            holders.replaceAll((frame, mark) -> frame.socket().isPaused() ? NO_MARK : frame.progress());
+            holders.replaceAll((frame, progress) -> frame.socket().isPaused() ? NO_PROGRESS : frame.progress());
             loop.schedule(this::closeStalled, stallTimeoutMs, TimeUnit.MILLISECONDS);
         }
     }
@@ -98,7 +98,7 @@ final class InboundFrameMemoryBudget {
     private void closeStalled() {
         isStallCheckScheduled = false;
         for (Claim frame : List.copyOf(holders.keySet())) {
-            boolean isStalled = holders.getOrDefault(frame, NO_MARK) == frame.progress()
+            boolean isStalled = holders.getOrDefault(frame, NO_PROGRESS) == frame.progress()
                     && !frame.socket().isPaused();
             if (isStalled && !waiting.isEmpty()) {
                 frame.socket().evict("its frame has stalled while others wait for direct memory");

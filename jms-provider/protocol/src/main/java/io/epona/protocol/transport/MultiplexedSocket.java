@@ -26,7 +26,7 @@ import javax.net.ssl.SSLException;
 
 /**
  * Splits a socket's bytes into frames and dispatches them to its links; the last handler of the channel's pipeline. A
- * socket starts with link 0. The client may open more with ascending numbers; a {@linkplain SocketWriter mark} then
+ * socket starts with link 0. The client may open more with ascending numbers; a {@linkplain SocketWriter tag} then
  * selects the link of the following frames.
  */
 final class MultiplexedSocket extends ChannelInboundHandlerAdapter
@@ -180,16 +180,16 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
             int start = in.readerIndex();
             int length = in.getIntLE(start);
             int allowed = incoming == null ? Protocol.MAX_FRAME_LENGTH : incoming.maxFrameLength();
-            boolean isMark = length == SocketWriter.MARK_LENGTH && isShareable;
-            if (!isMark && (length < Protocol.HEADER_LENGTH || length > allowed)) {
+            boolean isTag = length == SocketWriter.TAG_LENGTH && isShareable;
+            if (!isTag && (length < Protocol.HEADER_LENGTH || length > allowed)) {
                 FrameLengthError error = FrameLengthError.of(length, allowed);
                 reject(error.code(), error.reason());
             } else if (in.readableBytes() - Protocol.LENGTH_PREFIX < length) {
                 return;
             } else {
                 int body = start + Protocol.LENGTH_PREFIX;
-                if (isMark) {
-                    onMark(in.getIntLE(body));
+                if (isTag) {
+                    onTag(in.getIntLE(body));
                 } else {
                     if (start >= seenTo && in.writerIndex() > body + length) {
                         seenTo = FrameLookAhead.preview(incoming, view, in, start);
@@ -221,10 +221,10 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
         }
     }
 
-    private void onMark(int mark) {
-        int number = mark & ~SocketWriter.ENDS;
+    private void onTag(int tag) {
+        int number = tag & ~SocketWriter.ENDS;
         MultiplexedTcpLink link = links.get(number);
-        if ((mark & SocketWriter.ENDS) != 0) {
+        if ((tag & SocketWriter.ENDS) != 0) {
             onEnded(link);
         } else if (link == null && number > lastNumber) {
             accept(number);
@@ -475,7 +475,7 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
             end();
         } else {
             remove(link);
-            writer.markEnd(link.number()).addListener(written -> link.onClosed());
+            writer.writeEndTag(link.number()).addListener(written -> link.onClosed());
         }
     }
 

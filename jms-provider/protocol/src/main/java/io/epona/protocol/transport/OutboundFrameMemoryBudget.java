@@ -36,7 +36,7 @@ public final class OutboundFrameMemoryBudget {
         long heldBytes();
 
         /** Changes whenever the peer takes data, and not when frames are added. */
-        long sentMark();
+        long sentProgress();
 
         /** Closes the socket at once. */
         void evict(String reason);
@@ -124,7 +124,7 @@ public final class OutboundFrameMemoryBudget {
             }
             if (backlog.heldBytes() == 0) {
                 timer.stop();
-            } else if (timer.stalledNs(backlog.sentMark(), nowNs) > stallTimeoutNs) {
+            } else if (timer.stalledNs(backlog.sentProgress(), nowNs) > stallTimeoutNs) {
                 remove(backlog);
                 backlog.evict("its peer does not read while others wait for direct memory");
             }

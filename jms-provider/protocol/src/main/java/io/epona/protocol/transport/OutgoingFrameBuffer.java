@@ -98,7 +98,7 @@ public final class OutgoingFrameBuffer {
         }
         if (current == null) {
             int chunkLength = full.isEmpty() ? FIRST_CHUNK_LENGTH : CHUNK_LENGTH;
-            int room = SocketWriter.MARK_ROOM;
+            int room = SocketWriter.TAG_ROOM;
             current = allocate(Math.max(chunkLength, room + needed));
             current.setIndex(room, room);
             ByteBuffer bytes = current.internalNioBuffer(0, current.capacity()).order(ByteOrder.LITTLE_ENDIAN);
@@ -159,7 +159,7 @@ public final class OutgoingFrameBuffer {
     private ByteBuf startLarge(DirectBuffer head, int restLength) {
         byte[] bytes = new byte[head.capacity()];
         head.getBytes(0, bytes);
-        int room = SocketWriter.MARK_ROOM;
+        int room = SocketWriter.TAG_ROOM;
         ByteBuf first = allocate(room + Protocol.LENGTH_PREFIX + bytes.length).setIndex(room, room);
         return first.writeIntLE(bytes.length + restLength).writeBytes(bytes);
     }

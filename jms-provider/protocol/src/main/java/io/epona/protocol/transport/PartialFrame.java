@@ -48,7 +48,7 @@ final class PartialFrame implements InboundFrameMemoryBudget.Claim {
         return bytes.writeBytes(in, Math.min(in.readableBytes(), wholeLength(bytes) - bytes.readableBytes()));
     }
 
-    /** The length of the frame or mark that starts here, or of its length field if that is incomplete. */
+    /** The length of the frame or tag that starts here, or of its length field if that is incomplete. */
     private static int wholeLength(ByteBuf part) {
         boolean hasLength = part.readableBytes() >= Protocol.LENGTH_PREFIX;
         return Protocol.LENGTH_PREFIX + (hasLength ? part.getIntLE(part.readerIndex()) : 0);

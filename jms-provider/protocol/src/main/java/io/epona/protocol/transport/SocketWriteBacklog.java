@@ -63,17 +63,17 @@ final class SocketWriteBacklog implements OutboundFrameMemoryBudget.Backlog, Cha
 
     /** Which buffer is being written and how far, plus the counters of progress. */
     @Override
-    public long sentMark() {
-        long mark = 0;
+    public long sentProgress() {
+        long progress = 0;
         ChannelOutboundBuffer pending = channel.unsafe().outboundBuffer();
         if (pending != null && pending.current() != null) {
             probeKernel();
-            mark = (long) System.identityHashCode(pending.current()) << Integer.SIZE | pending.currentProgress();
+            progress = (long) System.identityHashCode(pending.current()) << Integer.SIZE | pending.currentProgress();
         } else if (socket.isPaused()) {
             // Fragments wait for acknowledgements that this side does not read.
             signCount++;
         }
-        return mark + queue.batchCount() + fragments.acknowledgedCount() + signCount;
+        return progress + queue.batchCount() + fragments.acknowledgedCount() + signCount;
     }
 
     /**
@@ -100,7 +100,7 @@ final class SocketWriteBacklog implements OutboundFrameMemoryBudget.Backlog, Cha
             stall.stop();
             return 0;
         }
-        return stall.stalledNs(sentMark(), nowNs);
+        return stall.stalledNs(sentProgress(), nowNs);
     }
 
     boolean hasPeerStoppedReading(long nowNs) {

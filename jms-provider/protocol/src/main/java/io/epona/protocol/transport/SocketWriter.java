@@ -14,19 +14,19 @@ import java.util.concurrent.locks.ReentrantLock;
  * The outgoing side of a socket. Marks multiplex the frames of different links; a socket with only its first link needs
  * none:
  * <pre>
- * mark:  int32 length = 4 | int32 number of the link that the next frames belong to; with the highest bit set, it ends
+ * tag:   int32 length = 4 | int32 number of the link that the next frames belong to; with the highest bit set, it ends
  * frame: int32 length     | SBE header and body
  * </pre>
  *
  * <p>Written by the event loop and, while that has nothing to write, by one application thread at a time.
  */
 final class SocketWriter {
-    /** The length that identifies a mark; every frame is longer. */
-    static final int MARK_LENGTH = Integer.BYTES;
-    /** The bit in a mark that closes the link. */
+    /** The length that identifies a tag; every frame is longer. */
+    static final int TAG_LENGTH = Integer.BYTES;
+    /** The bit in a tag that closes the link. */
     static final int ENDS = 1 << 31;
-    /** The size of a mark, including its length field. */
-    static final int MARK_ROOM = 2 * Integer.BYTES;
+    /** The size of a tag, including its length field. */
+    static final int TAG_ROOM = 2 * Integer.BYTES;
 
     /** If one read has frames for more links than this, their next writes are worth batching. */
     private static final int FEW_LINKS = 2;
@@ -53,9 +53,9 @@ final class SocketWriter {
         return queue;
     }
 
-    /** An empty buffer with room for a mark only. */
+    /** An empty buffer with room for a tag only. */
     static ByteBuf noFrames(ByteBufAllocator allocator) {
-        return allocator.directBuffer(MARK_ROOM).setIndex(MARK_ROOM, MARK_ROOM);
+        return allocator.directBuffer(TAG_ROOM).setIndex(TAG_ROOM, TAG_ROOM);
     }
 
     /** Notes that the socket now has more than one link. Event loop only. */
@@ -72,7 +72,7 @@ final class SocketWriter {
     }
 
     /**
-     * Writes whole frames, which are preceded by room for a mark, and takes ownership of the buffer. Event loop only.
+     * Writes whole frames, which are preceded by room for a tag, and takes ownership of the buffer. Event loop only.
      */
     void write(int link, ByteBuf frames) {
         append(link, frames, null);
@@ -88,7 +88,7 @@ final class SocketWriter {
         lock.lock();
         try {
             writeRest();
-            queue.add(marked(link, frames), channel.voidPromise());
+            queue.add(tagged(link, frames), channel.voidPromise());
             if (content != null) {
                 queue.add(content, channel.voidPromise());
             }
@@ -108,11 +108,11 @@ final class SocketWriter {
         }
     }
 
-    private ByteBuf marked(int link, ByteBuf frames) {
+    private ByteBuf tagged(int link, ByteBuf frames) {
         if (current != link) {
             current = link;
-            int start = frames.readerIndex() - MARK_ROOM;
-            frames.setIntLE(start, MARK_LENGTH);
+            int start = frames.readerIndex() - TAG_ROOM;
+            frames.setIntLE(start, TAG_LENGTH);
             frames.setIntLE(start + Integer.BYTES, link);
             frames.readerIndex(start);
         }
@@ -151,7 +151,7 @@ final class SocketWriter {
             if (rest != null || queue.isPacing() || !socket.isDrained()) {
                 return false;
             }
-            writeSome(socket, marked(link, frames));
+            writeSome(socket, tagged(link, frames));
             return true;
         } finally {
             lock.unlock();
@@ -172,10 +172,10 @@ final class SocketWriter {
         }
     }
 
-    /** Writes the mark that closes a link. Event loop only. */
-    ChannelFuture markEnd(int link) {
-        ByteBuf mark = channel.alloc().directBuffer(MARK_ROOM);
-        mark.writeIntLE(MARK_LENGTH).writeIntLE(link | ENDS);
+    /** Writes the tag that closes a link. Event loop only. */
+    ChannelFuture writeEndTag(int link) {
+        ByteBuf tag = channel.alloc().directBuffer(TAG_ROOM);
+        tag.writeIntLE(TAG_LENGTH).writeIntLE(link | ENDS);
         ChannelPromise written = channel.newPromise();
         lock.lock();
         try {
@@ -183,7 +183,7 @@ final class SocketWriter {
             if (current == link) {
                 current = -1;
             }
-            queue.add(mark, written);
+            queue.add(tag, written);
         } finally {
             lock.unlock();
         }

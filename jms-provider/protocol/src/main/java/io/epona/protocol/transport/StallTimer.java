@@ -1,16 +1,16 @@
 package io.epona.protocol.transport;
 
-/** Measures for how long a mark of progress has stayed the same. Not thread-safe. */
+/** Measures for how long a progress value has stayed the same. Not thread-safe. */
 final class StallTimer {
     private boolean isRunning;
-    private long mark;
+    private long progress;
     private long sinceNs;
 
-    /** Returns the time since the first call with this mark. */
-    long stalledNs(long newMark, long nowNs) {
-        if (!isRunning || mark != newMark) {
+    /** Returns the time since the first call with this value. */
+    long stalledNs(long newProgress, long nowNs) {
+        if (!isRunning || progress != newProgress) {
             isRunning = true;
-            mark = newMark;
+            progress = newProgress;
             sinceNs = nowNs;
         }
         return nowNs - sinceNs;

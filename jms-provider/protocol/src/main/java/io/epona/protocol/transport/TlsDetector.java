@@ -30,7 +30,7 @@ final class TlsDetector extends ByteToMessageDecoder {
             if (in.readableBytes() > MAX_FIRST_LENGTH) {
                 context.close();
             }
-        } else if (in.readableBytes() >= TlsRecordRecognizer.MARK_LENGTH) {
+        } else if (in.readableBytes() >= TlsRecordRecognizer.TAG_LENGTH) {
             isDecided = true;
             if (TlsRecordRecognizer.isClientHello(in.getUnsignedMediumLE(in.readerIndex()))) {
                 acceptor.execute(context.channel(), () -> makeEngine(context));

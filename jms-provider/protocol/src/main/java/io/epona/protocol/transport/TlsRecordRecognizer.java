@@ -7,7 +7,7 @@ import java.security.cert.CertificateException;
 /** Recognizes TLS records by their first bytes, and describes handshake failures. */
 final class TlsRecordRecognizer {
     /** The number of bytes needed to recognize TLS. */
-    static final int MARK_LENGTH = 3;
+    static final int TAG_LENGTH = 3;
 
     private static final int ALERT_RECORD = 0x15;
     private static final int HANDSHAKE = 0x16;

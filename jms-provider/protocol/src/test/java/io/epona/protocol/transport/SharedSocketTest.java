@@ -245,12 +245,12 @@ class SharedSocketTest {
         InetSocketAddress address = (InetSocketAddress) server.localAddress();
         try (Socket socket = new Socket(address.getAddress(), address.getPort())) {
             OutputStream out = socket.getOutputStream();
-            byte[] mark = ByteBuffer.allocate(SocketWriter.MARK_ROOM)
+            byte[] tag = ByteBuffer.allocate(SocketWriter.TAG_ROOM)
                     .order(ByteOrder.LITTLE_ENDIAN)
-                    .putInt(SocketWriter.MARK_LENGTH)
+                    .putInt(SocketWriter.TAG_LENGTH)
                     .putInt(1)
                     .array();
-            out.write(mark);
+            out.write(tag);
             assertTrue(accepted().refusal().contains("length=4"));
             assertEquals(-1, socket.getInputStream().read(), "the socket is closed");
         }

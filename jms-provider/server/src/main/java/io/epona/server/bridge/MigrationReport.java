@@ -32,7 +32,7 @@ final class MigrationReport {
         this.flows = flows;
         this.out = out;
         this.err = err;
-        // A run that fails may leave a batch prepared.
+        // A migration that fails may leave a batch prepared.
         isInDoubt = settings.guarantee() == Guarantee.XA && !settings.source().countsPreparedReceives();
     }
 

@@ -43,12 +43,12 @@ public final class HttpHandlerRequest implements AutoCloseable {
         this.headers = headers;
         this.peer = peer;
         this.connections = connections;
-        int mark = target.indexOf('?');
+        int questionMark = target.indexOf('?');
         if (!pathOf(target).startsWith("/")) {
             throw new HttpException(HttpException.BAD_REQUEST, "request target must have a path: " + target);
         }
-        if (mark >= 0 && mark < target.length() - 1) {
-            for (String parameter : target.substring(mark + 1).split("&")) {
+        if (questionMark >= 0 && questionMark < target.length() - 1) {
+            for (String parameter : target.substring(questionMark + 1).split("&")) {
                 if (parameter.isEmpty()) {
                     continue;
                 }
@@ -99,8 +99,8 @@ public final class HttpHandlerRequest implements AutoCloseable {
     /** The path of a request target, without server and query. */
     static String pathOf(String target) {
         String local = SERVER.matcher(target).replaceFirst("");
-        int mark = local.indexOf('?');
-        return mark < 0 ? local : local.substring(0, mark);
+        int questionMark = local.indexOf('?');
+        return questionMark < 0 ? local : local.substring(0, questionMark);
     }
 
     private static String decoded(String text) throws HttpException {

@@ -18,7 +18,7 @@ import java.time.Instant;
  * @param neededLength the bytes that live messages occupy
  * @param messages the number of live messages
  * @param damageCount the number of damaged regions, including a damaged checkpoint
- * @param lastWritten the timestamp of the last record, or the epoch if there is none
+ * @param lastWritten the timestamp of the last record, or Unix time 0 if there is none
  */
 public record JournalHealth(long length, long neededLength, long messages, int damageCount, Instant lastWritten) {
     /**

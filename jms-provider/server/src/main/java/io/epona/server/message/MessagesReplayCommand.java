@@ -73,7 +73,7 @@ final class MessagesReplayCommand implements Callable<Integer> {
         Replay wanted = parseReplay(InstantSource.system().instant());
 
         try (EponaAdmin admin = options.connect()) {
-            // Name the replay by the times as typed: a relative time resolves differently on each run.
+            // Name the replay by the times as typed: a relative time resolves differently on each execution.
             NamedReplay named = admin.namedReplay("--from " + from + " --to " + to, wanted);
             long number = replay == null ? begin(named) : replay;
             printNotice("if interrupted, run the same command again to resume (or with --resume " + number + ")");

@@ -15,7 +15,7 @@ import java.util.Set;
  * the previous backup, which therefore survives any failure. The caller locks the directory. Single use; blocks.
  */
 public final class BackupWriter {
-    /** How many snapshots one run may take. */
+    /** How many snapshots one backup may take. */
     private static final int ATTEMPTS = 5;
 
     private static final String CLUSTER = "cluster-";

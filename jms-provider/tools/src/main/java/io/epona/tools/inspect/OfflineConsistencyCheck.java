@@ -26,7 +26,7 @@ import java.util.List;
  * @param problems why a broker would reject the journal or recover it incompletely
  */
 public record OfflineConsistencyCheck(boolean isConclusive, List<String> problems) {
-    static final String INCOMPLETE_SEED = "journal is an incomplete seed, which lacks messages and has consumed ones";
+    static final String INCOMPLETE_BOOTSTRAP = "journal is an incomplete seed, which lacks messages and has consumed ones";
 
     private static final int ATTEMPTS = 5;
     /** The time only decides which messages are due and which outcomes are kept, and neither matters here. */
@@ -58,9 +58,9 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
         return new OfflineConsistencyCheck(false, List.of());
     }
 
-    /** The problems that are damage, which a seed that is under way is not. */
+    /** The problems that are damage, which a bootstrap that is under way is not. */
     public int damageCount() {
-        return problems.contains(INCOMPLETE_SEED) ? 0 : problems.size();
+        return problems.contains(INCOMPLETE_BOOTSTRAP) ? 0 : problems.size();
     }
 
     /** A broker starts from the checkpoint, but must also be able to start without it. */
@@ -104,7 +104,7 @@ public record OfflineConsistencyCheck(boolean isConclusive, List<String> problem
         long endPosition = inspection.recover(usesCheckpoint ? recovery : new WholeLog(recovery));
         SiteState site = state.siteState();
         if (site.role() == SiteRole.SEEDING) {
-            return new Recovery(endPosition, 0, List.of(INCOMPLETE_SEED), List.of(), site);
+            return new Recovery(endPosition, 0, List.of(INCOMPLETE_BOOTSTRAP), List.of(), site);
         }
         recovery.finish(NOW_MS);
         ReadOnlySegmentReferenceCounts log = new ReadOnlySegmentReferenceCounts(inspection.segments(), endPosition);

@@ -73,7 +73,7 @@ public final class SiteRecords {
     /** Tells the operator that this is not the primary's data. */
     public Optional<String> warning() {
         String problem = state().role() == SiteRole.SEEDING
-                ? OfflineConsistencyCheck.INCOMPLETE_SEED
+                ? OfflineConsistencyCheck.INCOMPLETE_BOOTSTRAP
                 : "journal is that of a site that is not the primary, which may deliver the same messages";
         return passiveRole()
                 .map(role -> problem + ": role=" + role + " mark=" + lastMark().sequence());

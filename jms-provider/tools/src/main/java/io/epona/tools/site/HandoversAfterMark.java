@@ -6,8 +6,8 @@ import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.handover.IncomingHandover;
 import io.epona.broker.storage.handover.OutgoingHandover;
-import io.epona.protocol.shard.BatchFragment;
-import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.shard.TransferFragment;
+import io.epona.protocol.wire.TransferOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.tools.inspect.PagedMessageIndex;
 import java.util.ArrayList;
@@ -35,10 +35,10 @@ final class HandoversAfterMark {
      */
     private final Map<Integer, PagedMessageIndex> lastTaken = new HashMap<>();
 
-    private final Set<BatchId> seen = new HashSet<>();
-    private final Map<BatchId, Stored> storedById = new HashMap<>();
+    private final Set<TransferId> seen = new HashSet<>();
+    private final Map<TransferId, Stored> storedById = new HashMap<>();
     private final TreeMap<Long, Stored> storedByFirst = new TreeMap<>();
-    private final Set<Long> removedBatches = new HashSet<>();
+    private final Set<Long> removedTransfers = new HashSet<>();
     private boolean hasSchedules;
 
     /**
@@ -47,7 +47,7 @@ final class HandoversAfterMark {
      */
     private boolean isForOtherQueue;
 
-    record BatchId(int source, long mapVersion, long number) {}
+    record TransferId(int source, long mapVersion, long number) {}
 
     /** @param numbers those of its messages, in the transfer's order */
     record Taken(long number, long mapVersion, int target, int queue, long[] numbers, boolean isOpenAtMark) {
@@ -61,7 +61,7 @@ final class HandoversAfterMark {
     }
 
     /** A transfer that this shard has stored. Its messages have consecutive numbers. */
-    record Stored(BatchId id, int queue, long first, int count) {}
+    record Stored(TransferId id, int queue, long first, int count) {}
 
     HandoversAfterMark(BrokerState atMark) {
         this.atMark = atMark;
@@ -75,17 +75,17 @@ final class HandoversAfterMark {
         add(decoded.open(), false);
     }
 
-    private void add(OutgoingHandover.Batch batch, boolean isOpenAtMark) {
-        isForOtherQueue = batch == null ? isForOtherQueue : batch.scope() == HandoverScope.OTHER_QUEUE;
-        if (batch != null && batch.scope() == HandoverScope.SCHEDULES) {
+    private void add(OutgoingHandover.Transfer transfer, boolean isOpenAtMark) {
+        isForOtherQueue = transfer == null ? isForOtherQueue : transfer.scope() == HandoverScope.OTHER_QUEUE;
+        if (transfer != null && transfer.scope() == HandoverScope.SCHEDULES) {
             hasSchedules = true;
-        } else if (batch != null && !isForOtherQueue && !takenByNumber.containsKey(batch.number())) {
-            long[] numbers = batch.messages().stream()
+        } else if (transfer != null && !isForOtherQueue && !takenByNumber.containsKey(transfer.number())) {
+            long[] numbers = transfer.messages().stream()
                     .mapToLong(OutgoingHandover.TakenMessage::number)
                     .toArray();
             Taken taken = new Taken(
-                    batch.number(), batch.mapVersion(), batch.target(), batch.destination(), numbers, isOpenAtMark);
-            takenByNumber.put(batch.number(), taken);
+                    transfer.number(), transfer.mapVersion(), transfer.target(), transfer.destination(), numbers, isOpenAtMark);
+            takenByNumber.put(transfer.number(), taken);
             takenInOrder.add(taken);
             for (long number : numbers) {
                 lastTaken
@@ -98,12 +98,12 @@ final class HandoversAfterMark {
     /** Called when the messages of the last transfer are removed, because the target has confirmed it. */
     void onRemoved() {
         if (!takenInOrder.isEmpty() && !isForOtherQueue) {
-            removedBatches.add(takenInOrder.get(takenInOrder.size() - 1).number());
+            removedTransfers.add(takenInOrder.get(takenInOrder.size() - 1).number());
         }
     }
 
-    boolean isRemoved(Taken batch) {
-        return removedBatches.contains(batch.number());
+    boolean isRemoved(Taken transfer) {
+        return removedTransfers.contains(transfer.number());
     }
 
     /**
@@ -112,7 +112,7 @@ final class HandoversAfterMark {
      */
     void onReceived(HandoverReceivedDecoder effect, int queue, long first, int count) {
         for (HandoverReceivedDecoder.SourcesDecoder source : effect.sources()) {
-            BatchId id = new BatchId(source.shard(), source.mapVersion(), source.batch());
+            TransferId id = new TransferId(source.shard(), source.mapVersion(), source.batch());
             if (source.stored() != 0 && seen.add(id) && count > 0 && !wasStoredAtMark(id)) {
                 Stored stored = new Stored(id, queue, first, count);
                 storedById.put(id, stored);
@@ -124,13 +124,13 @@ final class HandoversAfterMark {
     /**
      * Whether this shard had stored a transfer by the mark. That is known only for the last transfer of each source.
      */
-    boolean wasStoredAtMark(BatchId id) {
+    boolean wasStoredAtMark(TransferId id) {
         IncomingHandover incoming = atMark.shards().incoming();
-        return incoming.outcomeOf(new BatchFragment(id.number(), id.mapVersion(), id.source(), 0, 0, 0, 0, new byte[0]))
-                == BatchOutcome.STORED;
+        return incoming.outcomeOf(new TransferFragment(id.number(), id.mapVersion(), id.source(), 0, 0, 0, 0, new byte[0]))
+                == TransferOutcome.STORED;
     }
 
-    Optional<Taken> taken(BatchId id) {
+    Optional<Taken> taken(TransferId id) {
         return Optional.ofNullable(takenByNumber.get(id.number()));
     }
 
@@ -142,7 +142,7 @@ final class HandoversAfterMark {
                 .map(position -> takenInOrder.get((int) (position / Long.BYTES) - 1));
     }
 
-    Optional<Stored> stored(BatchId id) {
+    Optional<Stored> stored(TransferId id) {
         return Optional.ofNullable(storedById.get(id));
     }
 

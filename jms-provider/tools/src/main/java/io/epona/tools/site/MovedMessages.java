@@ -1,7 +1,7 @@
 package io.epona.tools.site;
 
 import io.epona.tools.inspect.PagedMessageIndex;
-import io.epona.tools.site.HandoversAfterMark.BatchId;
+import io.epona.tools.site.HandoversAfterMark.TransferId;
 import io.epona.tools.site.HandoversAfterMark.Stored;
 import io.epona.tools.site.HandoversAfterMark.Taken;
 import java.io.IOException;
@@ -116,7 +116,7 @@ final class MovedMessages {
         }
         ComparedSites target = shards.get(taken.target());
         if (isTraceable(target) && isTraceable(location.shard())) {
-            BatchId id = new BatchId(location.shard().shard(), taken.mapVersion(), taken.number());
+            TransferId id = new TransferId(location.shard().shard(), taken.mapVersion(), taken.number());
             Stored stored = target.changes().handovers().stored(id).orElse(null);
             if (taken.isOpenAtMark() && target.changes().handovers().wasStoredAtMark(id)) {
                 return Optional.empty();

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 /** Finds the mark at which two sites have diverged, and rejects journals whose comparison would be wrong. */
 final class PromotionMark {
     /** The incarnation id of a mark that is known only by its sequence. */
-    static final long ANY_RUN = 0;
+    static final long ANY_INCARNATION = 0;
 
     private PromotionMark() {}
 
@@ -56,7 +56,7 @@ final class PromotionMark {
                             + " cluster the last leader's",
                     " mark=" + mark.sequence() + " lastMark="
                             + oldSite.lastMark().sequence());
-        } else if (mark.runId() == ANY_RUN) {
+        } else if (mark.incarnation() == ANY_INCARNATION) {
             checkRange(oldSite, newSite, mark.sequence(), warnings);
         } else if (newSite != null && !oldSite.isDamaged()) {
             requireReceived(oldSite, newSite.spooledAtPromotion(mark));
@@ -94,7 +94,7 @@ final class PromotionMark {
                     "this site has served since that promotion; name the former primary's directory",
                     " mark=" + sequence);
         }
-        return new MarkId(sequence, ANY_RUN);
+        return new MarkId(sequence, ANY_INCARNATION);
     }
 
     private static void checkRange(SiteLog oldSite, SiteLog newSite, long sequence, Consumer<String> warnings)

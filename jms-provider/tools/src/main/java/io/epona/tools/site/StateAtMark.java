@@ -61,7 +61,7 @@ final class StateAtMark implements Closeable {
         });
         if (changes == null) {
             throw log.failure("the journal ends before the mark, or is damaged there", " mark=" + id.sequence());
-        } else if (hasMark() && id.runId() != PromotionMark.ANY_RUN && !id.equals(mark.id())) {
+        } else if (hasMark() && id.incarnation() != PromotionMark.ANY_INCARNATION && !id.equals(mark.id())) {
             throw log.failure("the sites' logs already differ at the mark", " mark=" + id.sequence());
         }
     }

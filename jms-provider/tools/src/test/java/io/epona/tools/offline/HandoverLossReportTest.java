@@ -20,7 +20,7 @@ import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
 import io.epona.protocol.row.Row;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -113,7 +113,7 @@ class HandoverLossReportTest {
     }
 
     @Test
-    void shouldBeInexactIfTheTargetLacksABatchThatItHasConfirmed() throws Exception {
+    void shouldBeInexactIfTheTargetLacksATransferThatItHasConfirmed() throws Exception {
         assertEquals(
                 1,
                 report(write(0, Step.SETTLE), write(1, Step.TAKE), Step.START)
@@ -190,7 +190,7 @@ class HandoverLossReportTest {
         return directory;
     }
 
-    /** The message is numbered 10, then 20, then 30. A batch has the next number of its source. */
+    /** The message is numbered 10, then 20, then 30. A transfer has the next number of its source. */
     private static void apply(Step step, ShardMembership membership, JournalEffectWriter effects) throws Exception {
         StoredMessage message = StoredMessage.of(new MessageImportEncoder()
                 .write(Map.of("destination", "queue://orders", "bodyKind", "text", "body", "text"))
@@ -205,7 +205,7 @@ class HandoverLossReportTest {
                 membership
                         .outgoing()
                         .set(
-                                new OutgoingHandover.Batch(
+                                new OutgoingHandover.Transfer(
                                         leaving + 1,
                                         1,
                                         QUEUE,
@@ -222,7 +222,7 @@ class HandoverLossReportTest {
                 membership
                         .incoming()
                         .decide(
-                                new BatchFragment(11L + 10L * other, 1, other, step.shard, 0, 0, 0, new byte[0]),
+                                new TransferFragment(11L + 10L * other, 1, other, step.shard, 0, 0, 0, new byte[0]),
                                 true,
                                 0,
                                 effects);

@@ -60,7 +60,7 @@ final class JmsBenchmarkConsumer implements BenchmarkDriverConsumer {
         }
     }
 
-    /** Passes a message of another type as an empty body, which is not one of the run's. */
+    /** Passes a message of another type as an empty body, which is not one of the measurement's. */
     private void deliver(Message message, int destination) throws JMSException {
         int length = 0;
         if (message instanceof BytesMessage bytes) {

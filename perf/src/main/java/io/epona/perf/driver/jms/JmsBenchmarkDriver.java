@@ -4,7 +4,7 @@ import io.epona.perf.driver.BenchmarkDeliveryListener;
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.ConsumerSettings;
 import jakarta.jms.Connection;
@@ -39,7 +39,7 @@ public final class JmsBenchmarkDriver implements BenchmarkDriver {
     }
 
     @Override
-    public BenchmarkDriverProducer openProducer(BenchmarkRunContext context, Consumer<Exception> onFailure)
+    public BenchmarkDriverProducer openProducer(MeasurementContext context, Consumer<Exception> onFailure)
             throws Exception {
         Connection connection = producerConnections.call();
         connection.setExceptionListener(onFailure::accept);
@@ -56,7 +56,7 @@ public final class JmsBenchmarkDriver implements BenchmarkDriver {
 
     @Override
     public BenchmarkDriverConsumer openConsumer(
-            BenchmarkRunContext context, int number, BenchmarkDeliveryListener listener) throws Exception {
+            MeasurementContext context, int number, BenchmarkDeliveryListener listener) throws Exception {
         Connection connection = consumerConnections.call();
         connection.setExceptionListener(listener::onFailure);
         BenchmarkWorkload workload = context.workload();
@@ -80,13 +80,13 @@ public final class JmsBenchmarkDriver implements BenchmarkDriver {
     }
 
     /** Creates a session. The mode is ignored for XA. */
-    private static Session session(BenchmarkRunContext context, Connection connection, int mode) throws JMSException {
+    private static Session session(MeasurementContext context, Connection connection, int mode) throws JMSException {
         return context.workload().isXa()
                 ? ((XAConnection) connection).createXASession()
                 : connection.createSession(mode);
     }
 
-    private static Destination destination(BenchmarkRunContext context, Session session, int index)
+    private static Destination destination(MeasurementContext context, Session session, int index)
             throws JMSException {
         String name = context.destinationName(index);
         return context.workload().destinations().isTopic() ? session.createTopic(name) : session.createQueue(name);

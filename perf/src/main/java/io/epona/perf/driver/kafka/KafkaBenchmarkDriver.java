@@ -5,7 +5,7 @@ import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkPollingConsumer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.workload.ConsumerSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -95,7 +95,7 @@ public final class KafkaBenchmarkDriver implements BenchmarkDriver {
     }
 
     @Override
-    public void createDestinations(BenchmarkRunContext context) throws Exception {
+    public void createDestinations(MeasurementContext context) throws Exception {
         List<NewTopic> topics = IntStream.range(
                         0, context.workload().destinations().count())
                 .mapToObj(queue ->
@@ -129,14 +129,14 @@ public final class KafkaBenchmarkDriver implements BenchmarkDriver {
     }
 
     @Override
-    public void deleteDestinations(BenchmarkRunContext context) throws Exception {
+    public void deleteDestinations(MeasurementContext context) throws Exception {
         try (Admin admin = Admin.create(configuration())) {
             admin.deleteTopics(context.destinationNames()).all().get(REQUEST_LIMIT_S, TimeUnit.SECONDS);
         }
     }
 
     @Override
-    public BenchmarkDriverProducer openProducer(BenchmarkRunContext context, Consumer<Exception> onFailure) {
+    public BenchmarkDriverProducer openProducer(MeasurementContext context, Consumer<Exception> onFailure) {
         Map<String, Object> configuration = configuration();
         configuration.putAll(PRODUCER);
         if (context.workload().producerSettings().batch() > 0) {
@@ -151,7 +151,7 @@ public final class KafkaBenchmarkDriver implements BenchmarkDriver {
 
     @Override
     public BenchmarkDriverConsumer openConsumer(
-            BenchmarkRunContext context, int number, BenchmarkDeliveryListener listener) {
+            MeasurementContext context, int number, BenchmarkDeliveryListener listener) {
         Map<String, Object> configuration = configuration();
         configuration.put("group.id", context.destinationName(0));
         configuration.put("auto.offset.reset", "earliest");

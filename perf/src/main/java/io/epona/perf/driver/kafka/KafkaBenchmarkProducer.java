@@ -1,7 +1,7 @@
 package io.epona.perf.driver.kafka;
 
 import io.epona.perf.driver.BenchmarkDriverProducer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.workload.MessagePlan;
 import io.epona.perf.workload.MessageProperties;
 import java.nio.ByteBuffer;
@@ -28,7 +28,7 @@ final class KafkaBenchmarkProducer implements BenchmarkDriverProducer {
     private final MessageProperties properties;
     private final boolean isTransacted;
 
-    KafkaBenchmarkProducer(KafkaProducer<byte[], byte[]> producer, BenchmarkRunContext context) {
+    KafkaBenchmarkProducer(KafkaProducer<byte[], byte[]> producer, MeasurementContext context) {
         this.producer = producer;
         plan = new MessagePlan(context.workload());
         topics = context.destinationNames();

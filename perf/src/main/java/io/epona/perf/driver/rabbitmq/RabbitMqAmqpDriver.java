@@ -4,14 +4,14 @@ import io.epona.perf.driver.BenchmarkDeliveryListener;
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.driver.jms.JmsBenchmarkDriver;
 import jakarta.jms.ConnectionFactory;
 import java.net.URI;
 import java.util.function.Consumer;
 
 /**
- * RabbitMQ 4 over AMQP 1.0 with Qpid JMS. That client cannot declare quorum queues, so RabbitMQ's own does that before a run.
+ * RabbitMQ 4 over AMQP 1.0 with Qpid JMS. That client cannot declare quorum queues, so RabbitMQ's own does that before a measurement.
  */
 public final class RabbitMqAmqpDriver implements BenchmarkDriver {
     private static final String FACTORY = "org.apache.qpid.jms.JmsConnectionFactory";
@@ -34,24 +34,24 @@ public final class RabbitMqAmqpDriver implements BenchmarkDriver {
     }
 
     @Override
-    public void createDestinations(BenchmarkRunContext context) throws Exception {
+    public void createDestinations(MeasurementContext context) throws Exception {
         queues.createDestinations(context);
     }
 
     @Override
-    public void deleteDestinations(BenchmarkRunContext context) throws Exception {
+    public void deleteDestinations(MeasurementContext context) throws Exception {
         queues.deleteDestinations(context);
     }
 
     @Override
-    public BenchmarkDriverProducer openProducer(BenchmarkRunContext context, Consumer<Exception> onFailure)
+    public BenchmarkDriverProducer openProducer(MeasurementContext context, Consumer<Exception> onFailure)
             throws Exception {
         return clients.openProducer(context, onFailure);
     }
 
     @Override
     public BenchmarkDriverConsumer openConsumer(
-            BenchmarkRunContext context, int number, BenchmarkDeliveryListener listener) throws Exception {
+            MeasurementContext context, int number, BenchmarkDeliveryListener listener) throws Exception {
         return clients.openConsumer(context, number, listener);
     }
 }

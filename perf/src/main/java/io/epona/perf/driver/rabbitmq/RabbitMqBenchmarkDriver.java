@@ -8,7 +8,7 @@ import io.epona.perf.driver.BenchmarkDeliveryListener;
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -59,7 +59,7 @@ public final class RabbitMqBenchmarkDriver implements BenchmarkDriver {
     }
 
     @Override
-    public void createDestinations(BenchmarkRunContext context) throws IOException, TimeoutException {
+    public void createDestinations(MeasurementContext context) throws IOException, TimeoutException {
         Map<String, Object> quorum = Map.of("x-queue-type", "quorum", "x-quorum-initial-group-size", nodes.size());
         try (Connection connection = connect(nodes.get(0))) {
             Channel channel = connection.createChannel();
@@ -70,7 +70,7 @@ public final class RabbitMqBenchmarkDriver implements BenchmarkDriver {
     }
 
     @Override
-    public void deleteDestinations(BenchmarkRunContext context) throws IOException, TimeoutException {
+    public void deleteDestinations(MeasurementContext context) throws IOException, TimeoutException {
         try (Connection connection = connect(nodes.get(0))) {
             Channel channel = connection.createChannel();
             for (String queue : context.destinationNames()) {
@@ -80,7 +80,7 @@ public final class RabbitMqBenchmarkDriver implements BenchmarkDriver {
     }
 
     @Override
-    public BenchmarkDriverProducer openProducer(BenchmarkRunContext context, Consumer<Exception> onFailure)
+    public BenchmarkDriverProducer openProducer(MeasurementContext context, Consumer<Exception> onFailure)
             throws IOException, TimeoutException {
         return new RabbitMqBenchmarkProducer(openChannel(onFailure), context);
     }
@@ -97,7 +97,7 @@ public final class RabbitMqBenchmarkDriver implements BenchmarkDriver {
 
     @Override
     public BenchmarkDriverConsumer openConsumer(
-            BenchmarkRunContext context, int number, BenchmarkDeliveryListener listener)
+            MeasurementContext context, int number, BenchmarkDeliveryListener listener)
             throws IOException, TimeoutException {
         Channel channel = openChannel(listener::onFailure);
         channel.basicQos(PREFETCH);

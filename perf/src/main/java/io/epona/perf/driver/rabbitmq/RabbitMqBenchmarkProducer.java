@@ -3,7 +3,7 @@ package io.epona.perf.driver.rabbitmq;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.MessageProperties;
 import io.epona.perf.driver.BenchmarkDriverProducer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.workload.MessagePlan;
 import java.io.IOException;
 import java.util.Arrays;
@@ -25,7 +25,7 @@ final class RabbitMqBenchmarkProducer implements BenchmarkDriverProducer {
     private final ConcurrentNavigableMap<Long, SendCompletion> unconfirmed = new ConcurrentSkipListMap<>();
 
     /** Takes ownership of the channel's connection. */
-    RabbitMqBenchmarkProducer(Channel channel, BenchmarkRunContext context) throws IOException {
+    RabbitMqBenchmarkProducer(Channel channel, MeasurementContext context) throws IOException {
         this.channel = channel;
         plan = new MessagePlan(context.workload());
         queues = context.destinationNames();

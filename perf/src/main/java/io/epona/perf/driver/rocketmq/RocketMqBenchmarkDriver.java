@@ -5,7 +5,7 @@ import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.BenchmarkDriverConsumer;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.BenchmarkPollingConsumer;
-import io.epona.perf.driver.BenchmarkRunContext;
+import io.epona.perf.driver.MeasurementContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -95,7 +95,7 @@ public final class RocketMqBenchmarkDriver implements BenchmarkDriver {
     // The replacement for createTopic is in the administration tools, which are not part of the client.
     @SuppressWarnings("deprecation")
     @Override
-    public void createDestinations(BenchmarkRunContext context) throws MQClientException {
+    public void createDestinations(MeasurementContext context) throws MQClientException {
         DefaultMQProducer admin = startProducer();
         try {
             for (int queue = 0; queue < context.workload().destinations().count(); queue++) {
@@ -110,7 +110,7 @@ public final class RocketMqBenchmarkDriver implements BenchmarkDriver {
     }
 
     @Override
-    public BenchmarkDriverProducer openProducer(BenchmarkRunContext context, Consumer<Exception> onFailure)
+    public BenchmarkDriverProducer openProducer(MeasurementContext context, Consumer<Exception> onFailure)
             throws MQClientException {
         DefaultMQProducer producer = startProducer();
         List<List<MessageQueue>> queues = new ArrayList<>();
@@ -122,7 +122,7 @@ public final class RocketMqBenchmarkDriver implements BenchmarkDriver {
 
     @Override
     public BenchmarkDriverConsumer openConsumer(
-            BenchmarkRunContext context, int number, BenchmarkDeliveryListener listener) throws MQClientException {
+            MeasurementContext context, int number, BenchmarkDeliveryListener listener) throws MQClientException {
         DefaultLitePullConsumer consumer = new DefaultLitePullConsumer(context.destinationName(0) + "_" + number);
         configure(consumer);
         consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);

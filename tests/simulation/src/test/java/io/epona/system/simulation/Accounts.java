@@ -33,7 +33,7 @@ public enum Accounts {
             allow * administer broker queue://# topic://#
             """;
 
-    /** Shared by all runs, since each instance derives its keys once, which is slow. */
+    /** Shared by all trials, since each instance derives its keys once, which is slow. */
     private static final Map<Login, Credentials> CREDENTIALS = allCredentials();
 
     private static Map<Login, Credentials> allCredentials() {

@@ -59,7 +59,7 @@ final class Application {
         main = Coroutine.start(process, name, () -> {
             while (!workers.stream().allMatch(Worker::isDone)) {
                 try {
-                    // Not closed in a finally block: that would also run in a killed process, when the run ends.
+                    // Not closed in a finally block: that would also run in a killed process, when the trial ends.
                     Connection connection = connect(runtime);
                     Connection joining = connectJoining(runtime, connection);
                     runWorkers(

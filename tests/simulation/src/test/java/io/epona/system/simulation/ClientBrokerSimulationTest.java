@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * The real client, and STOMP and AMQP clients, against the real broker and gateways, under faults, on a virtual clock.
  *
  * <p>{@code -Depona.seed=n} runs one seed and writes its trace, {@code -Depona.minutes=n} runs fresh ones for so long,
- * {@code -Depona.firstSeed=n} chooses where those begin, and {@code -Depona.feature=NAME} enables a feature in every run.
+ * {@code -Depona.firstSeed=n} chooses where those begin, and {@code -Depona.feature=NAME} enables a feature in every trial.
  */
 class ClientBrokerSimulationTest {
     private static final Logger LOGGER = LoggerFactory.getLogger("simulation");
@@ -47,7 +47,7 @@ class ClientBrokerSimulationTest {
     private static final int MAX_SEED_COUNT = 400;
     private static final int SOAK_MINUTES = 60;
 
-    /** The outcomes that applications must observe in some run of the fixed seeds. */
+    /** The outcomes that applications must observe in some trial of the fixed seeds. */
     private static final List<String> OUTCOMES = List.of(
             "send confirmed",
             "send RESOURCES_EXHAUSTED",
@@ -174,7 +174,7 @@ class ClientBrokerSimulationTest {
                 () -> assertEquals(List.of(), neverOccurred(), "the fixed seeds do not reach these"));
     }
 
-    /** Any change of client or broker changes the runs, so a rare outcome may need a few more. */
+    /** Any change of client or broker changes the trials, so a rare outcome may need a few more. */
     private boolean isNeeded(long seed) {
         if (seed % SEED_COUNT == 1) {
             LOGGER.warn("outcomes have not occurred yet: seed={} outcomes={}", seed, neverOccurred());
@@ -194,7 +194,7 @@ class ClientBrokerSimulationTest {
 
     @Test
     @Full
-    void shouldRepeatARunExactlyFromItsSeed() {
+    void shouldRepeatATrialExactlyFromItsSeed() {
         try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
             for (long seed = 1; seed <= 4; seed++) {
                 List<String> first = new ArrayList<>();
@@ -278,7 +278,7 @@ class ClientBrokerSimulationTest {
         }
     }
 
-    /** Most transactions in doubt are resolved before the end of their run, where only the log shows it. */
+    /** Most transactions in doubt are resolved before the end of their trial, where only the log shows it. */
     private void noteResolution(String line) {
         if (line.contains("cross-shard transaction was not committed in time")) {
             occurred.add("resolved in doubt");

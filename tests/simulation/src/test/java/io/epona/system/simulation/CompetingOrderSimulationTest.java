@@ -43,10 +43,10 @@ class CompetingOrderSimulationTest {
 
     @TestFactory
     Stream<DynamicTest> shouldKeepTheOrderWhileConsumersJoinAndStall() {
-        return SeedTests.of(Seeds.soakOr(Seeds.series(3, SEED_COUNT)), seed -> new Run(seed).check());
+        return SeedTests.of(Seeds.soakOr(Seeds.series(3, SEED_COUNT)), seed -> new Trial(seed).check());
     }
 
-    private static final class Run {
+    private static final class Trial {
         private static final int MESSAGE_COUNT = 1_500;
         private static final int CONSUMER_COUNT = 3;
         private static final String NAME = "orders";
@@ -67,7 +67,7 @@ class CompetingOrderSimulationTest {
 
         private int recallCount;
 
-        Run(long seed) {
+        Trial(long seed) {
             random = new Random(seed);
             scheduler = new VirtualScheduler(random);
             network = new SimulatedNetwork(scheduler);

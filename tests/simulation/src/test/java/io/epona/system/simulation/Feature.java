@@ -28,7 +28,7 @@ enum Feature {
     BLOCKING_QUEUE,
     /** Producers also send where they may not. */
     PERMISSIONS,
-    /** Clients are anonymous. In the other runs, three of four, each logs in as a user with only the permissions for its job. */
+    /** Clients are anonymous. In the other trials, three of four, each logs in as a user with only the permissions for its job. */
     NO_LOGINS,
     /** Non-persistent messages fill most of the heap budget from the start. */
     SMALL_HEAP,
@@ -64,7 +64,7 @@ enum Feature {
     ACK_TIMEOUT,
     /** The producers' users have a send rate, and another user stays at its other quotas. Only with logins. */
     QUOTAS,
-    /** Each broker has a standby at a second site, which faults hit too. Only a run with faults switches over under load. */
+    /** Each broker has a standby at a second site, which faults hit too. Only a trial with faults switches over under load. */
     STANDBY,
     /** The resume timeout fails only calls. No connection may then fail because of an outage. */
     RESUME_FOREVER,
@@ -73,7 +73,7 @@ enum Feature {
     /** {@code acknowledge} does not wait, so only the close of its session confirms it. */
     ASYNC_ACKNOWLEDGE;
 
-    /** Draws about half of the features. Those after {@link #LARGE_SENDERS} take no numbers from the run's generator. */
+    /** Draws about half of the features. Those after {@link #LARGE_SENDERS} take no numbers from the trial's generator. */
     static Set<Feature> draw(long seed, Random random) {
         SplittableRandom later = new SplittableRandom(seed).split();
         Set<Feature> features = EnumSet.noneOf(Feature.class);

@@ -51,8 +51,8 @@ class InterruptedDefinitionSimulationTest {
     Stream<DynamicTest> shouldRepairWhatAnInterruptedChangeHasLeft() {
         return SeedTests.of(Seeds.soakOr(Seeds.series(2, Integer.getInteger("epona.seedCount", SEED_COUNT))), seed -> {
             try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
-                Run run = new Run(seed);
-                run.check(run::interruptChanges);
+                Trial trial = new Trial(seed);
+                trial.check(trial::interruptChanges);
                 assertEquals(List.of(), log.takeErrors(), "logged");
             }
         });
@@ -61,8 +61,8 @@ class InterruptedDefinitionSimulationTest {
     @Test
     void shouldRejectACreationWithAStartPositionThatTheRepairHasOvertaken() {
         try (SimulationLog log = new SimulationLog(Level.WARN, line -> {})) {
-            Run run = new Run(Seeds.any());
-            run.check(run::pauseCreations);
+            Trial trial = new Trial(Seeds.any());
+            trial.check(trial::pauseCreations);
             assertEquals(List.of(), log.takeErrors(), "logged");
         }
     }
@@ -82,7 +82,7 @@ class InterruptedDefinitionSimulationTest {
         }
     }
 
-    private static final class Run {
+    private static final class Trial {
         private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
         private static final long REPAIR_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -109,7 +109,7 @@ class InterruptedDefinitionSimulationTest {
         private int publishedCount;
         private boolean hasAllHistory = true;
 
-        Run(long seed) {
+        Trial(long seed) {
             random = new Random(new SplittableRandom(seed).nextLong());
             scheduler = new VirtualScheduler(random);
             Set<Feature> features =

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 final class MoveBystanders {
     static final String DESTINATIONS = "queue://side.#";
 
-    /** A fence that waits for a slow link, a command that dies and its supervisor's takeover, and the deadline of a hold. */
+    /** A pause that waits for a slow link, a command that dies and its supervisor's takeover, and the deadline of a hold. */
     private static final long MAX_PAUSE_MS = 16_000;
 
     private static final long LONG_JOB_MS = 25_000;
@@ -116,7 +116,7 @@ final class MoveBystanders {
         return connection;
     }
 
-    /** In half of the runs the job ends at once, so that the later moves overlap with the other applications. */
+    /** In half of the trials the job ends at once, so that the later moves overlap with the other applications. */
     private void finishLongJob() {
         Coroutine.delay(VirtualScheduler.ms(workload.random.nextBoolean() ? LONG_JOB_MS : 0));
         try (Session session = job) {

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Writes the trace of a run, counts what has occurred in it, and judges whether an exception is allowed. */
+/** Writes the trace of a trial, counts what has occurred in it, and judges whether an exception is allowed. */
 final class Observer {
     /** The errors that a fault, a limit or a permission may cause. Any other code shows a bug in client or broker. */
     private static final Set<ErrorCode> EXPLICABLE = EnumSet.of(
@@ -96,7 +96,7 @@ final class Observer {
         } else if (!EXPLICABLE.contains(code)
                 && !(code == ErrorCode.WRONG_SHARD && scenario.has(Feature.SHARD_MOVES))) {
             fail("unexpected exception: call=" + call + " " + e.getMessage(), e);
-        } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected) && !hasMissedFence(e)) {
+        } else if (scenario.isHealthy() && (isUnknown || !mayBeRejected) && !hasMissedPause(e)) {
             fail("call failed without a fault: call=" + call + " " + e.getMessage(), e);
         }
         return isUnknown ? Outcome.UNKNOWN : Outcome.REJECTED;
@@ -107,24 +107,24 @@ final class Observer {
     }
 
     /**
-     * A slow link may take longer for a large message than a move waits at its fence. A transacted send fails at its commit. If the
+     * A slow link may take longer for a large message than a move waits during its pause. A transacted send fails at its commit. If the
      * shard is removed before it responds, the outcome is unknown.
      */
-    private boolean hasMissedFence(JMSException e) {
+    private boolean hasMissedPause(JMSException e) {
         ErrorCode code = codeOf(e);
-        boolean isRolledBack = code == ErrorCode.TRANSACTION_ROLLED_BACK && hasMissedFence(e.getMessage());
+        boolean isRolledBack = code == ErrorCode.TRANSACTION_ROLLED_BACK && hasMissedPause(e.getMessage());
         boolean isResponsePending =
                 code == ErrorCode.OUTCOME_UNKNOWN && e.getMessage().contains("shard was removed");
-        return (code == ErrorCode.WRONG_SHARD || isRolledBack || isResponsePending) && mayMissFence();
+        return (code == ErrorCode.WRONG_SHARD || isRolledBack || isResponsePending) && mayMissPause();
     }
 
     /** Like the above, for the reason of an XA branch's rollback. */
-    boolean hasMissedFence(String rollbackReason) {
-        return mayMissFence()
+    boolean hasMissedPause(String rollbackReason) {
+        return mayMissPause()
                 && Stream.of(KEY_MOVED, KEPT_WAITING, "a shard was removed").anyMatch(rollbackReason::contains);
     }
 
-    private boolean mayMissFence() {
+    private boolean mayMissPause() {
         return scenario.has(Feature.SHARD_MOVES)
                 && scenario.has(Feature.SLOW_MACHINE)
                 && scenario.has(Feature.LARGE_MESSAGES);
@@ -143,7 +143,7 @@ final class Observer {
         return ErrorCode.of(Integer.parseInt(e.getErrorCode().substring("EPONA-".length())));
     }
 
-    /** Ends the run. Unlike an exception, this also works in a listener. */
+    /** Ends the trial. Unlike an exception, this also works in a listener. */
     void fail(String problem, Exception cause) {
         scheduler.fail(new AssertionError(problem, cause));
     }

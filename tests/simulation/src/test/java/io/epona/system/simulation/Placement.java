@@ -15,7 +15,7 @@ final class Placement {
     private final Set<Target> movable = EnumSet.noneOf(Target.class);
     private final Set<Target> needingKeys = EnumSet.noneOf(Target.class);
 
-    /** Notes that the destination may get other shards during the run, which pauses its senders. */
+    /** Notes that the destination may get other shards during the trial, which pauses its senders. */
     void setMovable(Target target) {
         movable.add(target);
     }
@@ -33,7 +33,7 @@ final class Placement {
         return needingKeys.contains(target);
     }
 
-    /** Notes that the destination moves whole during the run, so that its clients may be at the wrong shard. */
+    /** Notes that the destination moves whole during the trial, so that its clients may be at the wrong shard. */
     void setMovesWhole(Target target) {
         moving.addAll(target.sources());
     }

@@ -53,7 +53,7 @@ class RestoredShardSimulationTest {
         return SeedTests.of(Seeds.soakOr(Seeds.series(2, Integer.getInteger("epona.seedCount", SEED_COUNT))), seed -> {
             List<String> lines = new ArrayList<>();
             try (SimulationLog log = new SimulationLog(Seeds.isReplay() ? Level.INFO : Level.WARN, lines::add)) {
-                new Run(seed).check();
+                new Trial(seed).check();
                 assertEquals(List.of(), log.takeErrors(), "logged");
             } finally {
                 if (Seeds.isReplay()) {
@@ -63,7 +63,7 @@ class RestoredShardSimulationTest {
         });
     }
 
-    private static final class Run {
+    private static final class Trial {
         private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
         private static final int MESSAGE_COUNT = 24;
         private static final String TOPIC = DefinitionModel.TOPICS.get(0);
@@ -83,7 +83,7 @@ class RestoredShardSimulationTest {
         private boolean hasShards;
         private String lastFailure = "";
 
-        Run(long seed) {
+        Trial(long seed) {
             random = new Random(new SplittableRandom(seed).nextLong());
             scheduler = new VirtualScheduler(random);
             Set<Feature> features =
@@ -264,7 +264,7 @@ class RestoredShardSimulationTest {
             });
         }
 
-        /** Each attempt connects to any shard. Nothing is closed in a finally block, which would also run when the run ends. */
+        /** Each attempt connects to any shard. Nothing is closed in a finally block, which would also run when the trial ends. */
         private void repeat(Change change) {
             for (boolean isDone = false;
                     !isDone;

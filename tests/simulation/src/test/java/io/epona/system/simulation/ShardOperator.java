@@ -92,7 +92,7 @@ final class ShardOperator {
         });
     }
 
-    /** Some runs leave a backlog that nobody consumes whole, for the clients of gateways. */
+    /** Some trials leave a backlog that nobody consumes whole, for the clients of gateways. */
     private boolean mayMove(Target target) {
         return scenario.has(Feature.SHARD_MOVES)
                 && switch (target) {
@@ -377,7 +377,7 @@ final class ShardOperator {
     }
 
     private void run(Step step) throws JMSException {
-        // Not closed in a finally block: that would also run when the run ends.
+        // Not closed in a finally block: that would also run when the trial ends.
         EponaAdmin admin = SimulatedAdmins.connect(
                 scenario.uri(entryShard, ""), scenario.accounts().credentials(Login.OPERATOR), machine.newPlatform());
         try {

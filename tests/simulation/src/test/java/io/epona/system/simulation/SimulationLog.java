@@ -56,9 +56,9 @@ public final class SimulationLog extends AppenderBase<ILoggingEvent> implements 
         }
     }
 
-    /** In a healthy scenario, a heartbeat timeout is an error too. Call before each run. */
-    void setHealthy(boolean isNextRunHealthy) {
-        isHealthy = isNextRunHealthy;
+    /** In a healthy scenario, a heartbeat timeout is an error too. Call before each trial. */
+    void setHealthy(boolean isNextTrialHealthy) {
+        isHealthy = isNextTrialHealthy;
     }
 
     /** Returns and forgets the errors that have been logged. */

@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 
-/** The state that all applications of a run share. */
+/** The state that all applications of a trial share. */
 final class Workload {
     static final String SHARED_GROUPS = "g";
 
-    /** Large messages take most of a run's real time. */
+    /** Large messages take most of a trial's real time. */
     private static final int MAX_LARGE_MESSAGES = 2;
 
     private static final long NOT_DRAINING = Long.MAX_VALUE;

@@ -106,8 +106,8 @@ final class XaCoordinator {
 
         private boolean wasSame;
         private boolean hasJoined;
-        /** The last work that was rolled back because its send missed the fence of a move. */
-        private Work fencedOut;
+        /** The last work that was rolled back because its send missed the pause of a move. */
+        private Work missedPause;
 
         private Resource(XAResource xa, ApplicationConnection connection) {
             this.xa = xa;
@@ -184,7 +184,7 @@ final class XaCoordinator {
             }
             if (workload.scenario.isHealthy()
                     && !mayBeRejected
-                    && work != fencedOut
+                    && work != missedPause
                     && work.outcome() != Outcome.CONFIRMED) {
                 observer.fail("branch failed without a fault: work=" + work, null);
             }
@@ -281,8 +281,8 @@ final class XaCoordinator {
                 code = e.errorCode;
                 text = " " + e.getMessage();
             }
-            if (isRollback(code) && observer.hasMissedFence(text)) {
-                fencedOut = work;
+            if (isRollback(code) && observer.hasMissedPause(text)) {
+                missedPause = work;
             }
             Thread.interrupted();
             observer.count("xa " + verb + " " + nameOf(code), work + text);

@@ -31,7 +31,7 @@ import io.epona.protocol.backup.BackupSnapshot;
 import io.epona.protocol.report.ShardDefinitionRow;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardCut;
 import io.epona.protocol.shard.ShardMap;
@@ -133,8 +133,8 @@ class AdminRequestDefinitionsTest extends JmsTest {
                         ILLEGAL_STATE,
                         ILLEGAL_STATE),
                 new Sample(BrokerRequests.setShardTask(1, null), ILLEGAL_STATE, ILLEGAL_STATE),
-                repeatable(HandoverRequests.take(BacklogSelection.OPEN_BATCH, BacklogReceipt.NONE)),
-                repeatable(HandoverRequests.put(BatchFragment.NONE, 1)),
+                repeatable(HandoverRequests.take(BacklogSelection.OPEN_TRANSFER, BacklogReceipt.NONE)),
+                repeatable(HandoverRequests.put(TransferFragment.NONE, 1)),
                 repeatable(BrokerRequests.setShardMap(
                         0, ShardMap.first(1, EponaUri.parse(uri()).address()))));
     }

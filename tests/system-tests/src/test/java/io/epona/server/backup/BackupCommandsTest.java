@@ -16,7 +16,7 @@ import io.epona.broker.EponaBroker;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.server.shell.CliExitCode;
 import io.epona.testing.Extended;
@@ -72,7 +72,7 @@ class BackupCommandsTest {
                     first);
             assertTrue(
                     succeed("backup", backup, "--url", broker.uri(), "--json").contains("\"messages\":3"));
-            CliRun.run("too late\n", "send", "queue://orders", "--url", broker.uri());
+            CliResult.run("too late\n", "send", "queue://orders", "--url", broker.uri());
         }
 
         assertTrue(succeed("backup", "--verify", backup).startsWith("backup is intact: "));
@@ -114,7 +114,7 @@ class BackupCommandsTest {
     void shouldRestoreRecordsThatSpanSeveralBlocksOfTheCopy() throws Exception {
         List<String> bodies = List.of("a".repeat(700_000), "b", "c".repeat(300_001));
         try (EponaBroker broker = on(directory.resolve("data")).start()) {
-            CliRun.run(String.join("\n", bodies), "send", "queue://large", "--url", broker.uri());
+            CliResult.run(String.join("\n", bodies), "send", "queue://large", "--url", broker.uri());
             succeed("backup", backup, "--url", broker.uri());
         }
 
@@ -140,7 +140,7 @@ class BackupCommandsTest {
 
         try (EponaBroker broker = on(copy).start()) {
             fail("does not continue this backup", "backup", backup, "--url", broker.uri());
-            CliRun.run("another order\n".repeat(50), "send", "queue://orders", "--url", broker.uri());
+            CliResult.run("another order\n".repeat(50), "send", "queue://orders", "--url", broker.uri());
             fail("does not continue this backup", "backup", backup, "--url", broker.uri());
         }
     }
@@ -195,7 +195,7 @@ class BackupCommandsTest {
             assertFalse(Files.exists(inside.getParent()));
 
             succeed("backup", directory.resolve("data/../backup"), "--url", broker.uri());
-            CliRun continued =
+            CliResult continued =
                     run("backup", Files.move(backup, directory.resolve("data/backup")), "--url", broker.uri());
             assertEquals(0, continued.exitCode(), continued::toString);
             assertTrue(continued.err().toString().contains("inside a data directory"), continued::toString);
@@ -221,7 +221,7 @@ class BackupCommandsTest {
     }
 
     private static void assertUsageError(String reason, Object... arguments) {
-        CliRun refused = run(arguments);
+        CliResult refused = run(arguments);
         assertEquals(2, refused.exitCode(), refused::toString);
         assertTrue(refused.err().toString().contains(reason), refused::toString);
     }
@@ -231,7 +231,7 @@ class BackupCommandsTest {
         takeBackup();
         Files.delete(file(backup, ".epb"));
 
-        for (CliRun run : List.of(
+        for (CliResult run : List.of(
                 run("backup", "--verify", backup, "--json"), run("restore", backup, "--data", restored, "--json"))) {
             assertEquals(CliExitCode.FAILED, run.exitCode());
             assertTrue(run.out().get(0).startsWith("{\"error\":\"backup is damaged, a file is missing"), run::toString);
@@ -348,7 +348,7 @@ class BackupCommandsTest {
     void shouldKeepThePreviousBackupIfTheBrokersJournalIsDamaged() throws Exception {
         try (EponaBroker broker = brokerWithOrders()) {
             succeed("backup", backup, "--url", broker.uri());
-            CliRun.run("bit rot\n", "send", "queue://orders", "--url", broker.uri());
+            CliResult.run("bit rot\n", "send", "queue://orders", "--url", broker.uri());
             Path segment = directory.resolve("data/journal/0000000000000000.epj");
             int offset = Files.readString(segment, StandardCharsets.ISO_8859_1).indexOf("bit rot");
             try (FileChannel file = FileChannel.open(segment, StandardOpenOption.WRITE)) {
@@ -439,7 +439,7 @@ class BackupCommandsTest {
 
     private EponaBroker brokerWithOrders() throws BrokerStartException {
         EponaBroker broker = on(directory.resolve("data")).start();
-        CliRun.run(String.join("\n", ORDERS), "send", "queue://orders", "--url", broker.uri());
+        CliResult.run(String.join("\n", ORDERS), "send", "queue://orders", "--url", broker.uri());
         return broker;
     }
 
@@ -468,18 +468,18 @@ class BackupCommandsTest {
                 .orElseThrow();
     }
 
-    private static CliRun run(Object... arguments) {
-        return CliRun.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+    private static CliResult run(Object... arguments) {
+        return CliResult.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
     }
 
     private static String succeed(Object... arguments) {
-        CliRun run = run(arguments);
+        CliResult run = run(arguments);
         assertEquals(CliExitCode.OK, run.exitCode(), run::toString);
         return String.join("\n", run.out());
     }
 
     private static void fail(String error, Object... arguments) {
-        CliRun run = run(arguments);
+        CliResult run = run(arguments);
         assertEquals(CliExitCode.FAILED, run.exitCode(), run::toString);
         assertTrue(run.err().get(run.err().size() - 1).contains(error), run::toString);
     }

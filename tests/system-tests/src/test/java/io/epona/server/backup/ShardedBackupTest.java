@@ -19,7 +19,7 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.shell.CliExitCode;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Full;
@@ -431,18 +431,18 @@ class ShardedBackupTest {
         }
     }
 
-    private static CliRun run(Object... arguments) {
-        return CliRun.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+    private static CliResult run(Object... arguments) {
+        return CliResult.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
     }
 
     private static String succeed(Object... arguments) {
-        CliRun run = run(arguments);
+        CliResult run = run(arguments);
         assertEquals(CliExitCode.OK, run.exitCode(), run::toString);
         return String.join("\n", run.out());
     }
 
     private static void fail(int exitCode, String error, Object... arguments) {
-        CliRun run = run(arguments);
+        CliResult run = run(arguments);
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue(run.err().toString().contains(error), run::toString);
     }

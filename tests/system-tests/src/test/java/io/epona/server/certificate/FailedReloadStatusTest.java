@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.shell.CliExitCode;
 import io.epona.testing.Full;
@@ -41,7 +41,7 @@ class FailedReloadStatusTest {
 
             Files.writeString(users, valid);
             broker.reload();
-            assertEquals(CliExitCode.OK, CliRun.exitCodeOf(status));
+            assertEquals(CliExitCode.OK, CliResult.exitCodeOf(status));
         }
     }
 
@@ -91,15 +91,15 @@ class FailedReloadStatusTest {
         }
     }
 
-    private static void assertFinding(CliRun status, String text) {
+    private static void assertFinding(CliResult status, String text) {
         assertTrue(
                 status.out().stream().anyMatch(line -> line.startsWith("! ") && line.contains(text)), status::toString);
     }
 
-    private static CliRun await(int exitCode, String... command) {
+    private static CliResult await(int exitCode, String... command) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (true) {
-            CliRun run = CliRun.run("", command);
+            CliResult run = CliResult.run("", command);
             if (run.exitCode() == exitCode) {
                 return run;
             }

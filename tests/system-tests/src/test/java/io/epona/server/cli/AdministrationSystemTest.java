@@ -44,11 +44,11 @@ class AdministrationSystemTest {
     }
 
     private int execute(String... arguments) {
-        return CliRun.exitCodeOf(withUrl(arguments));
+        return CliResult.exitCodeOf(withUrl(arguments));
     }
 
     private List<String> output(String... arguments) throws IOException, InterruptedException {
-        CliRun command = CliRun.run("", withUrl(arguments));
+        CliResult command = CliResult.run("", withUrl(arguments));
         assertEquals(CliExitCode.OK, command.exitCode(), command.err()::toString);
         return command.out();
     }
@@ -73,7 +73,7 @@ class AdministrationSystemTest {
                 output("destinations", "stats", "topic://news"));
         assertEquals(
                 CliExitCode.FAILED,
-                CliRun.run("", withUrl("destinations", "stats", "queue://news")).exitCode());
+                CliResult.run("", withUrl("destinations", "stats", "queue://news")).exitCode());
         assertEquals(CliExitCode.USAGE, execute("destinations", "stats", "news"));
     }
 

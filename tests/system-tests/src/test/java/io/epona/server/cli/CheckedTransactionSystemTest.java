@@ -152,7 +152,7 @@ class CheckedTransactionSystemTest {
                 TransactionStatusCheckProtocol.formatId(60),
                 id.getBytes(StandardCharsets.UTF_8),
                 "orders".getBytes(StandardCharsets.UTF_8));
-        CliRun.run("", "tx", verb, xid.toString(), "--url", broker.uri());
+        CliResult.run("", "tx", verb, xid.toString(), "--url", broker.uri());
     }
 
     @Test

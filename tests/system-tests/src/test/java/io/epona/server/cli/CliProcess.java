@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A command in a process of its own, on the JVM and class path of the tests. See also {@link CliRun}. */
+/** A command in a process of its own, on the JVM and class path of the tests. See also {@link CliResult}. */
 public final class CliProcess implements AutoCloseable {
     private static final long LIMIT_MS = 60_000;
 

@@ -12,23 +12,23 @@ import org.junit.jupiter.api.Test;
 /** What all commands share: {@code EPONA_URL} and {@code epona help}. */
 @Extended
 class CommandDefaultsSystemTest {
-    private static CliRun runWithUrlVariable(String url, String input, String... arguments) throws Exception {
+    private static CliResult runWithUrlVariable(String url, String input, String... arguments) throws Exception {
         try (CliProcess process = CliProcess.startWithVariable("EPONA_URL", url, arguments)) {
             process.write(input);
-            return new CliRun(process.exitCode(), process.out(), process.err());
+            return new CliResult(process.exitCode(), process.out(), process.err());
         }
     }
 
     @Test
     void shouldConnectToTheUrlInTheEnvironment() throws Exception {
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
-            CliRun sent = runWithUrlVariable(broker.uri(), "an order\n", "send", "queue://orders");
-            CliRun imported =
+            CliResult sent = runWithUrlVariable(broker.uri(), "an order\n", "send", "queue://orders");
+            CliResult imported =
                     runWithUrlVariable(broker.uri(), "{\"epona\":\"messages\",\"version\":1}\n", "journal", "import");
 
             assertEquals(CliExitCode.OK, sent.exitCode(), sent::toString);
             assertEquals(CliExitCode.OK, imported.exitCode(), imported::toString);
-            CliRun received = CliRun.run("", "receive", "queue://orders", "--count", "1", "--url", broker.uri());
+            CliResult received = CliResult.run("", "receive", "queue://orders", "--count", "1", "--url", broker.uri());
             assertEquals("an order", received.out().get(0));
         }
     }
@@ -38,8 +38,8 @@ class CommandDefaultsSystemTest {
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
             String url = broker.uri().replace("://", "://ops:hunter2@");
 
-            CliRun rejected = runWithUrlVariable(url, "", "status", "--verbose");
-            CliRun overridden = runWithUrlVariable(url, "", "destinations", "list", "--url", broker.uri());
+            CliResult rejected = runWithUrlVariable(url, "", "status", "--verbose");
+            CliResult overridden = runWithUrlVariable(url, "", "destinations", "list", "--url", broker.uri());
 
             assertTrue(rejected.err().toString().contains("EPONA_URL is invalid"), rejected::toString);
             assertFalse(rejected.toString().contains("hunter2"), rejected::toString);
@@ -49,11 +49,11 @@ class CommandDefaultsSystemTest {
 
     @Test
     void shouldShowTheSameHelpForTheCommandAsForTheOption() {
-        assertEquals(CliRun.run("", "--help"), CliRun.run("", "help"));
-        assertEquals(CliRun.run("", "backup", "--help"), CliRun.run("", "help", "backup"));
-        assertEquals(CliRun.run("", "journal", "export", "--help"), CliRun.run("", "help", "journal", "export"));
+        assertEquals(CliResult.run("", "--help"), CliResult.run("", "help"));
+        assertEquals(CliResult.run("", "backup", "--help"), CliResult.run("", "help", "backup"));
+        assertEquals(CliResult.run("", "journal", "export", "--help"), CliResult.run("", "help", "journal", "export"));
 
-        CliRun unknown = CliRun.run("", "help", "bakup");
+        CliResult unknown = CliResult.run("", "help", "bakup");
         assertEquals(CliExitCode.USAGE, unknown.exitCode());
         assertTrue(unknown.err().toString().contains("did you mean backup?"), unknown::toString);
     }

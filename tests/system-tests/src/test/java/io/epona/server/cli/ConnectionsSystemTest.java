@@ -21,20 +21,20 @@ class ConnectionsSystemTest {
             context.setClientID("billing");
             context.createConsumer(context.createQueue("orders"));
 
-            List<String> consumers = CliRun.run("", "consumers", "list", "queue://orders", "--url", broker.uri())
+            List<String> consumers = CliResult.run("", "consumers", "list", "queue://orders", "--url", broker.uri())
                     .out();
             assertEquals(2, consumers.size(), consumers::toString);
             assertTrue(consumers.get(0).matches("DESTINATION +CONNECTION +CLIENT ID .* LAST ACKNOWLEDGED +SLOW"));
             assertTrue(consumers.get(1).matches("queue://orders +\\w{32} +billing +- +127\\..* 0 +0 +- +false"));
-            List<String> connections = CliRun.run("", "connections", "list", "--url", broker.uri(), "--json")
+            List<String> connections = CliResult.run("", "connections", "list", "--url", broker.uri(), "--json")
                     .out();
             JsonCheck.assertObjects(2, connections);
 
             String id = consumers.get(1).split(" +")[1];
-            assertEquals(CliExitCode.OK, CliRun.exitCodeOf("connections", "close", id, "--url", broker.uri()));
-            assertEquals(CliExitCode.FAILED, CliRun.exitCodeOf("connections", "close", id, "--url", broker.uri()));
-            assertEquals(CliExitCode.USAGE, CliRun.exitCodeOf("consumers", "list", "orders", "--url", broker.uri()));
-            CliRun unknown = CliRun.run("", "consumers", "list", "queue://nothing", "--url", broker.uri());
+            assertEquals(CliExitCode.OK, CliResult.exitCodeOf("connections", "close", id, "--url", broker.uri()));
+            assertEquals(CliExitCode.FAILED, CliResult.exitCodeOf("connections", "close", id, "--url", broker.uri()));
+            assertEquals(CliExitCode.USAGE, CliResult.exitCodeOf("consumers", "list", "orders", "--url", broker.uri()));
+            CliResult unknown = CliResult.run("", "consumers", "list", "queue://nothing", "--url", broker.uri());
             assertEquals(CliExitCode.FAILED, unknown.exitCode());
         }
     }

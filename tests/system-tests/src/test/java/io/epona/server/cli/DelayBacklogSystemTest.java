@@ -167,14 +167,14 @@ class DelayBacklogSystemTest {
         try (CliProcess broker = start("0")) {
             String uri = broker.awaitReady();
             long startMs = Clock.systemUTC().millis();
-            CliRun send = CliRun.run("later", "send", "queue://q", "--url", uri, "--delay-ms", "3000");
+            CliResult send = CliResult.run("later", "send", "queue://q", "--url", uri, "--delay-ms", "3000");
             assertEquals(CliExitCode.OK, send.exitCode(), send.err()::toString);
-            CliRun receive = CliRun.run(
+            CliResult receive = CliResult.run(
                     "", "receive", "queue://q", "--url", uri, "--count", "1", "--timeout", Long.toString(TIMEOUT_MS));
             assertEquals(CliExitCode.OK, receive.exitCode(), receive.err()::toString);
             long waitedMs = Clock.systemUTC().millis() - startMs;
             assertTrue(waitedMs >= 3_000, "waitedMs=" + waitedMs);
-            CliRun refused = CliRun.run("", "send", "queue://q", "--url", uri, "--delay-ms", "-1");
+            CliResult refused = CliResult.run("", "send", "queue://q", "--url", uri, "--delay-ms", "-1");
             assertEquals(CliExitCode.USAGE, refused.exitCode());
         }
     }

@@ -35,7 +35,7 @@ class DoctorSystemTest {
         return state;
     }
 
-    private static String line(CliRun doctor, String start) {
+    private static String line(CliResult doctor, String start) {
         return doctor.out().stream()
                 .filter(line -> line.startsWith(start))
                 .findFirst()
@@ -47,9 +47,9 @@ class DoctorSystemTest {
         Path data = directory.resolve("data");
         try (CliProcess broker = CliProcess.start("run", "--data", data.toString(), "--port", "0")) {
             String uri = broker.awaitReady();
-            CliRun.run("one\ntwo\n", "send", "queue://orders", "--url", uri);
+            CliResult.run("one\ntwo\n", "send", "queue://orders", "--url", uri);
 
-            CliRun beside = CliRun.run("", "doctor", "--data", data.toString());
+            CliResult beside = CliResult.run("", "doctor", "--data", data.toString());
 
             assertTrue(line(beside, "brokerPid ").endsWith(" " + broker.pid()), beside.out()::toString);
             assertTrue(line(beside, "journalMessages ").endsWith(" 2"), beside.out()::toString);
@@ -58,7 +58,7 @@ class DoctorSystemTest {
         }
         Map<Path, String> before = state(data);
 
-        CliRun afterwards = CliRun.run("", "doctor", "--data", data.toString(), "--json");
+        CliResult afterwards = CliResult.run("", "doctor", "--data", data.toString(), "--json");
 
         JsonCheck.assertObjects(1, afterwards.out());
         assertFalse(afterwards.out().get(0).contains("brokerPid"), afterwards.out()::toString);
@@ -73,7 +73,7 @@ class DoctorSystemTest {
                 directory.resolve("epona.properties"),
                 List.of("data=" + directory.resolve("data"), "port=0", "users=" + users));
 
-        CliRun doctor = CliRun.run("", "doctor", "--config", settings.toString());
+        CliResult doctor = CliResult.run("", "doctor", "--config", settings.toString());
 
         assertEquals(CliExitCode.INCOMPLETE, doctor.exitCode());
         assertTrue(line(doctor, "! users file has no users").contains(users.toString()));
@@ -87,7 +87,7 @@ class DoctorSystemTest {
                     directory.resolve("epona.properties"),
                     List.of("memory=true", "port=0", "amqp.port=" + port, "stomp.port=" + port));
 
-            CliRun doctor = CliRun.run("", "doctor", "--config", settings.toString());
+            CliResult doctor = CliResult.run("", "doctor", "--config", settings.toString());
 
             assertTrue(line(doctor, "! settings ").contains("amqp.port=" + port + " stomp.port=" + port));
             assertEquals(
@@ -114,7 +114,7 @@ class DoctorSystemTest {
                             "users=" + directory.resolve("nobody.txt"),
                             "tls.certificate=" + certificate));
 
-            CliRun doctor = CliRun.run("", "doctor", "--config", settings.toString());
+            CliResult doctor = CliResult.run("", "doctor", "--config", settings.toString());
 
             assertEquals(CliExitCode.INCOMPLETE, doctor.exitCode());
             assertTrue(line(doctor, "! port ").contains("port=" + other.getLocalPort()));
@@ -123,7 +123,7 @@ class DoctorSystemTest {
             assertTrue(line(doctor, "! journal ").contains("epona journal verify"));
         }
         Files.writeString(settings, "prot=1\n");
-        CliRun misspelt = CliRun.run("", "doctor", "--config", settings.toString());
+        CliResult misspelt = CliResult.run("", "doctor", "--config", settings.toString());
         assertEquals(CliExitCode.INCOMPLETE, misspelt.exitCode());
         assertTrue(line(misspelt, "! settings ").contains("nearest=port"), misspelt.out()::toString);
     }
@@ -132,7 +132,7 @@ class DoctorSystemTest {
     void shouldLeadWithAVerdictAndUseHumanUnitsOnATerminal(@TempDir Path base) throws Exception {
         Path settings = Files.writeString(base.resolve("settings"), "baseDirectory=.\nport=0\nusers=missing\n");
 
-        CliRun doctor = CliRun.onTerminal("doctor", "--config", settings.toString());
+        CliResult doctor = CliResult.onTerminal("doctor", "--config", settings.toString());
 
         assertLinesMatch(
                 List.of("Needs attention: .*", ">> >>", "disk free +[\\d.]+ .iB", "fsync latency +[\\d.]+ ms", ">> >>"),

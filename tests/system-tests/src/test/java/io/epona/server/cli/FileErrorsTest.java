@@ -48,7 +48,7 @@ class FileErrorsTest {
         "users list --file @folder, read, folder",
     })
     void shouldNameThemInACommand(String command, String operation, String path) {
-        CliRun run = CliRun.run(
+        CliResult run = CliResult.run(
                 "",
                 Stream.of(command.split(" "))
                         .map(word -> word.startsWith("@")

@@ -46,8 +46,8 @@ class FileModesTest {
         }
     }
 
-    private static CliRun doctor(Path data) throws Exception {
-        return CliRun.run("", "doctor", "--quick", "--data", data.toString());
+    private static CliResult doctor(Path data) throws Exception {
+        return CliResult.run("", "doctor", "--quick", "--data", data.toString());
     }
 
     private Path openJournal() throws IOException {
@@ -63,7 +63,7 @@ class FileModesTest {
         Path repaired = directory.resolve("repaired");
 
         runBroker(data);
-        CliRun repair = CliRun.run("", "journal", "repair", data.toString(), "--to", repaired.toString());
+        CliResult repair = CliResult.run("", "journal", "repair", data.toString(), "--to", repaired.toString());
 
         assertEquals(0, repair.exitCode(), repair.err()::toString);
         assertPrivate(data);
@@ -85,8 +85,8 @@ class FileModesTest {
     void shouldWarnWithoutAFindingUntilTheRemedyIsApplied() throws Exception {
         Path data = openJournal().getParent();
 
-        CliRun open = doctor(data);
-        CliRun json = CliRun.run("", "doctor", "--quick", "--json", "--data", data.toString());
+        CliResult open = doctor(data);
+        CliResult json = CliResult.run("", "doctor", "--quick", "--json", "--data", data.toString());
         chmod(data, "rwxr-x---");
 
         assertTrue(
@@ -102,7 +102,7 @@ class FileModesTest {
         Path key = chmod(Files.copy(LoopbackTls.certificateAndKey(), directory.resolve("my key.pem")), "rw-r--r--");
         Path config = Files.writeString(directory.resolve("epona.properties"), "tls.certificate=" + key);
 
-        CliRun run = CliRun.run("", "doctor", "--quick", "--config", config.toString(), "--data", directory.toString());
+        CliResult run = CliResult.run("", "doctor", "--quick", "--config", config.toString(), "--data", directory.toString());
 
         assertTrue(run.err().toString().contains("chmod o-r '" + key + "'"), run::toString);
     }

@@ -55,7 +55,7 @@ class InitSystemTest {
                 Queue payroll = context.createQueue("payroll");
                 assertThrows(JMSSecurityRuntimeException.class, () -> context.createProducer().send(payroll, "x"));
             }
-            CliRun anonymous = CliRun.run("", "status", "--url", uri);
+            CliResult anonymous = CliResult.run("", "status", "--url", uri);
             assertTrue(anonymous.err().toString().contains("EPONA-6002"), anonymous::toString);
         }
         for (String secret : List.of(
@@ -88,7 +88,7 @@ class InitSystemTest {
     void shouldLeaveADirectoryWithFilesAlone() throws IOException {
         Path settings = Files.writeString(directory.resolve("epona.properties"), "port=1");
 
-        assertEquals(CliExitCode.FAILED, CliRun.exitCodeOf("init", directory.toString()));
+        assertEquals(CliExitCode.FAILED, CliResult.exitCodeOf("init", directory.toString()));
 
         assertEquals("port=1", Files.readString(settings));
         assertEquals(1, directory.toFile().list().length);
@@ -97,7 +97,7 @@ class InitSystemTest {
     @Test
     @Full
     void shouldLeaveNoFilesIfTheLastCertificateCannotBeIssued() {
-        assertEquals(CliExitCode.FAILED, CliRun.exitCodeOf("init", directory.toString(), "--nodes=a,b,c..example"));
+        assertEquals(CliExitCode.FAILED, CliResult.exitCodeOf("init", directory.toString(), "--nodes=a,b,c..example"));
 
         assertEquals(List.of(), List.of(directory.toFile().list()));
     }
@@ -106,8 +106,8 @@ class InitSystemTest {
     private static String init(Path setup, String... options) throws IOException {
         List<String> arguments = new ArrayList<>(List.of("init", setup.toString()));
         arguments.addAll(List.of(options));
-        CliRun init = CliRun.run("", arguments.toArray(String[]::new));
-        assertEquals(new CliRun(CliExitCode.OK, init.out(), List.of()), init);
+        CliResult init = CliResult.run("", arguments.toArray(String[]::new));
+        assertEquals(new CliResult(CliExitCode.OK, init.out(), List.of()), init);
         assertFalse(init.toString().contains(password(setup)));
         return String.join(" ", init.out()).replaceAll(".* URI +(\\S+).*", "$1&connectTimeoutMs=60000");
     }

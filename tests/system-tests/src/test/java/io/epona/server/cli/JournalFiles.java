@@ -168,7 +168,7 @@ public final class JournalFiles {
 
     /** File offset of the first record of a type. */
     public int offsetOfRecord(String type) throws Exception {
-        CliRun dump = CliRun.run("", "journal", "dump", directory.toString(), "--json", "--type", type);
+        CliResult dump = CliResult.run("", "journal", "dump", directory.toString(), "--json", "--type", type);
         Matcher matcher = OFFSET.matcher(dump.out().get(0));
         assertTrue(matcher.find());
         return Integer.parseInt(matcher.group(1));

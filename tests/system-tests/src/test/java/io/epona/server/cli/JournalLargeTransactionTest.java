@@ -94,17 +94,17 @@ class JournalLargeTransactionTest {
         return IntStream.range(from, to).mapToObj(i -> queue + " " + i + ".").toList();
     }
 
-    private CliRun journal(String command, Path data, String... options) throws Exception {
+    private CliResult journal(String command, Path data, String... options) throws Exception {
         List<String> arguments = new ArrayList<>(List.of("journal", command, data.toString()));
         arguments.addAll(List.of(options));
-        return CliRun.run("", arguments.toArray(String[]::new));
+        return CliResult.run("", arguments.toArray(String[]::new));
     }
 
-    private static String text(CliRun result) {
+    private static String text(CliResult result) {
         return String.join("\n", result.out()) + "\n" + String.join("\n", result.err());
     }
 
-    private static void assertSays(CliRun result, String part) {
+    private static void assertSays(CliResult result, String part) {
         assertTrue(text(result).contains(part), () -> part + " is not in:\n" + text(result));
     }
 
@@ -127,10 +127,10 @@ class JournalLargeTransactionTest {
 
     @Test
     void shouldCountAndPrintWhatWasCommitted() throws Exception {
-        CliRun verify = journal("verify", original());
-        CliRun stats = journal("stats", original(), "--json");
-        CliRun dump = journal("dump", original(), "--type", "PendingAdded,PendingCommitted,BranchPending");
-        CliRun export = journal("export", original());
+        CliResult verify = journal("verify", original());
+        CliResult stats = journal("stats", original(), "--json");
+        CliResult dump = journal("dump", original(), "--type", "PendingAdded,PendingCommitted,BranchPending");
+        CliResult export = journal("export", original());
 
         assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify));
         assertSays(stats, "\"liveMessages\":" + COUNT + ",");
@@ -161,10 +161,10 @@ class JournalLargeTransactionTest {
     @Test
     void shouldTransferCommittedMessagesToAnotherJournal() throws Exception {
         Path other = directory.resolve("other");
-        CliRun export = journal("export", original());
+        CliResult export = journal("export", original());
         Path lines = Files.write(directory.resolve("messages.jsonl"), export.out());
-        CliRun imported = journal("import", other, "--file", lines.toString());
-        CliRun beside = journal("import", original(), "--file", lines.toString(), "--messages-only");
+        CliResult imported = journal("import", other, "--file", lines.toString());
+        CliResult beside = journal("import", original(), "--file", lines.toString(), "--messages-only");
 
         assertEquals(CliExitCode.OK, imported.exitCode(), () -> text(imported));
         assertEquals(texts("committed", 1, COUNT), receive(other, "committed", COUNT - 1));
@@ -185,8 +185,8 @@ class JournalLargeTransactionTest {
         Files.deleteIfExists(original().resolve("journal/checkpoint.epc"));
         Path repaired = directory.resolve("repaired");
 
-        CliRun verify = journal("verify", original());
-        CliRun repair = journal("repair", original(), "--to", repaired.toString());
+        CliResult verify = journal("verify", original());
+        CliResult repair = journal("repair", original(), "--to", repaired.toString());
 
         assertEquals(CliExitCode.FAILED, verify.exitCode(), () -> text(verify));
         assertSays(verify, "PendingAdded");

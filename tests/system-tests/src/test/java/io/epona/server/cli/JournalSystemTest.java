@@ -42,13 +42,13 @@ class JournalSystemTest {
         }
     }
 
-    private CliRun journal(String command, String... options) throws IOException, InterruptedException {
+    private CliResult journal(String command, String... options) throws IOException, InterruptedException {
         String[] arguments = new String[options.length + 3];
         arguments[0] = "journal";
         arguments[1] = command;
         arguments[2] = directory.toString();
         System.arraycopy(options, 0, arguments, 3, options.length);
-        return CliRun.run("", arguments);
+        return CliResult.run("", arguments);
     }
 
     private Path segment() {
@@ -71,7 +71,7 @@ class JournalSystemTest {
         return String.join("\n", lines);
     }
 
-    private static void assertContains(CliRun result, String part) {
+    private static void assertContains(CliResult result, String part) {
         String out = JournalFiles.withoutNumbers(text(result.out()));
         assertTrue(out.contains(part), () -> text(result.out()) + text(result.err()));
     }
@@ -84,12 +84,12 @@ class JournalSystemTest {
             context.createProducer().send(context.createQueue("large"), large);
         }
         Path checkpoint = directory.resolve("journal").resolve("checkpoint.epc");
-        CliRun sound = journal("verify");
+        CliResult sound = journal("verify");
         JournalFiles.flip(checkpoint, (int) Files.size(checkpoint) / 2);
 
-        CliRun damaged = journal("verify");
-        CliRun json = journal("verify", "--json");
-        CliRun stats = journal("stats");
+        CliResult damaged = journal("verify");
+        CliResult json = journal("verify", "--json");
+        CliResult stats = journal("stats");
 
         assertEquals(CliExitCode.OK, sound.exitCode(), () -> text(sound.out()));
         assertContains(sound, ": recovery starts there");
@@ -112,7 +112,7 @@ class JournalSystemTest {
         byte[] before = Files.readAllBytes(segment());
         List<Path> files = list();
 
-        CliRun verify = journal("verify");
+        CliResult verify = journal("verify");
 
         assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
         assertEquals(1, verify.out().size());
@@ -133,14 +133,14 @@ class JournalSystemTest {
         writeJournal();
         overwrite(offsetOf("second order"), "S");
 
-        CliRun verify = journal("verify");
+        CliResult verify = journal("verify");
 
         assertEquals(CliExitCode.FAILED, verify.exitCode());
         assertTrue(DAMAGE.matcher(verify.out().get(0)).matches(), verify.out()::toString);
         assertContains(verify, "\n  neighbouring messages: lastBefore=N firstBehind=N\n");
         assertContains(verify, "type=MessageAdded messages=N queues=orders");
         assertContains(verify, "DAMAGED: places=1 ");
-        CliRun json = journal("verify", "--json");
+        CliResult json = journal("verify", "--json");
         assertEquals(CliExitCode.FAILED, json.exitCode());
         JsonCheck.assertObjects(1, json.out());
         assertContains(json, "\"messages\":[N],\"queues\":[\"orders\"]");
@@ -151,7 +151,7 @@ class JournalSystemTest {
         writeJournal();
         overwrite(offsetOf("second bill"), "S");
 
-        CliRun verify = journal("verify");
+        CliResult verify = journal("verify");
 
         assertEquals(CliExitCode.FAILED, verify.exitCode());
         assertContains(verify, "isIntact=true type=TransactionCommitted");
@@ -174,7 +174,7 @@ class JournalSystemTest {
         }
         JournalFiles.flip(segment(), last - 1);
 
-        CliRun verify = journal("verify");
+        CliResult verify = journal("verify");
 
         assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify.out()) + text(verify.err()));
         assertContains(verify, "torn tail, not damage");
@@ -195,8 +195,8 @@ class JournalSystemTest {
             });
             sender.start();
 
-            CliRun verify = journal("verify");
-            CliRun stats = journal("stats", "--json");
+            CliResult verify = journal("verify");
+            CliResult stats = journal("stats", "--json");
 
             isRead.set(true);
             sender.join(TIMEOUT_MS);
@@ -211,8 +211,8 @@ class JournalSystemTest {
     void shouldCountMessagesPerQueue() throws Exception {
         writeJournal();
 
-        CliRun stats = journal("stats");
-        CliRun json = journal("stats", "--json");
+        CliResult stats = journal("stats");
+        CliResult json = journal("stats", "--json");
 
         assertEquals(CliExitCode.OK, stats.exitCode());
         assertTrue(stats.out().stream().anyMatch(l -> l.matches("\\s+3\\s+1\\s+2\\s+orders")), stats.out()::toString);
@@ -226,8 +226,8 @@ class JournalSystemTest {
     void shouldFilterTheDumpAndPrintBodiesOnlyOnRequest() throws Exception {
         writeJournal();
 
-        CliRun dump = journal("dump", "--type", "MessageAdded");
-        CliRun bodies = journal("dump", "--json", "--bodies", "--type", "MessageAdded,MessagesRemoved,Batch");
+        CliResult dump = journal("dump", "--type", "MessageAdded");
+        CliResult bodies = journal("dump", "--json", "--bodies", "--type", "MessageAdded,MessagesRemoved,Batch");
 
         assertEquals(CliExitCode.OK, dump.exitCode());
         assertEquals(5, dump.out().size());
@@ -237,15 +237,15 @@ class JournalSystemTest {
         assertContains(bodies, "\"body\":\"first order\"");
         assertContains(bodies, "\"type\":\"Batch\",\"syncedPosition\":");
         String position = dump.out().get(2).split(" ")[0];
-        CliRun range = journal("dump", "--type", "MessageAdded", "--to", position);
+        CliResult range = journal("dump", "--type", "MessageAdded", "--to", position);
         assertEquals(dump.out().subList(0, 2), range.out());
     }
 
     @Test
     void shouldDescribeAnInvalidCommandLine() throws Exception {
-        CliRun type = journal("dump", "--type", "MesageAdded");
-        CliRun none = journal("stats");
-        CliRun help = CliRun.run("", "journal", "--help");
+        CliResult type = journal("dump", "--type", "MesageAdded");
+        CliResult none = journal("stats");
+        CliResult help = CliResult.run("", "journal", "--help");
 
         assertEquals(CliExitCode.USAGE, type.exitCode());
         assertTrue(text(type.err()).contains("did you mean MessageAdded?"), type.err()::toString);

@@ -39,25 +39,25 @@ class JournalTransferSystemTest {
         other = new JournalFiles(directory.resolve("other"));
     }
 
-    private static CliRun export(JournalFiles from, String... options) throws Exception {
+    private static CliResult export(JournalFiles from, String... options) throws Exception {
         List<String> arguments =
                 new ArrayList<>(List.of("journal", "export", from.directory().toString(), "--messages-only"));
         arguments.addAll(List.of(options));
-        return CliRun.run("", arguments.toArray(String[]::new));
+        return CliResult.run("", arguments.toArray(String[]::new));
     }
 
-    private CliRun importLines(List<String> lines, String... options) throws Exception {
+    private CliResult importLines(List<String> lines, String... options) throws Exception {
         List<String> arguments =
                 new ArrayList<>(List.of("journal", "import", other.directory().toString()));
         arguments.addAll(List.of(options));
-        return CliRun.run(String.join("\n", lines), arguments.toArray(String[]::new));
+        return CliResult.run(String.join("\n", lines), arguments.toArray(String[]::new));
     }
 
-    private static String text(CliRun result) {
+    private static String text(CliResult result) {
         return String.join("\n", result.out()) + "\n" + String.join("\n", result.err());
     }
 
-    private static void assertSays(CliRun result, String part) {
+    private static void assertSays(CliResult result, String part) {
         assertTrue(text(result).contains(part), () -> part + " is not in:\n" + text(result));
     }
 
@@ -75,10 +75,10 @@ class JournalTransferSystemTest {
         List<String> before = original.listing();
         other.fill();
 
-        CliRun export = export(original);
+        CliResult export = export(original);
         Path file = Files.write(directory.resolve("messages.jsonl"), export.out());
-        CliRun imported = importLines(List.of(), "--file", file.toString(), "--json");
-        CliRun again = export(other, "--queue", "all", "--topic", "prices");
+        CliResult imported = importLines(List.of(), "--file", file.toString(), "--json");
+        CliResult again = export(other, "--queue", "all", "--topic", "prices");
 
         assertEquals(CliExitCode.OK, export.exitCode(), () -> text(export));
         assertEquals(before, original.listing());
@@ -98,11 +98,11 @@ class JournalTransferSystemTest {
         try (EponaBroker broker = original.startBroker()) {
             AllMessageTypes.send(broker.uri());
         }
-        CliRun export = export(original);
+        CliResult export = export(original);
         try (EponaBroker broker = other.startBroker()) {
             AllMessageTypes.subscribe(broker.uri());
 
-            CliRun imported = CliRun.run(String.join("\n", export.out()), "journal", "import", "--url", broker.uri());
+            CliResult imported = CliResult.run(String.join("\n", export.out()), "journal", "import", "--url", broker.uri());
 
             assertEquals(CliExitCode.OK, imported.exitCode(), () -> text(imported));
             assertSays(imported, "ok=true imported=" + AllMessageTypes.EXPORTED_COUNT + " leftOut=0 ");
@@ -119,9 +119,9 @@ class JournalTransferSystemTest {
                 + "\"priority\":4,\"persistent\":true,\"bodyKind\":\"empty\"}";
         String unsubscribed = subscribed.replaceFirst("\\[.*]", "[]");
 
-        CliRun imported = importLines(List.of(
+        CliResult imported = importLines(List.of(
                 HEADER, delivered.replace("\"number\"", "\"future\":[1],\"number\""), subscribed, unsubscribed));
-        CliRun export = export(other);
+        CliResult export = export(other);
 
         assertEquals(CliExitCode.OK, imported.exitCode(), () -> text(imported));
         assertSays(imported, "ok=true imported=2 leftOut=1 unknownFields=future ");
@@ -138,8 +138,8 @@ class JournalTransferSystemTest {
                 + "\"jmsDestination\":\"topic://prices.gold\",\"priority\":4,\"persistent\":true,"
                 + "\"bodyKind\":\"text\",\"body\":\"7\"}";
 
-        CliRun imported = importLines(List.of(HEADER, toPattern));
-        CliRun export = export(other);
+        CliResult imported = importLines(List.of(HEADER, toPattern));
+        CliResult export = export(other);
 
         assertEquals(CliExitCode.OK, imported.exitCode(), () -> text(imported));
         assertEquals(withoutNumbers(List.of(HEADER, toPattern)), withoutNumbers(export.out()));
@@ -155,7 +155,7 @@ class JournalTransferSystemTest {
         try (EponaBroker broker = other.startBroker()) {
             JournalFiles.fill(broker);
 
-            CliRun imported = importLines(List.of(HEADER, FIRST));
+            CliResult imported = importLines(List.of(HEADER, FIRST));
 
             assertEquals(CliExitCode.FAILED, imported.exitCode());
             assertSays(imported, "epona: journal is in use: directory is held by a process: directory=");
@@ -171,10 +171,10 @@ class JournalTransferSystemTest {
         List<String> wrongValue =
                 List.of(HEADER, FIRST, FIRST.replace("{", "{\"properties\":{\"count\":{\"short\":40000}},"), last);
 
-        CliRun first = importLines(notJson, "--json");
-        CliRun second = importLines(wrongValue);
-        CliRun rest = importLines(wrongValue, "--from-line", "4");
-        CliRun noHeader = importLines(List.of(FIRST));
+        CliResult first = importLines(notJson, "--json");
+        CliResult second = importLines(wrongValue);
+        CliResult rest = importLines(wrongValue, "--from-line", "4");
+        CliResult noHeader = importLines(List.of(FIRST));
 
         assertEquals(CliExitCode.FAILED, first.exitCode());
         assertSays(first, "{\"ok\":false,\"imported\":1,\"leftOut\":0,\"unknownFields\":[],\"line\":4,");
@@ -204,7 +204,7 @@ class JournalTransferSystemTest {
             });
             sender.start();
 
-            CliRun export = export(original);
+            CliResult export = export(original);
 
             isExported.set(true);
             sender.join(TIMEOUT_MS);
@@ -219,7 +219,7 @@ class JournalTransferSystemTest {
     void shouldReportAMissingQueue() throws Exception {
         original.fill();
 
-        CliRun wrong = export(original, "--queue", "order");
+        CliResult wrong = export(original, "--queue", "order");
 
         assertEquals(CliExitCode.FAILED, wrong.exitCode());
         assertSays(wrong, "destination=queue://order; did you mean queue://orders?");
@@ -232,11 +232,11 @@ class JournalTransferSystemTest {
         List<String> before = original.listing();
         String copy = directory.resolve("copy").toString();
 
-        CliRun export = export(original);
+        CliResult export = export(original);
         for (String command : List.of("verify", "stats", "dump")) {
-            CliRun.run("", "journal", command, original.directory().toString());
+            CliResult.run("", "journal", command, original.directory().toString());
         }
-        CliRun.run("", "journal", "repair", original.directory().toString(), "--to", copy);
+        CliResult.run("", "journal", "repair", original.directory().toString(), "--to", copy);
 
         assertEquals(before, original.listing());
         assertEquals(CliExitCode.FAILED, export.exitCode());

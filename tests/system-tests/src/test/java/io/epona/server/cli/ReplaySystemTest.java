@@ -54,27 +54,27 @@ class ReplaySystemTest {
         broker.close();
     }
 
-    private CliRun execute(String... arguments) throws Exception {
+    private CliResult execute(String... arguments) throws Exception {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--url", broker.uri()));
-        return CliRun.run("", all.toArray(new String[0]));
+        return CliResult.run("", all.toArray(new String[0]));
     }
 
-    private CliRun run(String... arguments) throws Exception {
-        CliRun command = execute(arguments);
+    private CliResult run(String... arguments) throws Exception {
+        CliResult command = execute(arguments);
         assertEquals(CliExitCode.OK, command.exitCode(), command.err()::toString);
         return command;
     }
 
     private void fails(int exitCode, String reason, String... arguments) throws Exception {
-        CliRun command = execute(arguments);
+        CliResult command = execute(arguments);
         assertEquals(exitCode, command.exitCode());
         assertTrue(command.err().toString().contains(reason), command.err()::toString);
     }
 
     @Test
     void shouldReplayMessagesAndShowHowToContinue() throws Exception {
-        CliRun first = run("messages", "replay", "queue://orders", "--from", "-2h", "--selector", "index > 1");
+        CliResult first = run("messages", "replay", "queue://orders", "--from", "-2h", "--selector", "index > 1");
 
         assertEquals(List.of("replayed=3"), first.out());
         Matcher hint = Pattern.compile("same command again.*--resume (\\d+)")
@@ -112,7 +112,7 @@ class ReplaySystemTest {
     void shouldResumeWhereTheSameCommandWasKilled() throws Exception {
         killReplay();
 
-        CliRun second = run(TO_AUDIT.split(" "));
+        CliResult second = run(TO_AUDIT.split(" "));
 
         assertEquals(List.of("replayed=0"), second.out());
         assertTrue(second.err().toString().contains("resuming an interrupted replay"), second.err()::toString);

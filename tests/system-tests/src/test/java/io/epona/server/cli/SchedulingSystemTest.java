@@ -37,10 +37,10 @@ class SchedulingSystemTest {
         broker.close();
     }
 
-    private CliRun execute(int exitCode, String... arguments) throws Exception {
+    private CliResult execute(int exitCode, String... arguments) throws Exception {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--url", broker.uri()));
-        CliRun command = CliRun.run("", all.toArray(new String[0]));
+        CliResult command = CliResult.run("", all.toArray(new String[0]));
         assertEquals(exitCode, command.exitCode(), command.err()::toString);
         return command;
     }
@@ -50,7 +50,7 @@ class SchedulingSystemTest {
     }
 
     private void fails(int exitCode, String reason, String... arguments) throws Exception {
-        CliRun command = execute(exitCode, arguments);
+        CliResult command = execute(exitCode, arguments);
         assertTrue(command.err().toString().contains(reason), command.err()::toString);
     }
 

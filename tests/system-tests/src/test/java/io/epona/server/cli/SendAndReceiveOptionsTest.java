@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Test;
 
 /** The options of {@code epona send} that shape a message, and those of {@code epona receive} that select one. */
 class SendAndReceiveOptionsTest extends JmsTest {
-    private CliRun epona(String input, String... arguments) {
-        return CliRun.run(
+    private CliResult epona(String input, String... arguments) {
+        return CliResult.run(
                 input,
                 Stream.concat(Stream.of(arguments), Stream.of("--url", uri())).toArray(String[]::new));
     }
 
     private List<String> succeed(String input, String... arguments) {
-        CliRun run = epona(input, arguments);
+        CliResult run = epona(input, arguments);
         assertEquals(0, run.exitCode(), run::toString);
         return run.out();
     }
@@ -63,7 +63,7 @@ class SendAndReceiveOptionsTest extends JmsTest {
                 "--property n:date=1",
                 "--property n=1 --property n=2",
                 "--property JMSXGroupID=a --group b")) {
-            CliRun run = epona("saddle\n", ("send queue://orders " + options).split(" "));
+            CliResult run = epona("saddle\n", ("send queue://orders " + options).split(" "));
 
             assertEquals(2, run.exitCode(), options + " " + run);
             assertEquals(1, run.err().size(), run::toString);
@@ -92,7 +92,7 @@ class SendAndReceiveOptionsTest extends JmsTest {
                 "receive topic://news --durable desk --selector n=2",
                 "receive topic://other --durable desk",
                 "subscriptions create desk topic://other")) {
-            CliRun run = epona("", (command + " --client-id app").split(" "));
+            CliResult run = epona("", (command + " --client-id app").split(" "));
             assertEquals(1, run.exitCode(), run::toString);
             assertTrue(run.err().get(0).contains("subscription exists"), run::toString);
         }

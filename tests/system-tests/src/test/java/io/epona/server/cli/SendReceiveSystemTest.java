@@ -51,11 +51,11 @@ class SendReceiveSystemTest {
 
     @Test
     void shouldKeepConfirmedMessagesAcrossAStop() throws IOException, InterruptedException {
-        CliRun.run(String.join("\n", LINES), "send", QUEUE, "--url", url, "--transacted-batch", "3");
+        CliResult.run(String.join("\n", LINES), "send", QUEUE, "--url", url, "--transacted-batch", "3");
         broker.terminate();
         startBroker();
 
-        CliRun receive = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "4");
+        CliResult receive = CliResult.run("", "receive", QUEUE, "--url", url, "--count", "4");
 
         assertEquals(LINES, receive.out());
         assertEquals(CliExitCode.OK, receive.exitCode());
@@ -63,10 +63,10 @@ class SendReceiveSystemTest {
 
     @Test
     void shouldReceiveTheRequestedCountAndLeaveTheRest() throws IOException, InterruptedException {
-        CliRun.run("", "send", QUEUE, "--url", url, "--count", "250", "--size", "5");
+        CliResult.run("", "send", QUEUE, "--url", url, "--count", "250", "--size", "5");
 
-        CliRun first = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "120");
-        CliRun rest = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "130");
+        CliResult first = CliResult.run("", "receive", QUEUE, "--url", url, "--count", "120");
+        CliResult rest = CliResult.run("", "receive", QUEUE, "--url", url, "--count", "130");
 
         assertEquals(
                 IntStream.rangeClosed(1, 120)
@@ -82,7 +82,7 @@ class SendReceiveSystemTest {
 
     @Test
     void shouldFailIfFewerArriveThanRequested() throws IOException, InterruptedException {
-        CliRun receive = CliRun.run("", "receive", QUEUE, "--url", url, "--count", "1", "--timeout", "100");
+        CliResult receive = CliResult.run("", "receive", QUEUE, "--url", url, "--count", "1", "--timeout", "100");
 
         assertEquals(CliExitCode.FAILED, receive.exitCode());
     }
@@ -90,7 +90,7 @@ class SendReceiveSystemTest {
     @Test
     void shouldKeepATopicsMessagesForADurableSubscription() throws IOException, InterruptedException {
         receiveDurably("--timeout", "100");
-        CliRun.run("extra\npaper\n", "send", "topic://news", "--url", url);
+        CliResult.run("extra\npaper\n", "send", "topic://news", "--url", url);
 
         assertEquals(List.of("extra", "paper"), receiveDurably("--count", "2").out());
     }
@@ -113,11 +113,11 @@ class SendReceiveSystemTest {
     void shouldSendTheLinesOfAFile() throws IOException, InterruptedException {
         Path file = Files.write(directory.resolve("orders.txt"), LINES);
 
-        CliRun.run("", "send", QUEUE, "--url", url, "--file", file.toString());
+        CliResult.run("", "send", QUEUE, "--url", url, "--file", file.toString());
 
         assertEquals(
                 LINES,
-                CliRun.run("", "receive", QUEUE, "--url", url, "--count", "4").out());
+                CliResult.run("", "receive", QUEUE, "--url", url, "--count", "4").out());
     }
 
     @Test
@@ -132,15 +132,15 @@ class SendReceiveSystemTest {
 
     @Test
     void shouldRejectAnInvalidDestination() throws IOException, InterruptedException {
-        CliRun send = CliRun.run("", "send", "orders", "--url", url);
+        CliResult send = CliResult.run("", "send", "orders", "--url", url);
 
         assertEquals(CliExitCode.USAGE, send.exitCode());
         assertEquals(
                 List.of("epona: destination must be queue://name or topic://name: destination=orders"), send.err());
     }
 
-    private CliRun receiveDurably(String option, String value) throws IOException, InterruptedException {
-        return CliRun.run(
+    private CliResult receiveDurably(String option, String value) throws IOException, InterruptedException {
+        return CliResult.run(
                 "",
                 "receive",
                 "topic://news",

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ShardsDemoSystemTest {
     @Test
     void shouldBalanceTheLedgerAfterAddingOneShardAndKillingAnother() {
-        CliRun run = CliRun.run("", "demo", "--shards", "3", "--duration", "3", "--rate", "1000");
+        CliResult run = CliResult.run("", "demo", "--shards", "3", "--duration", "3", "--rate", "1000");
 
         assertEquals(CliExitCode.OK, run.exitCode(), run::toString);
         for (String expected : List.of(
@@ -27,9 +27,9 @@ class ShardsDemoSystemTest {
 
     @Test
     void shouldRejectOneShardAndShardsWithACluster() {
-        assertEquals(CliExitCode.USAGE, CliRun.run("", "demo", "--shards", "1").exitCode());
+        assertEquals(CliExitCode.USAGE, CliResult.run("", "demo", "--shards", "1").exitCode());
         assertEquals(
                 CliExitCode.USAGE,
-                CliRun.run("", "demo", "--shards", "3", "--cluster").exitCode());
+                CliResult.run("", "demo", "--shards", "3", "--cluster").exitCode());
     }
 }

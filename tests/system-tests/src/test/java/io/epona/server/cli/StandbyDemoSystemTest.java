@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class StandbyDemoSystemTest {
     @Test
     void shouldBalanceTheLedgerWithTheLossReport() {
-        CliRun run = CliRun.run("", "demo", "--standby", "--duration", "4", "--rate", "2000");
+        CliResult run = CliResult.run("", "demo", "--standby", "--duration", "4", "--rate", "2000");
 
         assertEquals(CliExitCode.OK, run.exitCode(), run::toString);
         for (String expected : List.of(
@@ -29,6 +29,6 @@ class StandbyDemoSystemTest {
     void shouldRejectAStandbyWithACluster() {
         assertEquals(
                 CliExitCode.USAGE,
-                CliRun.run("", "demo", "--standby", "--cluster").exitCode());
+                CliResult.run("", "demo", "--standby", "--cluster").exitCode());
     }
 }

@@ -30,19 +30,19 @@ class StatusSystemTest {
         String uri;
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
             uri = broker.uri();
-            CliRun well = CliRun.run("", "status", "--url", broker.uri());
+            CliResult well = CliResult.run("", "status", "--url", broker.uri());
             assertEquals(CliExitCode.OK, well.exitCode(), well.err()::toString);
             assertTrue(well.out().stream().anyMatch(line -> line.matches("connections +1")), well.out()::toString);
 
             try (JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
                 context.createProducer().send(context.createQueue("DLQ.orders"), "given up");
             }
-            CliRun troubled = CliRun.run("", "status", "--url", broker.uri(), "--json");
+            CliResult troubled = CliResult.run("", "status", "--url", broker.uri(), "--json");
             assertEquals(CliExitCode.INCOMPLETE, troubled.exitCode());
             JsonCheck.assertObjects(1, troubled.out());
             assertTrue(troubled.out().get(0).contains("{\"subject\":\"queue://DLQ.orders\""), troubled.out()::toString);
         }
-        CliRun gone = CliRun.run("", "status", "--url", uri);
+        CliResult gone = CliResult.run("", "status", "--url", uri);
         assertEquals(CliExitCode.FAILED, gone.exitCode());
         assertEquals(1, gone.err().size(), gone.err()::toString);
     }
@@ -55,7 +55,7 @@ class StatusSystemTest {
             admin.setQueueProperties("large", true, Map.of("maxBytes", "10", "atLimit", "refuse"));
             context.createProducer().send(context.createQueue("large"), "more than that");
 
-            CliRun full = CliRun.run("", "status", "--url", broker.uri());
+            CliResult full = CliResult.run("", "status", "--url", broker.uri());
 
             assertTrue(
                     full.out().stream()
@@ -80,7 +80,7 @@ class StatusSystemTest {
                 context.createProducer().send(context.createQueue(atLimit), "at the limit");
             }
 
-            CliRun status = CliRun.run("", "status", "--url", broker.uri());
+            CliResult status = CliResult.run("", "status", "--url", broker.uri());
 
             assertEquals(CliExitCode.OK, status.exitCode(), status.out()::toString);
         }
@@ -122,11 +122,11 @@ class StatusSystemTest {
     void shouldLeadWithAVerdictAndUseHumanUnitsOnATerminal() throws Exception {
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
                 EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
-            CliRun well = CliRun.onTerminal("status", "--url", broker.uri());
+            CliResult well = CliResult.onTerminal("status", "--url", broker.uri());
             admin.setQueueProperties("large", true, Map.of("maxBytes", "2048"));
-            CliRun.run("x".repeat(3_000), "send", "queue://large", "--url", broker.uri());
-            CliRun full = CliRun.onTerminal("status", "--url", broker.uri());
-            CliRun json = CliRun.onTerminal("status", "--url", broker.uri(), "--json");
+            CliResult.run("x".repeat(3_000), "send", "queue://large", "--url", broker.uri());
+            CliResult full = CliResult.onTerminal("status", "--url", broker.uri());
+            CliResult json = CliResult.onTerminal("status", "--url", broker.uri(), "--json");
 
             assertLinesMatch(
                     List.of("Healthy: no problems found.", ">> >>", "heap budget .* of [\\d.]+ [MG]iB", ">> >>"),

@@ -24,8 +24,8 @@ class TlsSystemTest {
     @Test
     void shouldDoWhatTheManualShows() throws Exception {
         Path certificates = directory.resolve("certificates");
-        CliRun made =
-                CliRun.run("", "certificate", "create", "--client", "alice", "--directory", certificates.toString());
+        CliResult made =
+                CliResult.run("", "certificate", "create", "--client", "alice", "--directory", certificates.toString());
         assertEquals(CliExitCode.OK, made.exitCode(), made.err()::toString);
         String text = String.join("\n", made.out()).replace(directory + "/", "");
         assertTrue(Files.readString(MANUAL).contains("```\n" + text + "\n```"), text);
@@ -42,9 +42,9 @@ class TlsSystemTest {
             String options = made.out().get(3).substring(made.out().get(3).indexOf('?'));
             String url = broker.awaitReady() + options;
             assertTrue(url.startsWith("epona+tls://localhost:"), url);
-            CliRun sent = CliRun.run("a secret\n", "send", "queue://orders", "--url", url);
+            CliResult sent = CliResult.run("a secret\n", "send", "queue://orders", "--url", url);
             assertEquals(CliExitCode.OK, sent.exitCode(), sent.err()::toString);
-            CliRun received = CliRun.run("", "receive", "queue://orders", "--url", url, "--count", "1");
+            CliResult received = CliResult.run("", "receive", "queue://orders", "--url", url, "--count", "1");
             assertEquals(List.of("a secret"), received.out());
         }
     }
@@ -69,24 +69,24 @@ class TlsSystemTest {
     @Test
     void shouldRejectInvalidNames() {
         String workDirectory = directory.toString();
-        assertEquals(CliExitCode.USAGE, CliRun.exitCodeOf("certificate"));
+        assertEquals(CliExitCode.USAGE, CliResult.exitCodeOf("certificate"));
         assertEquals(
                 CliExitCode.USAGE,
-                CliRun.exitCodeOf("certificate", "create", "--directory", workDirectory, "--client", "../x"));
+                CliResult.exitCodeOf("certificate", "create", "--directory", workDirectory, "--client", "../x"));
         assertEquals(
                 CliExitCode.USAGE,
-                CliRun.exitCodeOf("certificate", "create", "--directory", workDirectory, "--client", "broker"));
+                CliResult.exitCodeOf("certificate", "create", "--directory", workDirectory, "--client", "broker"));
         assertEquals(
                 CliExitCode.USAGE,
-                CliRun.exitCodeOf("certificate", "create", "--directory", workDirectory, "--host", "a,dns:b"));
+                CliResult.exitCodeOf("certificate", "create", "--directory", workDirectory, "--host", "a,dns:b"));
         assertEquals(
                 CliExitCode.USAGE,
-                CliRun.exitCodeOf("certificate", "create", "--directory", workDirectory, "--days", "0"));
+                CliResult.exitCodeOf("certificate", "create", "--directory", workDirectory, "--days", "0"));
     }
 
     @Test
     void shouldPrintAUriWithTheFirstNameThatIsNotAWildcard() {
-        CliRun create = CliRun.run(
+        CliResult create = CliResult.run(
                 "", "certificate", "create", "--directory", directory.toString(), "--host", "*.x.y", "--host", "a.b");
 
         assertTrue(create.out().toString().contains("epona+tls://a.b:7667?"), create.out()::toString);

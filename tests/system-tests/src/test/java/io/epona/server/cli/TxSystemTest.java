@@ -57,7 +57,7 @@ class TxSystemTest {
     }
 
     private List<String> run(int exitCode, String... arguments) throws Exception {
-        CliRun command = CliRun.run("", arguments);
+        CliResult command = CliResult.run("", arguments);
         assertEquals(exitCode, command.exitCode(), () -> String.join("\n", command.err()));
         return command.out();
     }

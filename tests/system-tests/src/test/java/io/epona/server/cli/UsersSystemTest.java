@@ -38,7 +38,7 @@ class UsersSystemTest {
         List<String> all = new ArrayList<>(List.of("users"));
         all.addAll(List.of(arguments));
         all.addAll(List.of("--file", file));
-        return CliRun.exitCodeOf(all.toArray(new String[0]));
+        return CliResult.exitCodeOf(all.toArray(new String[0]));
     }
 
     private String text() throws IOException {
@@ -49,7 +49,7 @@ class UsersSystemTest {
     void shouldKeepUsersInAFileWithoutTheirPasswords() throws Exception {
         assertEquals(
                 0,
-                CliRun.run("from stdin\n", "users", "add", "alice", "--file", file)
+                CliResult.run("from stdin\n", "users", "add", "alice", "--file", file)
                         .exitCode());
         assertEquals(0, users("add", "ops", "--roles", "admin,audit", "--password-file", right));
 
@@ -57,7 +57,7 @@ class UsersSystemTest {
         assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(Path.of(file))));
         assertEquals(
                 List.of("user=alice roles= iterations=20000", "user=ops roles=admin,audit iterations=20000"),
-                CliRun.run("", "users", "list", "--file", file).out());
+                CliResult.run("", "users", "list", "--file", file).out());
 
         assertEquals(0, users("remove", "alice"));
         assertFalse(text().contains("alice"), file);
@@ -67,12 +67,12 @@ class UsersSystemTest {
     @Test
     void shouldWarnOnlyWhenItAddsToAnEmptyFile() throws Exception {
         String[] add = {"users", "add", "bob", "--file", file};
-        CliRun silent = new CliRun(0, List.of(), List.of());
-        assertEquals(silent, CliRun.run("secret\n", add));
-        assertEquals(silent, CliRun.run("secret\n", add));
+        CliResult silent = new CliResult(0, List.of(), List.of());
+        assertEquals(silent, CliResult.run("secret\n", add));
+        assertEquals(silent, CliResult.run("secret\n", add));
         Files.writeString(Path.of(file), "");
 
-        CliRun warned = CliRun.run("secret\n", add);
+        CliResult warned = CliResult.run("secret\n", add);
 
         assertEquals(0, warned.exitCode());
         assertEquals(List.of(), warned.out());
@@ -98,7 +98,7 @@ class UsersSystemTest {
         users("add", "alice", "--password-file", right);
         Path rights = Files.writeString(directory.resolve("rights.txt"), "deny * all queue://payroll.>\n");
 
-        CliRun check = CliRun.run(
+        CliResult check = CliResult.run(
                 "", "users", "check", "alice", "send", "queue://a", "--file", file, "--rights", rights.toString());
 
         assertEquals(
@@ -128,9 +128,9 @@ class UsersSystemTest {
         Path config =
                 Files.writeString(directory.resolve("epona.properties"), "users=" + file + "\nrights=" + rights + "\n");
 
-        CliRun yes = CliRun.run(
+        CliResult yes = CliResult.run(
                 "", "users", "check", "alice", "send", "queue://a", "--file", file, "--rights", rights.toString());
-        CliRun no = CliRun.run(
+        CliResult no = CliResult.run(
                 "", "users", "check", "alice", "send", "queue://a.b", "--config", config.toString(), "--json");
 
         assertEquals(
@@ -164,7 +164,7 @@ class UsersSystemTest {
             String url = broker.awaitReady();
             as("alice", url, "send", "queue://q with \"spaces\"", "--count", "2");
             as("alice", url, "messages", "purge", "queue://q");
-            CliRun.run("", "receive", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
+            CliResult.run("", "receive", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
             as("ops", url, "destinations", "create", "queue://r");
             as("ops", url, "messages", "move", "queue://q with \"spaces\"", "queue://r", "--limit", "1");
             as("ops", url, "messages", "purge", "queue://q with \"spaces\"");
@@ -218,7 +218,7 @@ class UsersSystemTest {
                     0, as("alice", url, "send", "queue://q", "--count", "1").exitCode());
 
             Files.writeString(rights, "allow * receive queue://#\nallow *\n");
-            CliRun refused = as("ops", url, "reload");
+            CliResult refused = as("ops", url, "reload");
             assertEquals(CliExitCode.FAILED, refused.exitCode());
             assertTrue(refused.err().toString().contains(rights + " line=2"), refused.err()::toString);
             assertEquals(
@@ -239,10 +239,10 @@ class UsersSystemTest {
         }
     }
 
-    private CliRun as(String user, String url, String... arguments) throws Exception {
+    private CliResult as(String user, String url, String... arguments) throws Exception {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--url", url, "--user", user, "--password-file", right));
-        return CliRun.run("", all.toArray(new String[0]));
+        return CliResult.run("", all.toArray(new String[0]));
     }
 
     @Test
@@ -251,14 +251,14 @@ class UsersSystemTest {
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0", "--users", file)) {
             String url = broker.awaitReady();
 
-            CliRun sent =
-                    CliRun.run("one\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", right);
+            CliResult sent =
+                    CliResult.run("one\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", right);
             assertEquals(0, sent.exitCode(), sent.err()::toString);
-            CliRun refused =
-                    CliRun.run("two\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
+            CliResult refused =
+                    CliResult.run("two\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
             assertEquals(CliExitCode.FAILED, refused.exitCode());
             assertTrue(refused.err().toString().contains("EPONA-6001"), refused.err()::toString);
-            CliRun received = CliRun.run(
+            CliResult received = CliResult.run(
                     "",
                     "receive",
                     "queue://q",

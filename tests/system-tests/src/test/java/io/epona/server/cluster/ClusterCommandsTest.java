@@ -20,7 +20,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.monitor.ClusterReportReader;
 import io.epona.testing.Extended;
@@ -51,11 +51,11 @@ class ClusterCommandsTest {
     @TempDir
     private Path directory;
 
-    private static CliRun cluster(String url, String arguments) {
-        return CliRun.run("", ("cluster " + arguments + " --url " + url).split(" "));
+    private static CliResult cluster(String url, String arguments) {
+        return CliResult.run("", ("cluster " + arguments + " --url " + url).split(" "));
     }
 
-    private static void assertRun(CliRun run, int exitCode, String... parts) {
+    private static void assertResult(CliResult run, int exitCode, String... parts) {
         assertEquals(exitCode, run.exitCode(), run.toString());
         for (String part : parts) {
             assertTrue(run.toString().contains(part), part + " is not in " + run);
@@ -65,15 +65,15 @@ class ClusterCommandsTest {
     @Test
     void shouldShowTheLeadersViewAndWhichNodesCanStop() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
-            assertRun(cluster(nodes.uri(), "can-stop 0"), 0, "node 0 can stop: remaining=2 quorum=2");
-            assertRun(cluster(nodes.uri(), "can-stop 3"), 2, "no such node");
-            assertRun(cluster(nodes.uri(1), "can-stop 0"), 1, "no broker could be reached");
-            assertRun(cluster(nodes.uri(), "status --data here"), 2, "--data cannot be combined with --url");
+            assertResult(cluster(nodes.uri(), "can-stop 0"), 0, "node 0 can stop: remaining=2 quorum=2");
+            assertResult(cluster(nodes.uri(), "can-stop 3"), 2, "no such node");
+            assertResult(cluster(nodes.uri(1), "can-stop 0"), 1, "no broker could be reached");
+            assertResult(cluster(nodes.uri(), "status --data here"), 2, "--data cannot be combined with --url");
             nodes.stop(2);
 
-            assertRun(cluster(nodes.uri(), "can-stop 1"), 4, "node 1 cannot stop", "! node 2 is unreachable");
-            assertRun(cluster(nodes.uri(), "can-stop 2 --json"), 0, "\"canStop\":true");
-            assertRun(cluster(nodes.uri(), "status"), 0, "node 0 leads", "10.0.0.2:7670", "! node 2 is unreachable");
+            assertResult(cluster(nodes.uri(), "can-stop 1"), 4, "node 1 cannot stop", "! node 2 is unreachable");
+            assertResult(cluster(nodes.uri(), "can-stop 2 --json"), 0, "\"canStop\":true");
+            assertResult(cluster(nodes.uri(), "status"), 0, "node 0 leads", "10.0.0.2:7670", "! node 2 is unreachable");
             InMemoryNodes.await(
                     () -> cluster(nodes.uri(), "status --json")
                             .out()
@@ -85,10 +85,10 @@ class ClusterCommandsTest {
     @Test
     void shouldAnswerOnlyForTheClusterAndNodeOfAConfigurationFile() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
-            assertRun(cluster(nodes.uri(), "status" + config("10.0.0")), 0, "node 0 leads");
-            assertRun(cluster(nodes.uri(), "can-stop 2" + config("10.0.0")), 2, "that of another node");
+            assertResult(cluster(nodes.uri(), "status" + config("10.0.0")), 0, "node 0 leads");
+            assertResult(cluster(nodes.uri(), "can-stop 2" + config("10.0.0")), 2, "that of another node");
             for (String command : COMMANDS) {
-                assertRun(cluster(nodes.uri(), command + config("10.1.0")), 2, "another cluster responds");
+                assertResult(cluster(nodes.uri(), command + config("10.1.0")), 2, "another cluster responds");
             }
         }
     }
@@ -112,14 +112,14 @@ class ClusterCommandsTest {
                         new MonitoredNodes(directory, null, builder -> builder.siteLink(unused.next(), partner))) {
             String bothSites = nodes.uri() + ",127.0.0.1:" + Ports.next();
             for (String command : COMMANDS) {
-                assertRun(cluster(bothSites, command), 2, "may be those of several clusters");
+                assertResult(cluster(bothSites, command), 2, "may be those of several clusters");
             }
-            assertRun(cluster(bothSites, "status" + config("10.0.0")), 0, "node 0 leads");
-            assertRun(cluster(nodes.uri(0), "status"), 0, "node 0 leads");
+            assertResult(cluster(bothSites, "status" + config("10.0.0")), 0, "node 0 leads");
+            assertResult(cluster(nodes.uri(0), "status"), 0, "node 0 leads");
 
             // Either site may respond first, and the standby is no cluster.
             String sitePorts = "--site=127.0.0.1:" + ports.get(0) + "," + partner;
-            assertNotEquals(0, CliRun.exitCodeOf("cluster", "can-stop", "1", sitePorts));
+            assertNotEquals(0, CliResult.exitCodeOf("cluster", "can-stop", "1", sitePorts));
         }
     }
 
@@ -140,11 +140,11 @@ class ClusterCommandsTest {
             String withUnknown = nodes.uri(0) + ",127.0.0.1:" + Ports.next();
 
             for (String command : COMMANDS) {
-                assertRun(cluster(bothShards, command), 2, "may be those of several clusters");
+                assertResult(cluster(bothShards, command), 2, "may be those of several clusters");
             }
-            assertRun(cluster(withUnknown, "status"), 2, "may be those of several clusters");
-            assertRun(cluster(bothShards, "status" + config("10.0.0")), 0, "node 0 leads");
-            assertRun(cluster(nodes.uri(), "status"), 0, "node 0 leads");
+            assertResult(cluster(withUnknown, "status"), 2, "may be those of several clusters");
+            assertResult(cluster(bothShards, "status" + config("10.0.0")), 0, "node 0 leads");
+            assertResult(cluster(nodes.uri(), "status"), 0, "node 0 leads");
 
             List<String> onSameMachine = List.of("127.0.0.1:7670", "127.0.0.1:7680", "127.0.0.1:7690");
             List<EponaUri.Host> hosts = EponaUri.parse(bothShards).hosts();
@@ -163,13 +163,13 @@ class ClusterCommandsTest {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             nodes.cluster().reportBlocked(2, 1);
 
-            assertRun(
+            assertResult(
                     cluster(nodes.uri(), "can-stop 0"),
                     4,
                     "remaining=1",
                     "! node 1 cannot exchange full-size datagrams with node 2");
-            assertRun(cluster(nodes.uri(), "step-down"), 1, "the other nodes do not form a quorum");
-            assertRun(cluster(nodes.uri(), "can-stop 1"), 0);
+            assertResult(cluster(nodes.uri(), "step-down"), 1, "the other nodes do not form a quorum");
+            assertResult(cluster(nodes.uri(), "can-stop 1"), 0);
         }
     }
 
@@ -177,17 +177,17 @@ class ClusterCommandsTest {
     void shouldKeepTheLeaderWhileAFollowerCannotServeItsClients() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             nodes.cluster().reportFitness(1, new ClusterView.Fitness("port=1", "", false));
-            assertRun(cluster(nodes.uri(), "can-stop 0"), 4, "remaining=1", "! node 1 cannot listen");
-            assertRun(cluster(nodes.uri(), "step-down"), 1, "do not form a quorum");
+            assertResult(cluster(nodes.uri(), "can-stop 0"), 4, "remaining=1", "! node 1 cannot listen");
+            assertResult(cluster(nodes.uri(), "step-down"), 1, "do not form a quorum");
 
             nodes.cluster().reportFitness(1, new ClusterView.Fitness("", "users", true));
-            assertRun(CliRun.run("", "status", "--url", nodes.uri()), 4, "node 1 has other users");
-            assertRun(cluster(nodes.uri(), "can-stop 0"), 4, "the next leader may lock clients out");
-            assertRun(cluster(nodes.uri(), "can-stop 1"), 0);
-            assertRun(cluster(nodes.uri(), "step-down"), 1, "other users or permissions");
+            assertResult(CliResult.run("", "status", "--url", nodes.uri()), 4, "node 1 has other users");
+            assertResult(cluster(nodes.uri(), "can-stop 0"), 4, "the next leader may lock clients out");
+            assertResult(cluster(nodes.uri(), "can-stop 1"), 0);
+            assertResult(cluster(nodes.uri(), "step-down"), 1, "other users or permissions");
 
             nodes.cluster().reportFitness(1, new ClusterView.Fitness("", "anonymous", false));
-            assertRun(cluster(nodes.uri(), "step-down"), 0);
+            assertResult(cluster(nodes.uri(), "step-down"), 0);
         }
     }
 
@@ -197,11 +197,11 @@ class ClusterCommandsTest {
             nodes.cluster().reportFitness(1, new ClusterView.Fitness("", "", false, "users"));
 
             for (String command : List.of("status", "cluster status", "cluster can-stop 0")) {
-                CliRun run = CliRun.run("", (command + " --url " + nodes.uri()).split(" "));
-                assertRun(run, 0);
+                CliResult run = CliResult.run("", (command + " --url " + nodes.uri()).split(" "));
+                assertResult(run, 0);
                 assertTrue(run.err().get(0).startsWith("! node 1 has no exact copy"), run.toString());
             }
-            assertRun(cluster(nodes.uri(), "step-down"), 0);
+            assertResult(cluster(nodes.uri(), "step-down"), 0);
         }
     }
 
@@ -210,9 +210,9 @@ class ClusterCommandsTest {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             nodes.cluster().reportBlocked(2, 0);
 
-            CliRun status = CliRun.run("", "status", "--url", nodes.uri());
+            CliResult status = CliResult.run("", "status", "--url", nodes.uri());
 
-            assertRun(status, 4, "node 0 cannot exchange full-size datagrams with node 2");
+            assertResult(status, 4, "node 0 cannot exchange full-size datagrams with node 2");
         }
     }
 
@@ -227,12 +227,12 @@ class ClusterCommandsTest {
             Files.writeString(users, "half a\n", StandardOpenOption.APPEND);
 
             String finding = "! node 1 cannot load a changed file, and may not start again: invalid users file";
-            assertRun(cluster(nodes.uri(), "can-stop 1" + as), 4, "node 1 cannot stop, because it may not", finding);
-            assertRun(CliRun.run("", ("status --url " + nodes.uri() + as).split(" ")), 4, finding);
+            assertResult(cluster(nodes.uri(), "can-stop 1" + as), 4, "node 1 cannot stop, because it may not", finding);
+            assertResult(CliResult.run("", ("status --url " + nodes.uri() + as).split(" ")), 4, finding);
             assertTrue(nodes.ask(1, "GET", "/metrics", "ops").body().contains("\nepona_reload_failed 1"));
 
             Files.writeString(users, valid);
-            assertRun(cluster(nodes.uri(), "can-stop 1" + as), 0);
+            assertResult(cluster(nodes.uri(), "can-stop 1" + as), 0);
             assertTrue(nodes.ask(1, "GET", "/metrics", "ops").body().contains("\nepona_reload_failed 0"));
         }
     }
@@ -240,16 +240,16 @@ class ClusterCommandsTest {
     @Test
     void shouldStepDownUnlessTheOthersLackAQuorum() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
-            assertRun(cluster(nodes.uri(), "step-down"), 0, "node 0 stepped down, node 1 leads in term 2");
+            assertResult(cluster(nodes.uri(), "step-down"), 0, "node 0 stepped down, node 1 leads in term 2");
             nodes.awaitLeader(1);
-            assertRun(cluster(nodes.uri(1), "step-down --timeout 0"), 4, "check that --url lists all nodes");
+            assertResult(cluster(nodes.uri(1), "step-down --timeout 0"), 4, "check that --url lists all nodes");
             nodes.awaitLeader(2);
             assertEquals(503, nodes.ask(1, "POST", STEP_DOWN, null).statusCode(), "follower");
             nodes.stop(0);
 
-            assertRun(cluster(nodes.uri(), "step-down"), 1, "the other nodes do not form a quorum");
+            assertResult(cluster(nodes.uri(), "step-down"), 1, "the other nodes do not form a quorum");
             assertEquals(409, nodes.ask(2, "POST", STEP_DOWN, null).statusCode());
-            assertRun(cluster(nodes.uri(), "status"), 0, "node 2 leads");
+            assertResult(cluster(nodes.uri(), "status"), 0, "node 2 leads");
         }
     }
 
@@ -258,10 +258,10 @@ class ClusterCommandsTest {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             nodes.cluster().delayNextTerm(0);
 
-            CliRun run = cluster(nodes.uri(0), "step-down --timeout 0");
+            CliResult run = cluster(nodes.uri(0), "step-down --timeout 0");
             nodes.cluster().delayNextTerm(InMemoryConsensus.NOBODY);
 
-            assertRun(run, 4, "no new leader responds");
+            assertResult(run, 4, "no new leader responds");
         }
     }
 
@@ -294,10 +294,10 @@ class ClusterCommandsTest {
         audit.addAppender(lines);
         audit.setLevel(Level.INFO);
         try (MonitoredNodes nodes = new MonitoredNodes(directory, users)) {
-            assertRun(cluster(nodes.uri(), "can-stop 0" + as + "watch"), 0);
-            assertRun(cluster(nodes.uri(), "step-down" + as + "watch"), 1, "not allowed");
+            assertResult(cluster(nodes.uri(), "can-stop 0" + as + "watch"), 0);
+            assertResult(cluster(nodes.uri(), "step-down" + as + "watch"), 1, "not allowed");
             assertEquals(403, nodes.ask(0, "POST", STEP_DOWN, "watch").statusCode());
-            assertRun(cluster(nodes.uri(), "step-down --json" + as + "ops"), 0, "\"leader\":1");
+            assertResult(cluster(nodes.uri(), "step-down --json" + as + "ops"), 0, "\"leader\":1");
         } finally {
             audit.detachAppender(lines);
             audit.setLevel(level);
@@ -315,7 +315,7 @@ class ClusterCommandsTest {
     void shouldRejectTheCommandsOnASingleBroker() throws Exception {
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start()) {
             for (String command : List.of("status", "can-stop 0", "step-down", "replace 0 127.0.0.1:7670", "cancel")) {
-                assertRun(cluster(broker.uri(), command), 1, "not part of a cluster");
+                assertResult(cluster(broker.uri(), command), 1, "not part of a cluster");
             }
         }
     }

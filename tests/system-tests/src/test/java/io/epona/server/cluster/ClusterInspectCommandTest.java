@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.cluster.AeronAgreement;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.cli.EponaCli;
 import io.epona.server.text.JsonWriter;
 import io.epona.system.jvm.QuickJvm;
@@ -24,20 +24,20 @@ class ClusterInspectCommandTest {
     private Path data;
 
     /** In a process of its own, since the command needs Aeron's JVM flags. */
-    private CliRun inspect(String... options) throws Exception {
+    private CliResult inspect(String... options) throws Exception {
         List<String> flags = Stream.concat(AeronAgreement.JVM_FLAGS.stream(), QuickJvm.options().stream())
                 .toList();
         String[] arguments = Stream.concat(
                         Stream.of("cluster", "inspect", "--data", data.toString()), Stream.of(options))
                 .toArray(String[]::new);
         try (CliProcess process = CliProcess.startJvm(flags, EponaCli.class.getName(), arguments)) {
-            return new CliRun(process.exitCode(), process.out(), process.err());
+            return new CliResult(process.exitCode(), process.out(), process.err());
         }
     }
 
     @Test
     void shouldFailOnADirectoryOfNoNode() throws Exception {
-        CliRun run = inspect();
+        CliResult run = inspect();
 
         assertEquals(1, run.exitCode(), run::toString);
         assertTrue(run.toString().contains("no directory of a cluster node"), run::toString);
@@ -49,8 +49,8 @@ class ClusterInspectCommandTest {
         Files.createDirectories(data.resolve("cluster/agreement"));
         Path diverged = Files.createDirectories(data.resolve("diverged-1"));
 
-        CliRun text = inspect();
-        CliRun json = inspect("--json");
+        CliResult text = inspect();
+        CliResult json = inspect("--json");
 
         String empty = "committed=-1/0 raftLog=none last=-1/0 clusterId= directory=";
         assertEquals(List.of(empty + data, empty + diverged, "! there is no journal"), text.out());
@@ -61,7 +61,7 @@ class ClusterInspectCommandTest {
                 json::toString);
 
         Path result = Files.write(data.resolve("node.json"), json.out());
-        CliRun compared = CliRun.run("", "cluster", "inspect", "--json", "--compare", result.toString());
+        CliResult compared = CliResult.run("", "cluster", "inspect", "--json", "--compare", result.toString());
         assertEquals(
                 List.of("{\"survivor\":" + JsonWriter.quoted(result.toString()) + ",\"compared\":1,\"withoutData\":[],"
                         + json.out().get(0).substring(1)),

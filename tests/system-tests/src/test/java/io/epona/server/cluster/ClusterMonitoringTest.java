@@ -13,7 +13,7 @@ import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.report.ConnectionRow;
 import io.epona.protocol.report.ReportType;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.http.BlockedEventLoop;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.shell.BrokerReports;
@@ -86,7 +86,7 @@ class ClusterMonitoringTest {
                 EponaAdmin admin = EponaAdmin.connect(nodes.uri())) {
             assertLeads(nodes, 0, 1);
             assertFollows(nodes, 1, 0);
-            assertEquals(0, CliRun.exitCodeOf("status", "--url", nodes.uri()));
+            assertEquals(0, CliResult.exitCodeOf("status", "--url", nodes.uri()));
             // The port's own connection to the broker must not outlive that broker.
             admin.closeConnection(httpConnection(admin));
 
@@ -124,11 +124,11 @@ class ClusterMonitoringTest {
             assertFollows(nodes, 0, 1);
             nodes.stop(2);
 
-            CliRun status = CliRun.run("", "cluster", "status", "--json", site);
+            CliResult status = CliResult.run("", "cluster", "status", "--json", site);
             assertTrue(
                     status.out().toString().contains("\"node\":1,\"role\":\"leader\",\"leader\":1"), status::toString);
-            assertEquals(4, CliRun.exitCodeOf("cluster", "can-stop", "0", site));
-            assertEquals(2, CliRun.exitCodeOf("cluster", "status", "--data=" + directory, site));
+            assertEquals(4, CliResult.exitCodeOf("cluster", "can-stop", "0", site));
+            assertEquals(2, CliResult.exitCodeOf("cluster", "status", "--data=" + directory, site));
         }
     }
 
@@ -158,7 +158,7 @@ class ClusterMonitoringTest {
                     "epona_cluster_member_healthy{member=\"2\"} 0",
                     "epona_cluster_member_silence_seconds{member=\"2\"} 12");
             assertResponse(nodes.get(0, "/api/overview"), 200, "is unreachable", "has diverged");
-            CliRun status = CliRun.run("", "status", "--url", nodes.uri());
+            CliResult status = CliResult.run("", "status", "--url", nodes.uri());
             List<String> findings =
                     status.out().stream().filter(line -> line.startsWith("!")).toList();
             assertEquals(4, status.exitCode());
@@ -175,7 +175,7 @@ class ClusterMonitoringTest {
             nodes.cluster().reportClockOffset(2, -2_000);
 
             assertResponse(nodes.get(0, "/metrics"), 200, "epona_cluster_member_clock_offset_seconds{member=\"2\"} -2");
-            CliRun status = CliRun.run("", "status", "--url", nodes.uri());
+            CliResult status = CliResult.run("", "status", "--url", nodes.uri());
             assertEquals(4, status.exitCode());
             assertTrue(status.toString().contains("! node 2 has a clock that is behind"), status::toString);
             assertEquals(
@@ -197,7 +197,7 @@ class ClusterMonitoringTest {
                     200,
                     "epona_cluster_member_healthy{member=\"2\"} 0",
                     "epona_cluster_member_lag_seconds{member=\"2\"} 4");
-            CliRun status = CliRun.run("", "status", "--url", nodes.uri());
+            CliResult status = CliResult.run("", "status", "--url", nodes.uri());
             assertEquals(4, status.exitCode());
             assertTrue(status.toString().contains("! node 2 does not keep up"), status::toString);
             assertResponse(nodes.get(0, "/health/ready"), 200);

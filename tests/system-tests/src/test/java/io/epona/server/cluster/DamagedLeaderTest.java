@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.journal.disk.DirectoryLock;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.system.jms.integrity.DiskDamage;
 import jakarta.jms.JMSConsumer;
@@ -76,7 +76,7 @@ class DamagedLeaderTest {
             damage(nodes, context);
 
             assertEquals(
-                    1, CliRun.exitCodeOf("backup", directory.resolve("backup").toString(), "--url", nodes.uri()));
+                    1, CliResult.exitCodeOf("backup", directory.resolve("backup").toString(), "--url", nodes.uri()));
             InMemoryNodes.await(() -> hasFoundDamage(nodes), "the damage is found");
             context.createProducer().send(context.createQueue("q"), "next");
             assertEquals("next", consumer.receiveBody(String.class, 30_000));

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -108,7 +108,7 @@ class FormatGuardTest {
     }
 
     private boolean hasActivation(int node) {
-        return CliRun.run("", "journal", "dump", nodes.directory(node).toString()).out().stream()
+        return CliResult.run("", "journal", "dump", nodes.directory(node).toString()).out().stream()
                 .anyMatch(line -> line.contains("FormatActivated"));
     }
 

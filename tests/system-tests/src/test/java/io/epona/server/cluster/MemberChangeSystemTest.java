@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.shell.CliExitCode;
 import io.epona.testing.Full;
@@ -71,9 +71,9 @@ class MemberChangeSystemTest {
         int lost = (machines.awaitHealthy() + 1) % 3;
         machines.process(lost).close();
         String data = machines.home(lost).resolve("data").toString();
-        assertRun(CliRun.run("", "cluster", "detach", "--data", data), 1, "the other nodes still have a quorum");
+        assertResult(CliResult.run("", "cluster", "detach", "--data", data), 1, "the other nodes still have a quorum");
         nodes.set(lost, 3);
-        assertRun(machines.run("watch", command(MOVE, 0, lost)), 1, "not allowed");
+        assertResult(machines.run("watch", command(MOVE, 0, lost)), 1, "not allowed");
 
         move(lost);
         load.printPause("replace a follower");
@@ -110,26 +110,26 @@ class MemberChangeSystemTest {
     @Test
     void shouldCancelThenGrowThenShrink() throws Exception {
         nodes.add(3);
-        assertRun(follow(GROW, 0, 0), 1, "a cluster has 3, 5 or 7 members");
+        assertResult(follow(GROW, 0, 0), 1, "a cluster has 3, 5 or 7 members");
         nodes.add(4);
-        assertRun(follow(GROW, 0, 0), 0, "members are changing to");
-        assertRun(machines.run("ops", command(GROW, 1, 0) + " --timeout 0"), 4, "not complete yet");
-        assertRun(machines.run("watch", "epona cluster status --url \"$url\""), 0, "members are changing to");
-        assertRun(
+        assertResult(follow(GROW, 0, 0), 0, "members are changing to");
+        assertResult(machines.run("ops", command(GROW, 1, 0) + " --timeout 0"), 4, "not complete yet");
+        assertResult(machines.run("watch", "epona cluster status --url \"$url\""), 0, "members are changing to");
+        assertResult(
                 machines.run("ops", "epona cluster replace 0 " + machines.members(List.of(3)) + " --url \"$url\""),
                 1,
                 "another change");
-        assertRun(follow("Follow or cancel a change", 0, 0), 0, "members are " + machines.members(List.of(0, 1, 2)));
+        assertResult(follow("Follow or cancel a change", 0, 0), 0, "members are " + machines.members(List.of(0, 1, 2)));
 
         machines.awaitHealthy();
-        assertRun(follow(GROW, 0, 0), 0, "members are changing to");
+        assertResult(follow(GROW, 0, 0), 0, "members are changing to");
         machines.configureAndStart(nodes);
-        assertRun(follow(GROW, 1, 0), 0, "members are " + machines.members(nodes));
+        assertResult(follow(GROW, 1, 0), 0, "members are " + machines.members(nodes));
         machines.awaitHealthy();
         load.printPause("grow to five");
 
         nodes.subList(3, 5).clear();
-        assertRun(follow("Shrink the cluster", 0, 0), 0, "members are " + machines.members(nodes));
+        assertResult(follow("Shrink the cluster", 0, 0), 0, "members are " + machines.members(nodes));
         assertRetired(3);
         assertRetired(4);
         load.printPause("shrink to three");
@@ -137,7 +137,7 @@ class MemberChangeSystemTest {
     }
 
     private void assertWaitsForDiskSpace(int node) throws Exception {
-        assertRun(follow(MOVE, 0, node), 0, "members are changing to");
+        assertResult(follow(MOVE, 0, node), 0, "members are changing to");
         machines.configureAndStart(nodes);
         String waiting = command(MOVE, 1, node) + " --timeout 1000";
         InMemoryNodes.await(
@@ -148,9 +148,9 @@ class MemberChangeSystemTest {
     }
 
     private void move(int node) throws IOException {
-        assertRun(follow(MOVE, 0, node), 0, "members are changing to");
+        assertResult(follow(MOVE, 0, node), 0, "members are changing to");
         machines.configureAndStart(nodes);
-        assertRun(follow(MOVE, 1, node), 0, "members are " + machines.members(nodes));
+        assertResult(follow(MOVE, 1, node), 0, "members are " + machines.members(nodes));
     }
 
     private void assertRetired(int machine) throws InterruptedException {
@@ -160,7 +160,7 @@ class MemberChangeSystemTest {
         assertFalse(log.contains("NotAMemberException") || log.contains("broker failed"), log);
     }
 
-    private CliRun follow(String heading, int block, int node) throws IOException {
+    private CliResult follow(String heading, int block, int node) throws IOException {
         return machines.run("ops", command(heading, block, node));
     }
 
@@ -175,7 +175,7 @@ class MemberChangeSystemTest {
                 .replace("\"$members\"", machines.members(nodes));
     }
 
-    private static void assertRun(CliRun run, int exitCode, String text) {
+    private static void assertResult(CliResult run, int exitCode, String text) {
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue(run.toString().contains(text), run::toString);
     }

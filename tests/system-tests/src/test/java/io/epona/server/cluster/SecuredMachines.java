@@ -13,7 +13,7 @@ import io.epona.harness.Jdk;
 import io.epona.harness.Ports;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.cli.EponaCli;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.monitor.ClusterReportReader;
@@ -190,12 +190,12 @@ final class SecuredMachines implements AutoCloseable {
     }
 
     /** Runs a command line that begins with {@code epona}. */
-    CliRun run(String user, String line) {
+    CliResult run(String user, String line) {
         List<String> words =
                 new ArrayList<>(List.of(line.replace("\"$url\"", url()).split(" ")));
         words.addAll(List.of(
                 "--user", user, "--password-file", secrets.resolve("password").toString()));
-        return CliRun.run("", words.stream().skip(1).toArray(String[]::new));
+        return CliResult.run("", words.stream().skip(1).toArray(String[]::new));
     }
 
     /** Waits until all members are healthy and have the effects version of this release; returns the leader's number. */

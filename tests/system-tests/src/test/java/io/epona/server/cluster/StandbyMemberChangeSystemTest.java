@@ -3,7 +3,7 @@ package io.epona.server.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,11 +34,11 @@ class StandbyMemberChangeSystemTest {
             awaitSuccess(machines, "epona cluster can-stop 2" + site);
 
             String replace = "epona cluster replace 2 " + machines.members(List.of(3)) + site;
-            CliRun denied = machines.run("watch", replace);
+            CliResult denied = machines.run("watch", replace);
             assertTrue(denied.err().toString().contains("not allowed"), denied::toString);
             awaitSuccess(machines, replace + " --no-wait");
             machines.configureAndStart(List.of(0, 1, 3));
-            CliRun replaced = machines.run("ops", replace);
+            CliResult replaced = machines.run("ops", replace);
 
             assertEquals(
                     List.of("members are " + machines.members(List.of(0, 1, 3))), replaced.out(), replaced::toString);
@@ -51,7 +51,7 @@ class StandbyMemberChangeSystemTest {
 
     private static void awaitSuccess(SecuredMachines machines, String command) {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
-        for (CliRun run = machines.run("ops", command); run.exitCode() != 0; run = machines.run("ops", command)) {
+        for (CliResult run = machines.run("ops", command); run.exitCode() != 0; run = machines.run("ops", command)) {
             assertTrue(System.nanoTime() - deadlineNs < 0, command + ": " + run);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(500));
         }

@@ -3,7 +3,7 @@ package io.epona.server.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class SurvivorChoiceTest {
             arguments.add(file.toString());
         }
 
-        CliRun run = CliRun.run("", arguments.toArray(String[]::new));
+        CliResult run = CliResult.run("", arguments.toArray(String[]::new));
 
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue(run.toString().contains(text), run::toString);
@@ -65,7 +65,7 @@ class SurvivorChoiceTest {
 
     @Test
     void shouldCountANodeWithoutDataAndWarnOfMissingOnes() throws IOException {
-        CliRun empty = CliRun.run("", "cluster", "inspect", "--json", "--data=" + directory.resolve("lost"));
+        CliResult empty = CliResult.run("", "cluster", "inspect", "--json", "--data=" + directory.resolve("lost"));
         String noData = empty.out().get(0);
 
         assertEquals(1, empty.exitCode());

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.http.HttpBrokerFixture;
@@ -28,7 +28,7 @@ class ClientProtocolTest {
             amqp.createConsumer(amqp.createQueue("orders"));
 
             for (String report : List.of("connections", "consumers")) {
-                List<String> table = CliRun.run(
+                List<String> table = CliResult.run(
                                 "", report, "list", "--url", rig.broker().uri())
                         .out();
                 assertTrue(table.get(0).endsWith(" PROTOCOL"), table::toString);

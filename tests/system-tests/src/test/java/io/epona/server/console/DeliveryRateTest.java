@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.demo.StompClient;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.http.HttpBrokerFixture;
@@ -135,7 +135,7 @@ class DeliveryRateTest {
                 "queue://" + QUEUE,
                 "--url",
                 rig.broker().uri());
-        CliRun run = CliRun.run("", Stream.concat(start, Stream.of(arguments)).toArray(String[]::new));
+        CliResult run = CliResult.run("", Stream.concat(start, Stream.of(arguments)).toArray(String[]::new));
         assertEquals(0, run.exitCode(), run::toString);
         return String.join("\n", run.out());
     }

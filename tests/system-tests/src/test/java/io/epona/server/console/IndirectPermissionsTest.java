@@ -19,7 +19,7 @@ import io.epona.jms.admin.Schedule;
 import io.epona.jms.check.CheckSettings;
 import io.epona.jms.check.CheckedTransaction;
 import io.epona.jms.check.CheckedTransactions;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSContext;
@@ -219,7 +219,7 @@ class IndirectPermissionsTest {
 
     private List<String> openBranches() throws IOException {
         Path password = Files.writeString(directory.resolve("password"), HttpBrokerFixture.PASSWORD);
-        CliRun list = CliRun.run(
+        CliResult list = CliResult.run(
                 "", "tx", "list", "--url", rig.broker().uri(), "--user", "admin", "--password-file", "" + password);
         assertEquals(0, list.exitCode(), list.err()::toString);
         return list.out();

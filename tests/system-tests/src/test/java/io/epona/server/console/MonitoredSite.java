@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerNode;
 import io.epona.harness.Ports;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
@@ -59,11 +59,11 @@ final class MonitoredSite implements AutoCloseable {
     }
 
     /** Runs a command against this site, in which {@code SITE} stands for the address of its site port. */
-    CliRun run(String command) {
+    CliResult run(String command) {
         List<String> words = new ArrayList<>(
                 List.of(command.replace("SITE", "127.0.0.1:" + sitePort).split(" ")));
         words.addAll(List.of("--url=epona://127.0.0.1:" + port, "--user=ops", "--password-file=" + password));
-        return CliRun.run("", words.toArray(new String[0]));
+        return CliResult.run("", words.toArray(new String[0]));
     }
 
     /** @param user null for none */

@@ -13,7 +13,7 @@ import io.epona.broker.users.SecurityAuditLog;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.logging.AsyncLogger;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.http.HttpBrokerFixture;
@@ -60,7 +60,7 @@ class QuotaMonitoringTest {
 
             assertEquals(503, rig.ask("GET", "/api/me", "alice").statusCode());
 
-            List<String> table = CliRun.run(
+            List<String> table = CliResult.run(
                             "",
                             "quotas",
                             "list",
@@ -123,10 +123,10 @@ class QuotaMonitoringTest {
         }
     }
 
-    private CliRun check(String user, String... options) {
+    private CliResult check(String user, String... options) {
         Stream<String> command =
                 Stream.of("quotas", "check", user, "--file", users.toString(), "--quotas", quotas.toString());
-        return CliRun.run("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+        return CliResult.run("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
 
     @Test
@@ -150,7 +150,7 @@ class QuotaMonitoringTest {
     void shouldWarnOfAHiddenRuleAndApplyTheFirst() throws Exception {
         Files.writeString(quotas, "role:shop connections=1\nuser:alice connections=500\n");
 
-        CliRun run = check("alice");
+        CliResult run = check("alice");
 
         assertEquals(0, run.exitCode());
         assertEquals(List.of("quota=connections limit=1 line=1"), run.out());
@@ -168,7 +168,7 @@ class QuotaMonitoringTest {
                 + "\ndestinations.#.maxDeliveries=2\ndestinations.a.maxDeliveries=3\n";
         Path config = Files.writeString(directory.resolve("epona.properties"), settings.replace('\\', '/'));
 
-        CliRun run = CliRun.run(
+        CliResult run = CliResult.run(
                 "",
                 "doctor",
                 "--config",
@@ -189,8 +189,8 @@ class QuotaMonitoringTest {
     void shouldSayThatItHasReadNoPermissions() throws Exception {
         Path rights = Files.writeString(directory.resolve("rights.txt"), "allow shop administer broker\n");
 
-        CliRun without = check("alice");
-        CliRun with = check("alice", "--rights", rights.toString());
+        CliResult without = check("alice");
+        CliResult with = check("alice", "--rights", rights.toString());
 
         assertTrue(without.err().toString().contains("no permissions file was read"), without::toString);
         assertEquals(List.of("exempt as an administrator: user=alice"), with.out());
@@ -212,7 +212,7 @@ class QuotaMonitoringTest {
         Path config = Files.writeString(
                 directory.resolve("epona.properties"),
                 ("users=" + users + "\nquotas=" + quotas + "\n").replace('\\', '/'));
-        return CliRun.run(
+        return CliResult.run(
                         "",
                         "doctor",
                         "--config",

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.harness.Ports;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.Full;
 import java.nio.file.Files;
@@ -74,7 +74,7 @@ class SiteMonitoringTest {
         site.await("/api/cluster", 404);
     }
 
-    private static void assertPrints(CliRun run, int exitCode, String text) {
+    private static void assertPrints(CliResult run, int exitCode, String text) {
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue(run.toString().contains(text), run::toString);
     }

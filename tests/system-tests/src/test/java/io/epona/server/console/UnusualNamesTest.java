@@ -3,7 +3,7 @@ package io.epona.server.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.text.JsonWriter;
 import io.epona.testing.Full;
@@ -64,7 +64,7 @@ class UnusualNamesTest {
                         command.replace("URL", "--url=" + rig.broker().uri()).split(" "))
                 .map(word -> word.replace("CRON", "0 3 * * *").replace("NAME", name))
                 .toArray(String[]::new);
-        CliRun run = CliRun.run("saddle\n", arguments);
+        CliResult run = CliResult.run("saddle\n", arguments);
         assertEquals(0, run.exitCode(), command + " " + run);
         return String.join("\n", run.out());
     }

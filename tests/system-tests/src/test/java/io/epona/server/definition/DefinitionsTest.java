@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.shell.BrokerLogin;
 import io.epona.testing.Extended;
 import jakarta.jms.Connection;
@@ -70,19 +70,19 @@ class DefinitionsTest {
         broker.close();
     }
 
-    private CliRun apply(String text, String... options) {
+    private CliResult apply(String text, String... options) {
         List<String> arguments = new ArrayList<>(List.of("definitions", "apply", "--url", broker.uri()));
         arguments.addAll(List.of(options));
-        return CliRun.run(text, arguments.toArray(String[]::new));
+        return CliResult.run(text, arguments.toArray(String[]::new));
     }
 
     private String export() {
-        CliRun export = CliRun.run("", "definitions", "export", "--url", broker.uri());
+        CliResult export = CliResult.run("", "definitions", "export", "--url", broker.uri());
         assertEquals(0, export.exitCode(), export::toString);
         return String.join("\n", export.out()) + "\n";
     }
 
-    private static void assertSays(int exitCode, String part, CliRun run) {
+    private static void assertSays(int exitCode, String part, CliResult run) {
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue(run.toString().contains(part), run::toString);
     }
@@ -92,7 +92,7 @@ class DefinitionsTest {
         assertSays(0, "applied: create=7 update=0 unchanged=0", apply(FILE));
 
         assertEquals(FILE, export());
-        CliRun again = apply(FILE);
+        CliResult again = apply(FILE);
         assertSays(0, "applied: create=0 update=0 unchanged=7", again);
         assertEquals(List.of(), again.out());
     }
@@ -136,7 +136,7 @@ class DefinitionsTest {
     void shouldUpdatePropertiesAndSchedulesAndKeepWhatIsNotMentioned() {
         apply(FILE);
 
-        CliRun update = apply("""
+        CliResult update = apply("""
                 {"destinations": [{"destination": "queue://orders", "properties": {"maxDeliveries": null, "exclusive": true}}],
                  "schedules": [{"name": "leap", "cron": "0 4 29 2 *", "zone": "Europe/Berlin",
                                 "destination": "queue://orders", "body": "go", "properties": {"job": "x"}}]}
@@ -156,7 +156,7 @@ class DefinitionsTest {
             context.createProducer().setProperty("price", 50).send(context.createTopic("prices.eur"), "50");
         }
 
-        CliRun conflict = apply(FILE.replace("price > 10", "price > 99").replace("Zürich", "Bern"));
+        CliResult conflict = apply(FILE.replace("price > 10", "price > 99").replace("Zürich", "Bern"));
 
         assertSays(1, "conflict subscription=high clientId=app (selector: price > 10 -> price > 99)", conflict);
         assertEquals(FILE, export());
@@ -169,7 +169,7 @@ class DefinitionsTest {
     private String[] restartWithRule(String rule) throws Exception {
         Path users = directory.resolve("users.txt");
         Path password = Files.writeString(directory.resolve("password"), "pw");
-        CliRun.run("pw", "users", "add", "deploy", "--roles", "app", "--file", users.toString());
+        CliResult.run("pw", "users", "add", "deploy", "--roles", "app", "--file", users.toString());
         broker.close();
         broker = EponaBroker.builder()
                 .dataDirectory(directory.resolve("data"))
@@ -228,15 +228,15 @@ class DefinitionsTest {
         String file = """
                 {"subscriptions": [{"topic": "topic://t", "name": "a\\u202eb", "shared": true, "selector": "x = '\\u001b[2J\\n\\u2066'"}]}
                 """;
-        List<CliRun> runs = List.of(
+        List<CliResult> runs = List.of(
                 apply(file),
                 apply(file.replace("2J", "3J")),
-                CliRun.run("", "subscriptions", "list", "--url", broker.uri()),
-                CliRun.run("", "subscriptions", "list", "--json", "--url", broker.uri()),
-                CliRun.run("", "subscriptions", "create", "a\u202eb", "topic://t", "--url", broker.uri()),
-                CliRun.run("", "definitions", "export", "--url", broker.uri()));
+                CliResult.run("", "subscriptions", "list", "--url", broker.uri()),
+                CliResult.run("", "subscriptions", "list", "--json", "--url", broker.uri()),
+                CliResult.run("", "subscriptions", "create", "a\u202eb", "topic://t", "--url", broker.uri()),
+                CliResult.run("", "definitions", "export", "--url", broker.uri()));
 
-        for (CliRun run : runs) {
+        for (CliResult run : runs) {
             assertTrue(run.toString().contains("a\\u202eb"), run::toString);
             assertTrue(run.toString().chars().allMatch(c -> c >= ' ' && c <= '~'), run::toString);
         }
@@ -247,7 +247,7 @@ class DefinitionsTest {
     void shouldListEveryInvalidDefinitionBeforeItChangesAnything() {
         String before = export();
 
-        CliRun invalid = apply(FILE.replace("\"3\"", "\"three\"")
+        CliResult invalid = apply(FILE.replace("\"3\"", "\"three\"")
                 .replace("\"selector\"", "\"selecter\"")
                 .replace(",\"shared\":true", "")
                 .replace("topic://prices.*\"}", "queue://Zürich\"}")
@@ -274,10 +274,10 @@ class DefinitionsTest {
 
         for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE)) {
             Files.writeString(file, "\uFEFF" + FILE.replace("\n", "\r\n"), charset);
-            assertSays(0, "create=0 update=0 unchanged=7", CliRun.run("", arguments));
+            assertSays(0, "create=0 update=0 unchanged=7", CliResult.run("", arguments));
         }
         Files.writeString(file, FILE, StandardCharsets.ISO_8859_1);
-        assertSays(1, "save it as UTF-8", CliRun.run("", arguments));
+        assertSays(1, "save it as UTF-8", CliResult.run("", arguments));
     }
 
     @Test

@@ -13,7 +13,7 @@ import io.epona.broker.users.UserDirectory.Account;
 import io.epona.directory.LdapDirectory;
 import io.epona.harness.Ports;
 import io.epona.server.certificate.HostCertificates;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
@@ -146,7 +146,7 @@ class LdapLoginTest {
             String password =
                     Files.writeString(files.resolve("password"), "alice-secret").toString();
 
-            CliRun sent = CliRun.run(
+            CliResult sent = CliResult.run(
                     "text",
                     "send",
                     "queue://orders",

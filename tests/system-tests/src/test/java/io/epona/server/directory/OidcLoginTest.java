@@ -19,7 +19,7 @@ import io.epona.broker.users.LoginRefusedException;
 import io.epona.broker.users.UserDirectory.Account;
 import io.epona.directory.OidcDirectory;
 import io.epona.server.certificate.HostCertificates;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.testing.Full;
@@ -90,7 +90,7 @@ class OidcLoginTest {
         try (DirectoryBroker broker = new DirectoryBroker(files, certificates, settings, UnaryOperator.identity());
                 JMSContext context = broker.connect(OIDC, "ops", token)) {
             assertSendsAndReceives(context);
-            CliRun sent = CliRun.run("text", "send", "queue://orders", "--url", broker.uri("&tokenFile=" + longToken));
+            CliResult sent = CliResult.run("text", "send", "queue://orders", "--url", broker.uri("&tokenFile=" + longToken));
 
             assertEquals(0, sent.exitCode(), sent::toString);
             assertContains(

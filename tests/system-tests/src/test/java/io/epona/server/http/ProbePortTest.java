@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.console.ConsoleRoutes;
@@ -103,7 +103,7 @@ class ProbePortTest {
             context.createConsumer(queue).receive(30_000);
             context.rollback();
 
-            assertEquals(4, CliRun.exitCodeOf("status", "--url", rig.broker().uri()));
+            assertEquals(4, CliResult.exitCodeOf("status", "--url", rig.broker().uri()));
             assertEquals(List.of(200, 200, 200), statuses(rig, PROBES));
         }
     }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.cli.JournalFiles;
 import io.epona.server.shell.CliExitCode;
 import io.epona.testing.Extended;
@@ -48,7 +48,7 @@ class BatchRepairSystemTest {
             JMSProducer producer = context.createProducer().setAsync(new IgnoredCompletions());
             survivors.forEach(body -> producer.send(context.createQueue("orders"), body));
         }
-        CliRun dump = CliRun.run("", "journal", "dump", original.toString(), "--bodies");
+        CliResult dump = CliResult.run("", "journal", "dump", original.toString(), "--bodies");
         Matcher victim = SECOND_IN_BATCH.matcher(String.join("\n", dump.out()));
         assertTrue(victim.find(), "no sends were batched");
         JournalFiles files = new JournalFiles(original);
@@ -60,7 +60,7 @@ class BatchRepairSystemTest {
     void shouldRepairAllOtherMessages() throws Exception {
         JournalFiles copy = new JournalFiles(directory.resolve("copy"));
 
-        CliRun repair = CliRun.run(
+        CliResult repair = CliResult.run(
                 "",
                 "journal",
                 "repair",
@@ -75,7 +75,7 @@ class BatchRepairSystemTest {
 
     @Test
     void shouldExportAllOtherMessages() throws Exception {
-        CliRun export = CliRun.run("", "journal", "export", original.toString(), "--messages-only");
+        CliResult export = CliResult.run("", "journal", "export", original.toString(), "--messages-only");
 
         assertEquals(CliExitCode.FAILED, export.exitCode());
         assertEquals(1 + survivors.size(), export.out().size());
@@ -86,7 +86,7 @@ class BatchRepairSystemTest {
 
     @Test
     void shouldDumpAllOtherMessages() throws Exception {
-        CliRun dump = CliRun.run("", "journal", "dump", original.toString(), "--type", "MessageAdded");
+        CliResult dump = CliResult.run("", "journal", "dump", original.toString(), "--type", "MessageAdded");
 
         assertEquals(CliExitCode.FAILED, dump.exitCode());
         assertEquals(survivors.size(), dump.out().size());
@@ -94,7 +94,7 @@ class BatchRepairSystemTest {
 
     @Test
     void shouldNameTheNeighboursOfTheDamagedMessage() throws Exception {
-        CliRun verify = CliRun.run("", "journal", "verify", original.toString());
+        CliResult verify = CliResult.run("", "journal", "verify", original.toString());
 
         Matcher numbers = NEIGHBOURS.matcher(String.join(" ", verify.out()));
         assertTrue(numbers.find(), verify::toString);

@@ -13,7 +13,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Schedule;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -61,15 +61,15 @@ class ExportedExtremesTest {
         return directory.resolve(name).toString();
     }
 
-    private static void assertSucceeds(CliRun run) {
+    private static void assertSucceeds(CliResult run) {
         assertEquals(0, run.exitCode(), run.err()::toString);
     }
 
     /** Imports the export of "source" into "copy", whose own export must be the same. */
     private void transfer() throws IOException {
-        assertSucceeds(CliRun.run("", "journal", "export", at("source"), "--file", at("first")));
-        assertSucceeds(CliRun.run("", "journal", "import", at("copy"), "--file", at("first")));
-        assertSucceeds(CliRun.run("", "journal", "export", at("copy"), "--file", at("second")));
+        assertSucceeds(CliResult.run("", "journal", "export", at("source"), "--file", at("first")));
+        assertSucceeds(CliResult.run("", "journal", "import", at("copy"), "--file", at("first")));
+        assertSucceeds(CliResult.run("", "journal", "export", at("copy"), "--file", at("second")));
         assertEquals(-1, Files.mismatch(directory.resolve("first"), directory.resolve("second")));
     }
 
@@ -98,7 +98,7 @@ class ExportedExtremesTest {
 
         try (EponaBroker broker = start("copy");
                 JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
-            CliRun online = CliRun.run("", "journal", "import", "--url", broker.uri(), "--file", at("first"));
+            CliResult online = CliResult.run("", "journal", "import", "--url", broker.uri(), "--file", at("first"));
 
             assertEquals(1, online.exitCode());
             assertTrue(online.toString().contains("nothing was imported: cause=a message has grown"), online::toString);
@@ -164,7 +164,7 @@ class ExportedExtremesTest {
 
         try (EponaBroker copy = start("copy");
                 EponaBroker online = start("online")) {
-            assertSucceeds(CliRun.run("", "journal", "import", "--url", online.uri(), "--file", at("first")));
+            assertSucceeds(CliResult.run("", "journal", "import", "--url", online.uri(), "--file", at("first")));
             assertHasOddMessage(copy);
             assertHasOddMessage(online);
         }
@@ -179,7 +179,7 @@ class ExportedExtremesTest {
                 "\"bodyKind\":\"200\",\"bodyBase64\":\"AAEC\"");
         String line = "{\"destination\":\"topic://t\",\"subscriptions\":[{\"name\":\"n\",%s,%s}],%s,%s}"
                 .formatted(fields.toArray());
-        assertSucceeds(CliRun.run(HEADER + line + END, "journal", "import", at("source")));
+        assertSucceeds(CliResult.run(HEADER + line + END, "journal", "import", at("source")));
 
         transfer();
 
@@ -194,7 +194,7 @@ class ExportedExtremesTest {
         String lines = "{\"record\":\"destination\",\"destination\":\"queue://q\",\"properties\":{\"maxDeliveries\":3}}"
                 + message.formatted(3, 0, "ready")
                 + message.formatted(3, 1, "dead");
-        assertSucceeds(CliRun.run(HEADER + lines + END, "journal", "import", at("source")));
+        assertSucceeds(CliResult.run(HEADER + lines + END, "journal", "import", at("source")));
 
         transfer();
 
@@ -218,10 +218,10 @@ class ExportedExtremesTest {
             context.getXAResource().end(xid, XAResource.TMSUCCESS);
             context.getXAResource().prepare(xid);
             // As if the broker were stopped now: closing the session discards its replay window.
-            assertSucceeds(CliRun.run("", "journal", "export", at("source"), "--file", at("running")));
+            assertSucceeds(CliResult.run("", "journal", "export", at("source"), "--file", at("running")));
         }
-        assertSucceeds(CliRun.run("", "journal", "import", at("copy"), "--file", at("running")));
-        assertSucceeds(CliRun.run("", "journal", "export", at("copy"), "--file", at("second")));
+        assertSucceeds(CliResult.run("", "journal", "import", at("copy"), "--file", at("running")));
+        assertSucceeds(CliResult.run("", "journal", "export", at("copy"), "--file", at("second")));
 
         assertEquals(-1, Files.mismatch(directory.resolve("running"), directory.resolve("second")));
         assertTrue(

@@ -13,7 +13,7 @@ import io.epona.broker.settings.Retention;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.cli.JournalFiles;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -72,10 +72,10 @@ class ExportedHistoryTest {
                 {"record":"end"}
                 """;
 
-        CliRun imported = CliRun.run(export, "journal", "import", directory.toString());
+        CliResult imported = CliResult.run(export, "journal", "import", directory.toString());
 
         assertEquals(0, imported.exitCode(), imported::toString);
-        CliRun again = CliRun.run("", "journal", "export", directory.toString());
+        CliResult again = CliResult.run("", "journal", "export", directory.toString());
         assertTrue(again.out().contains(export.lines().toList().get(5)), again::toString);
         try (EponaBroker broker = start(directory);
                 JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
@@ -100,10 +100,10 @@ class ExportedHistoryTest {
             admin.setQueueProperties("busy", false, Map.of("retentionMs", "1d"));
         }
 
-        CliRun export = isSelected
-                ? CliRun.run("", "journal", "export", source.toString(), "--queue", "busy")
-                : CliRun.run("", "journal", "export", source.toString());
-        CliRun.run(String.join("\n", export.out()), "journal", "import", target.toString());
+        CliResult export = isSelected
+                ? CliResult.run("", "journal", "export", source.toString(), "--queue", "busy")
+                : CliResult.run("", "journal", "export", source.toString());
+        CliResult.run(String.join("\n", export.out()), "journal", "import", target.toString());
 
         try (EponaBroker broker = start(target);
                 EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
@@ -125,20 +125,20 @@ class ExportedHistoryTest {
             }
         }
 
-        CliRun export = CliRun.run("", "journal", "export", source.toString(), "--topic", "news");
+        CliResult export = CliResult.run("", "journal", "export", source.toString(), "--topic", "news");
         String file = String.join("\n", export.out());
 
         assertEquals(
                 1, file.lines().filter(line -> line.contains("\"producer\"")).count(), file);
         // The second import finds a journal that is not new.
         for (int i = 0; i < 2; i++) {
-            CliRun imported = CliRun.run(file, "journal", "import", target.toString());
+            CliResult imported = CliResult.run(file, "journal", "import", target.toString());
             assertEquals(0, imported.exitCode(), imported::toString);
         }
         try (EponaBroker broker = start(target);
                 EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
-            CliRun online =
-                    CliRun.run(file, "journal", "import", "--url", broker.uri().toString());
+            CliResult online =
+                    CliResult.run(file, "journal", "import", "--url", broker.uri().toString());
             assertEquals(0, online.exitCode(), online::toString);
             admin.setTopicProperties("news", false, Map.of("retentionMs", "1d"));
             admin.createQueue("copies");
@@ -172,7 +172,7 @@ class ExportedHistoryTest {
 
         for (int i = 0; i < 2; i++) {
             Path copy = directory.resolve("copy" + i);
-            assertEquals(0, CliRun.exitCodeOf("journal", "repair", data.toString(), "--to", copy.toString()));
+            assertEquals(0, CliResult.exitCodeOf("journal", "repair", data.toString(), "--to", copy.toString()));
             data = copy;
         }
 
@@ -191,8 +191,8 @@ class ExportedHistoryTest {
         Path target = directory.resolve("target");
         List<String> bodies = archive(source);
 
-        CliRun export = CliRun.run("", "journal", "export", source.toString());
-        CliRun imported = CliRun.run(String.join("\n", export.out()), "journal", "import", target.toString(), "--json");
+        CliResult export = CliResult.run("", "journal", "export", source.toString());
+        CliResult imported = CliResult.run(String.join("\n", export.out()), "journal", "import", target.toString(), "--json");
 
         assertEquals(0, export.exitCode(), export.err()::toString);
         assertTrue(imported.out().get(0).startsWith("{\"ok\":true,\"imported\":" + COUNT + ","), imported::toString);

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.JMSContext;
@@ -55,17 +55,17 @@ class ExportedQuotaTest {
             anonymous.createSharedDurableConsumer(anonymous.createTopic("news"), "second");
         }
         exported = String.join(
-                "\n", CliRun.run("", "journal", "export", source.toString()).out());
+                "\n", CliResult.run("", "journal", "export", source.toString()).out());
     }
 
-    private static void assertFails(String part, CliRun run) {
+    private static void assertFails(String part, CliResult run) {
         assertEquals(1, run.exitCode(), run::toString);
         assertTrue(run.toString().contains(part), run::toString);
     }
 
     @Test
     void shouldCountTheImportedDestinationsForTheirCreators() throws Exception {
-        CliRun imported = CliRun.run(exported, "journal", "import", target.toString());
+        CliResult imported = CliResult.run(exported, "journal", "import", target.toString());
         assertEquals(0, imported.exitCode(), imported::toString);
 
         try (EponaBroker broker = start(target)) {
@@ -76,12 +76,12 @@ class ExportedQuotaTest {
         }
     }
 
-    private static CliRun runAsOperator(EponaBroker broker, String input, String... command) throws IOException {
+    private static CliResult runAsOperator(EponaBroker broker, String input, String... command) throws IOException {
         Path password = Files.writeString(directory.resolve("password"), Login.PASSWORD);
         List<String> arguments = new ArrayList<>(List.of(command));
         arguments.addAll(List.of(
                 "--url", broker.uri(), "--user", Login.OPERATOR.user(), "--password-file", password.toString()));
-        return CliRun.run(input, arguments.toArray(String[]::new));
+        return CliResult.run(input, arguments.toArray(String[]::new));
     }
 
     @Test
@@ -94,10 +94,10 @@ class ExportedQuotaTest {
     @Test
     void shouldWriteVersion5OnlyIfACreatorIsExported() throws Exception {
         assertEquals(
-                0, CliRun.run(exported, "journal", "import", target.toString()).exitCode());
+                0, CliResult.run(exported, "journal", "import", target.toString()).exitCode());
         try (EponaBroker broker =
                 EponaBroker.builder().dataDirectory(target).port(0).start()) {
-            CliRun.run("text\n", "send", "queue://uncounted", "--url", broker.uri());
+            CliResult.run("text\n", "send", "queue://uncounted", "--url", broker.uri());
         }
 
         assertVersion(5);
@@ -109,7 +109,7 @@ class ExportedQuotaTest {
     private void assertVersion(int version, String... options) {
         List<String> arguments = new ArrayList<>(List.of("journal", "export", target.toString()));
         arguments.addAll(List.of(options));
-        List<String> lines = CliRun.run("", arguments.toArray(String[]::new)).out();
+        List<String> lines = CliResult.run("", arguments.toArray(String[]::new)).out();
 
         assertEquals("{\"epona\":\"messages\",\"version\":" + version + "}", lines.get(0));
         assertEquals(version == 5, lines.toString().contains("\"creator\""), lines::toString);
@@ -119,6 +119,6 @@ class ExportedQuotaTest {
     void shouldRejectACreatorThatIsNoUserName() {
         String edited = exported.replace("\"creator\":\"application\"", "\"creator\":\"two words\"");
 
-        assertFails("creator is invalid", CliRun.run(edited, "journal", "import", target.toString()));
+        assertFails("creator is invalid", CliResult.run(edited, "journal", "import", target.toString()));
     }
 }

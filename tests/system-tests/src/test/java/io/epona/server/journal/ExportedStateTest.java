@@ -15,7 +15,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.jms.admin.Schedule;
 import io.epona.protocol.BranchXid;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -70,7 +70,7 @@ class ExportedStateTest {
             sendMessages(broker.uri(), admin);
             admin.seek("", "rewound", "start");
             prepareBranches(broker.uri());
-            assertEquals(0, CliRun.exitCodeOf("tx", "rollback", HEURISTIC.toString(), "--url", broker.uri()));
+            assertEquals(0, CliResult.exitCodeOf("tx", "rollback", HEURISTIC.toString(), "--url", broker.uri()));
             admin.setQueueProperties("grouped", false, Map.of("maxMessages", "1", "paused", "senders"));
         }
         exported = export(source);
@@ -127,18 +127,18 @@ class ExportedStateTest {
     }
 
     private static List<String> export(Path data) {
-        CliRun export = CliRun.run("", "journal", "export", data.toString());
+        CliResult export = CliResult.run("", "journal", "export", data.toString());
         assertEquals(0, export.exitCode(), export::toString);
         return export.out();
     }
 
-    private static CliRun importLines(List<String> lines, String... options) {
+    private static CliResult importLines(List<String> lines, String... options) {
         List<String> arguments = new ArrayList<>(List.of("journal", "import"));
         arguments.addAll(List.of(options));
-        return CliRun.run(String.join("\n", lines), arguments.toArray(String[]::new));
+        return CliResult.run(String.join("\n", lines), arguments.toArray(String[]::new));
     }
 
-    private static void assertSays(int exitCode, String part, CliRun run) {
+    private static void assertSays(int exitCode, String part, CliResult run) {
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue(run.toString().contains(part), run::toString);
     }
@@ -152,7 +152,7 @@ class ExportedStateTest {
         assertSays(0, "ok=true imported=10 leftOut=0", importLines(exported, target.toString()));
 
         assertEquals(String.join("\n", exported), String.join("\n", export(target)));
-        assertEquals(0, CliRun.exitCodeOf("journal", "verify", target.toString()));
+        assertEquals(0, CliResult.exitCodeOf("journal", "verify", target.toString()));
     }
 
     @Test
@@ -240,7 +240,7 @@ class ExportedStateTest {
                 .map(line -> line.replace("never = true", "ever = true").replace("senders", "both"))
                 .toList();
 
-        CliRun conflict = importLines(edited, target.toString());
+        CliResult conflict = importLines(edited, target.toString());
 
         assertSays(1, "conflict: subscription=idle (selector: never = true -> ever = true)", conflict);
         assertSays(1, "conflict: destination=queue://grouped (paused: senders -> both)", conflict);
@@ -253,12 +253,12 @@ class ExportedStateTest {
     void shouldReportABranchThatTheSelectionOmits() {
         String data = source.toString();
 
-        assertSays(4, "branch is not exported", CliRun.run("", "journal", "export", data, "--queue", "paid"));
-        assertSays(4, "branch is not exported", CliRun.run("", "journal", "export", data, "--messages-only"));
-        assertSays(0, "\"branch\"", CliRun.run("", "journal", "export", data, "--queue", "paid", "--queue", "locked"));
+        assertSays(4, "branch is not exported", CliResult.run("", "journal", "export", data, "--queue", "paid"));
+        assertSays(4, "branch is not exported", CliResult.run("", "journal", "export", data, "--messages-only"));
+        assertSays(0, "\"branch\"", CliResult.run("", "journal", "export", data, "--queue", "paid", "--queue", "locked"));
         assertEquals(
                 3,
-                CliRun.run("", "journal", "export", data, "--queue", "empty")
+                CliResult.run("", "journal", "export", data, "--queue", "empty")
                                 .out()
                                 .size()
                         - 2);
@@ -268,7 +268,7 @@ class ExportedStateTest {
     void shouldListWhatARunningBrokerCannotTakeBeforeChangingIt() throws Exception {
         try (EponaBroker broker = start(target);
                 EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
-            CliRun rejected = importLines(exported, "--url", broker.uri());
+            CliResult rejected = importLines(exported, "--url", broker.uri());
 
             for (String part :
                     List.of("branches=1", "outcomes=1", "consumed are lost: messages=1", "reset: messages=1")) {
@@ -286,7 +286,7 @@ class ExportedStateTest {
         String users = target.resolve("users").toString();
         String password =
                 Files.writeString(target.resolve("password"), "correct horse").toString();
-        CliRun.run("", "users", "add", "ops", "--roles", "admin", "--file", users, "--password-file", password);
+        CliResult.run("", "users", "add", "ops", "--roles", "admin", "--file", users, "--password-file", password);
         List<String> plain = exported.stream()
                 .filter(line -> !line.matches(".*(\"branch\"|\"outcome\"|\"consumed\"|deliveryCount|headline).*"))
                 .toList();

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import io.epona.testing.production.SmallDisk;
 import java.io.Writer;
@@ -44,7 +44,7 @@ class FullDiskImportSystemTest {
                 Pattern.compile("imported=(\\d+) .* line=(\\d+) .*disk is full").matcher(summary);
         assertTrue(stopped.find(), summary);
         assertStored(stopped.group(1), data);
-        assertEquals(0, CliRun.exitCodeOf("journal", "import", data, "--file", file, "--from-line", stopped.group(2)));
+        assertEquals(0, CliResult.exitCodeOf("journal", "import", data, "--file", file, "--from-line", stopped.group(2)));
         assertStored("" + COUNT, data);
     }
 
@@ -61,7 +61,7 @@ class FullDiskImportSystemTest {
     }
 
     private static void assertStored(String count, String data) {
-        CliRun stats = CliRun.run("", "journal", "stats", data, "--json");
+        CliResult stats = CliResult.run("", "journal", "stats", data, "--json");
         assertTrue(stats.out().toString().contains("\"liveMessages\":" + count + ","), stats::toString);
     }
 }

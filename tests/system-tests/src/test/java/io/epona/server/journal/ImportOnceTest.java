@@ -1,6 +1,6 @@
 package io.epona.server.journal;
 
-import static io.epona.server.journal.Imports.assertRun;
+import static io.epona.server.journal.Imports.assertResult;
 import static io.epona.server.journal.Imports.export;
 import static io.epona.server.journal.Imports.importInto;
 import static io.epona.server.journal.Imports.message;
@@ -11,7 +11,7 @@ import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -58,19 +58,19 @@ class ImportOnceTest {
     void shouldImportOnceAcrossAFailureARestartAndARepetition() throws Exception {
         admin.setQueueProperties("orders", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
         String file = export(600, i -> message("queue://orders", "same", "" + i));
-        assertRun(1, "incomplete, repeat the command", importInto(broker.uri(), file, "--once"));
+        assertResult(1, "incomplete, repeat the command", importInto(broker.uri(), file, "--once"));
         admin.setQueueProperties("orders", true, Map.of("maxMessages", "0"));
         stop();
         start();
 
-        assertRun(2, "omit --from-line", importInto(broker.uri(), file, "--once", "--from-line", "258"));
-        assertRun(0, "imported=344 leftOut=256", importInto(broker.uri(), file, "--once"));
+        assertResult(2, "omit --from-line", importInto(broker.uri(), file, "--once", "--from-line", "258"));
+        assertResult(0, "imported=344 leftOut=256", importInto(broker.uri(), file, "--once"));
         consumeOrders(600);
-        assertRun(0, "imported already: count=600", importInto(broker.uri(), file, "--once", "--messages-only"));
+        assertResult(0, "imported already: count=600", importInto(broker.uri(), file, "--once", "--messages-only"));
 
         assertEquals(0, admin.queue("orders").messages());
         String other = export(1, i -> message("queue://orders", null, ""));
-        assertRun(0, "imported=1 ", importInto(broker.uri(), other, "--once"));
+        assertResult(0, "imported=1 ", importInto(broker.uri(), other, "--once"));
     }
 
     @Test
@@ -78,20 +78,20 @@ class ImportOnceTest {
         admin.setQueueProperties("orders", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
         String begunOnline = export(600, i -> message("queue://orders", null, "" + i));
         String begunOffline = export(5, i -> message("queue://orders", null, "" + (600 + i)));
-        assertRun(1, "imported=256", importInto(broker.uri(), begunOnline, "--once"));
+        assertResult(1, "imported=256", importInto(broker.uri(), begunOnline, "--once"));
         admin.setQueueProperties("orders", true, Map.of("maxMessages", "0"));
         stop();
 
-        assertRun(0, "imported=344 leftOut=256", importOffline(begunOnline, "--once"));
-        assertRun(0, "imported=5 leftOut=0", importOffline(begunOffline, "--once"));
-        assertRun(0, "imported=0 leftOut=600", importOffline(begunOnline, "--once"));
-        assertRun(2, "DIR and", importOffline(begunOnline, "--allow-differences"));
+        assertResult(0, "imported=344 leftOut=256", importOffline(begunOnline, "--once"));
+        assertResult(0, "imported=5 leftOut=0", importOffline(begunOffline, "--once"));
+        assertResult(0, "imported=0 leftOut=600", importOffline(begunOnline, "--once"));
+        assertResult(2, "DIR and", importOffline(begunOnline, "--allow-differences"));
         start();
-        assertRun(0, "imported=0 leftOut=600", importInto(broker.uri(), begunOnline, "--once"));
-        assertRun(0, "imported=0 leftOut=5", importInto(broker.uri(), begunOffline, "--once"));
+        assertResult(0, "imported=0 leftOut=600", importInto(broker.uri(), begunOnline, "--once"));
+        assertResult(0, "imported=0 leftOut=5", importInto(broker.uri(), begunOffline, "--once"));
         consumeOrders(605);
         stop();
-        assertRun(0, "imported=0 leftOut=5", importOffline(begunOffline, "--once"));
+        assertResult(0, "imported=0 leftOut=5", importOffline(begunOffline, "--once"));
         start();
 
         assertEquals(0, admin.queue("orders").messages());
@@ -102,10 +102,10 @@ class ImportOnceTest {
         String file = "{\"epona\":\"messages\",\"version\":1}\n" + message("queue://orders", null, "0") + "invalid\n";
         stop();
 
-        assertRun(1, "imported=1 ", importOffline(file, "--once"));
-        assertRun(1, "imported=0 leftOut=1", importOffline(file, "--once"));
+        assertResult(1, "imported=1 ", importOffline(file, "--once"));
+        assertResult(1, "imported=0 leftOut=1", importOffline(file, "--once"));
         start();
-        assertRun(1, "give the directory in place of --url", importInto(broker.uri(), file, "--once"));
+        assertResult(1, "give the directory in place of --url", importInto(broker.uri(), file, "--once"));
         consumeOrders(1);
     }
 
@@ -121,10 +121,10 @@ class ImportOnceTest {
                         + "\"bodyKind\":\"text\",\"body\":\"\"}\n");
         stop();
 
-        assertRun(0, "imported=1 leftOut=0", importOffline(file, "--once"));
-        assertRun(0, "imported=0 leftOut=1", importOffline(file, "--once"));
+        assertResult(0, "imported=1 leftOut=0", importOffline(file, "--once"));
+        assertResult(0, "imported=0 leftOut=1", importOffline(file, "--once"));
         start();
-        assertRun(0, "imported=0 leftOut=1", importInto(broker.uri(), file, "--once", "--allow-differences"));
+        assertResult(0, "imported=0 leftOut=1", importInto(broker.uri(), file, "--once", "--allow-differences"));
 
         assertEquals(1, admin.topic("news").messages());
     }
@@ -142,36 +142,36 @@ class ImportOnceTest {
             admin.shards().add(other.uri(), MoveOptions.DEFAULT);
             admin.shards().move("queue://epona.import.#", List.of(progressShard), false, MoveOptions.DEFAULT);
             admin.shards().move("queue://elsewhere", List.of(1), false, MoveOptions.DEFAULT);
-            assertRun(0, "imported=2", importInto(broker.uri(), online, "--once"));
+            assertResult(0, "imported=2", importInto(broker.uri(), online, "--once"));
             stop();
 
-            assertRun(
+            assertResult(
                     0, "has no slots", importOffline(export(1, i -> message("queue://elsewhere", null, "")), "--once"));
-            assertRun(1, "was imported online", importOffline(online, "--once"));
-            assertRun(0, "imported=3 leftOut=0", importOffline(offline, "--once"));
-            assertRun(0, "imported=0 leftOut=3", importOffline(offline, "--once"));
+            assertResult(1, "was imported online", importOffline(online, "--once"));
+            assertResult(0, "imported=3 leftOut=0", importOffline(offline, "--once"));
+            assertResult(0, "imported=0 leftOut=3", importOffline(offline, "--once"));
             start();
-            assertRun(0, "imported=0 leftOut=3", importInto(broker.uri(), offline, "--once"));
+            assertResult(0, "imported=0 leftOut=3", importInto(broker.uri(), offline, "--once"));
             stop();
-            assertRun(0, "imported=0 leftOut=3", importOffline(offline, "--once"));
+            assertResult(0, "imported=0 leftOut=3", importOffline(offline, "--once"));
             start();
 
             consumeOrders(5);
         }
     }
 
-    private CliRun importOffline(String file, String option) {
-        return CliRun.run(file, "journal", "import", directory.resolve("data").toString(), option);
+    private CliResult importOffline(String file, String option) {
+        return CliResult.run(file, "journal", "import", directory.resolve("data").toString(), option);
     }
 
     @Test
     void shouldImportOnceIfTwoImportsRunTogether() throws Exception {
         String file = export(2_000, i -> message("queue://orders", null, "" + i));
-        FutureTask<CliRun> other = new FutureTask<>(() -> importInto(broker.uri(), file, "--once"));
+        FutureTask<CliResult> other = new FutureTask<>(() -> importInto(broker.uri(), file, "--once"));
         new Thread(other, "other-import").start();
 
-        assertRun(0, "ok=true", importInto(broker.uri(), file, "--once"));
-        assertRun(0, "ok=true", other.get(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        assertResult(0, "ok=true", importInto(broker.uri(), file, "--once"));
+        assertResult(0, "ok=true", other.get(TIMEOUT_MS, TimeUnit.MILLISECONDS));
 
         consumeOrders(2_000);
     }

@@ -3,7 +3,7 @@ package io.epona.server.journal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -28,14 +28,14 @@ final class Imports {
                 + "{\"record\":\"end\",\"messages\":" + count + ",\"complete\":true}\n";
     }
 
-    static CliRun importInto(String uri, String file, String... options) {
-        return CliRun.run(
+    static CliResult importInto(String uri, String file, String... options) {
+        return CliResult.run(
                 file,
                 Stream.concat(Stream.of("journal", "import", "--url", uri), Stream.of(options))
                         .toArray(String[]::new));
     }
 
-    static void assertRun(int exitCode, String text, CliRun run) {
+    static void assertResult(int exitCode, String text, CliResult run) {
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue((run.out() + " " + run.err()).contains(text), run::toString);
     }

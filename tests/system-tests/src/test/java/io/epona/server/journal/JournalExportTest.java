@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.cli.JournalFiles;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -49,7 +49,7 @@ class JournalExportTest {
             for (String name : List.of("orders", "bills", "queue://bills")) {
                 assertEquals(
                         0,
-                        CliRun.run("in " + name, "send", "queue://" + name, "--url", broker.uri())
+                        CliResult.run("in " + name, "send", "queue://" + name, "--url", broker.uri())
                                 .exitCode());
             }
         }
@@ -60,7 +60,7 @@ class JournalExportTest {
     }
 
     private void assertExportsOnly(String queue, String body) {
-        CliRun run = CliRun.run("", "journal", "export", directory.toString(), "--queue", queue, "--messages-only");
+        CliResult run = CliResult.run("", "journal", "export", directory.toString(), "--queue", queue, "--messages-only");
         assertEquals(2, run.out().size(), run::toString);
         assertTrue(run.out().get(1).contains(body), run::toString);
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.cli.JournalFiles;
 import io.epona.server.cli.JsonCheck;
 import io.epona.server.shell.CliExitCode;
@@ -35,7 +35,7 @@ class JournalRepairSystemTest {
         copy = new JournalFiles(directory.resolve("copy"));
     }
 
-    private CliRun repair(String... options) throws Exception {
+    private CliResult repair(String... options) throws Exception {
         String[] arguments = new String[options.length + 5];
         arguments[0] = "journal";
         arguments[1] = "repair";
@@ -43,14 +43,14 @@ class JournalRepairSystemTest {
         arguments[3] = "--to";
         arguments[4] = copy.directory().toString();
         System.arraycopy(options, 0, arguments, 5, options.length);
-        return CliRun.run("", arguments);
+        return CliResult.run("", arguments);
     }
 
-    private static String text(CliRun command) {
+    private static String text(CliResult command) {
         return String.join("\n", command.out()) + "\n" + String.join("\n", command.err());
     }
 
-    private static void assertSays(CliRun command, String part) {
+    private static void assertSays(CliResult command, String part) {
         assertTrue(
                 JournalFiles.withoutNumbers(text(command)).contains(part),
                 () -> part + " is not in:\n" + text(command));
@@ -62,7 +62,7 @@ class JournalRepairSystemTest {
         JournalFiles.flip(original.segment(), original.offsetOf("second order"));
         List<String> before = original.listing();
 
-        CliRun repair = repair();
+        CliResult repair = repair();
 
         assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "isIntact=false type=MessageAdded messages=N queues=orders messageId=ID:");
@@ -81,7 +81,7 @@ class JournalRepairSystemTest {
         // The schema version, which is not needed to read the effect.
         JournalFiles.flip(original.segment(), body + EFFECT_HEADER_LENGTH - 1);
 
-        CliRun repair = repair("--json");
+        CliResult repair = repair("--json");
 
         assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         JsonCheck.assertObjects(1, repair.out());
@@ -95,7 +95,7 @@ class JournalRepairSystemTest {
         original.fill();
         JournalFiles.flip(original.segment(), original.offsetOf("first bill"));
 
-        CliRun repair = repair();
+        CliResult repair = repair();
 
         assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "isIntact=true type=TransactionCommitted");
@@ -110,7 +110,7 @@ class JournalRepairSystemTest {
         int body = original.offsetOfRecord("DestinationCreated") + RECORD_HEADER_LENGTH;
         JournalFiles.flip(original.segment(), body + EFFECT_HEADER_LENGTH + 1);
 
-        CliRun repair = repair();
+        CliResult repair = repair();
 
         assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "note: queue name was restored from its messages: number=1 name=orders");
@@ -128,8 +128,8 @@ class JournalRepairSystemTest {
         JournalFiles.flip(original.journal().resolve("0000000000040000.epj"), 20);
         List<String> before = original.listing();
 
-        CliRun repair = repair();
-        CliRun export = CliRun.run("", "journal", "export", original.directory().toString(), "--messages-only");
+        CliResult repair = repair();
+        CliResult export = CliResult.run("", "journal", "export", original.directory().toString(), "--messages-only");
 
         assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "segment: file=0000000000040000.epj offset=0 ");
@@ -157,8 +157,8 @@ class JournalRepairSystemTest {
         original = written.inSmallSegments(original.directory());
         original.addNextSegment();
 
-        CliRun verify = CliRun.run("", "journal", "verify", original.directory().toString());
-        CliRun repair = repair();
+        CliResult verify = CliResult.run("", "journal", "verify", original.directory().toString());
+        CliResult repair = repair();
 
         assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify));
         assertEquals(CliExitCode.OK, repair.exitCode(), () -> text(repair));
@@ -172,7 +172,7 @@ class JournalRepairSystemTest {
             file.write(new byte[64]);
         }
 
-        CliRun repair = repair();
+        CliResult repair = repair();
 
         assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "segment: file=0000000000000000.epj offset=0 ");
@@ -186,7 +186,7 @@ class JournalRepairSystemTest {
             file.setLength(original.offsetOf("third order") + 3);
         }
 
-        CliRun repair = repair();
+        CliResult repair = repair();
 
         assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "note: segment file is truncated, and its last records are lost: file=");
@@ -197,10 +197,10 @@ class JournalRepairSystemTest {
     void shouldCopyAnIntactJournalAndRejectUnsuitableDirectories() throws Exception {
         original.fill();
 
-        CliRun sound = repair();
-        CliRun again = repair();
+        CliResult sound = repair();
+        CliResult again = repair();
         copy = new JournalFiles(original.directory().resolve("copy"));
-        CliRun within = repair();
+        CliResult within = repair();
 
         assertEquals(CliExitCode.OK, sound.exitCode(), () -> text(sound));
         assertSays(sound, "COPIED: ");

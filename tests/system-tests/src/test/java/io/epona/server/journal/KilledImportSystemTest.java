@@ -8,7 +8,7 @@ import io.epona.broker.EponaBroker;
 import io.epona.demo.ConditionPoller;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import io.epona.testing.Seeds;
 import jakarta.jms.JMSConsumer;
@@ -53,10 +53,10 @@ class KilledImportSystemTest {
                         () -> process.err().toString());
             }
         }
-        CliRun last = CliRun.run("", command);
+        CliResult last = CliResult.run("", command);
 
         System.out.println(last);
-        Imports.assertRun(0, "ok=true", last);
+        Imports.assertResult(0, "ok=true", last);
         try (EponaBroker broker =
                         EponaBroker.builder().dataDirectory(data).port(0).start();
                 JMSContext context =

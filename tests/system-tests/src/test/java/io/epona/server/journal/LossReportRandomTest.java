@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Extended;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
@@ -80,7 +80,7 @@ class LossReportRandomTest {
             assertBranchInputs(atMark, atEnd, both);
 
             Path alone = directory.resolve("alone");
-            CliRun run = TwoSites.run("site", "loss-report", sites.primary.data, "--mark", sites.mark(), "--to", alone);
+            CliResult run = TwoSites.run("site", "loss-report", sites.primary.data, "--mark", sites.mark(), "--to", alone);
             if (dropped == Dropped.MARK) {
                 assertTrue(run.toString().contains("the mark is dropped"), run::toString);
                 assertTrue(Collections.disjoint(promoted, read(alone, "lost.jsonl")));
@@ -102,7 +102,7 @@ class LossReportRandomTest {
         sites.promote();
         String uri = sites.standby.uri();
         TwoSites.expect(0, "", "journal", "import", "--once", "--url", uri, "--file", report.resolve("lost.jsonl"));
-        CliRun export = TwoSites.expect(0, "", "journal", "export", sites.standby.data);
+        CliResult export = TwoSites.expect(0, "", "journal", "export", sites.standby.data);
         List<Entry> lost = read(report, "lost.jsonl");
         assertEquals(
                 placesOf(lost, Stream.concat(promoted.stream(), lost.stream())),
@@ -207,7 +207,7 @@ class LossReportRandomTest {
         for (int i = 0; i < megabytes; i++) {
             assertEquals(
                     0,
-                    CliRun.run(
+                    CliResult.run(
                                     ("x".repeat(30_000) + "\n").repeat(30),
                                     "send",
                                     "queue://ballast",

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.XAJMSContext;
@@ -48,7 +48,7 @@ class LossReportTest {
                 expect(0, "", "subscriptions", "create", "idle", "topic://news", "--client-id", "app", "--url", uri);
                 assertEquals(
                         0,
-                        CliRun.run("headline", "send", "topic://news", "--url", uri)
+                        CliResult.run("headline", "send", "topic://news", "--url", uri)
                                 .exitCode());
                 assertEquals("shipped", orders.receiveBody(String.class, TwoSites.TIMEOUT_MS));
                 assertEquals("input", orders.receiveBody(String.class, TwoSites.TIMEOUT_MS));
@@ -91,7 +91,7 @@ class LossReportTest {
         String export = Stream.of(fields)
                 .map(each -> "{\"destination\":\"queue://orders\",\"bodyKind\":\"text\"," + each + "}\n")
                 .collect(Collectors.joining("", "{\"epona\":\"messages\",\"version\":2}\n", "{\"record\":\"end\"}\n"));
-        CliRun run = CliRun.run(export, "journal", "import", "--url", uri);
+        CliResult run = CliResult.run(export, "journal", "import", "--url", uri);
         assertEquals(0, run.exitCode(), run::toString);
     }
 

@@ -11,7 +11,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.protocol.Durability;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import java.io.PrintWriter;
@@ -75,8 +75,8 @@ class MissingSegmentTest {
         return ReadOnlyJournalInspector.open(journal()).segments();
     }
 
-    private static CliRun verify(Path data) {
-        return CliRun.run("", "journal", "verify", data.toString());
+    private static CliResult verify(Path data) {
+        return CliResult.run("", "journal", "verify", data.toString());
     }
 
     @ParameterizedTest
@@ -110,7 +110,7 @@ class MissingSegmentTest {
     }
 
     private void assertRefused(String reason) throws Exception {
-        CliRun verify = verify(data());
+        CliResult verify = verify(data());
         assertEquals(1, verify.exitCode());
         assertTrue(
                 verify.out().get(0).startsWith("audit: ") && verify.out().get(0).contains(reason), verify::toString);
@@ -128,7 +128,7 @@ class MissingSegmentTest {
 
     private void assertRepairs() throws Exception {
         Path copy = directory.resolve("copy");
-        assertEquals(4, CliRun.exitCodeOf("journal", "repair", data().toString(), "--to", copy.toString()));
+        assertEquals(4, CliResult.exitCodeOf("journal", "repair", data().toString(), "--to", copy.toString()));
         assertEquals(0, verify(copy).exitCode());
         try (EponaBroker broker = broker(copy).start();
                 JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {

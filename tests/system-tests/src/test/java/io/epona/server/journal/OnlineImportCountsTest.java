@@ -1,7 +1,7 @@
 package io.epona.server.journal;
 
 import static io.epona.server.journal.Imports.ID;
-import static io.epona.server.journal.Imports.assertRun;
+import static io.epona.server.journal.Imports.assertResult;
 import static io.epona.server.journal.Imports.export;
 import static io.epona.server.journal.Imports.importInto;
 import static io.epona.server.journal.Imports.message;
@@ -14,7 +14,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.Protocol;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.system.proxy.SlowLink;
 import io.epona.testing.Full;
 import jakarta.jms.JMSConsumer;
@@ -64,8 +64,8 @@ class OnlineImportCountsTest {
     void shouldStoreMessagesThatRepeatADuplicateIdEachTimeTheyAreImported() throws Exception {
         String file = export(20, i -> message("queue://dead", "id-" + i / 2, "" + i));
 
-        assertRun(0, "imported=20 leftOut=0", importInto(broker.uri(), file));
-        assertRun(0, "imported=20 leftOut=0", importInto(broker.uri(), file, "--messages-only"));
+        assertResult(0, "imported=20 leftOut=0", importInto(broker.uri(), file));
+        assertResult(0, "imported=20 leftOut=0", importInto(broker.uri(), file, "--messages-only"));
 
         assertEquals(40, admin.queue("dead").messages());
     }
@@ -75,7 +75,7 @@ class OnlineImportCountsTest {
         admin.setQueueProperties("dead", true, Map.of("route.audit", "copy queue://audit"));
         String file = export(6, i -> message("queue://dead", "same", "x".repeat(i < 3 ? 1 : 3_000_000)));
 
-        assertRun(0, "imported=6 leftOut=0", importInto(broker.uri(), file, "--allow-differences"));
+        assertResult(0, "imported=6 leftOut=0", importInto(broker.uri(), file, "--allow-differences"));
 
         assertEquals(6, admin.queue("dead").messages());
         assertEquals(6, admin.queue("audit").messages());
@@ -83,7 +83,7 @@ class OnlineImportCountsTest {
 
     @Test
     void shouldStillDropASendThatRepeatsAnImportedIdEvenIfItForwardsThatMessage() throws Exception {
-        assertRun(0, "imported=2", importInto(broker.uri(), export(2, i -> message("queue://dead", "same", ""))));
+        assertResult(0, "imported=2", importInto(broker.uri(), export(2, i -> message("queue://dead", "same", ""))));
 
         try (JMSContext context =
                 new EponaConnectionFactory(broker.uri()).createContext(JMSContext.SESSION_TRANSACTED)) {
@@ -104,10 +104,10 @@ class OnlineImportCountsTest {
                 new SlowLink(URI.create(broker.uri()).getPort(), Protocol.IMPORT_VERSION - 1, SlowLink.UNLIMITED)) {
             String uri = "epona://127.0.0.1:" + old.port();
 
-            assertRun(1, "too old to keep messages that repeat a duplicate id", importInto(uri, file));
-            assertRun(1, "imported=0", importInto(uri, file, "--messages-only"));
-            assertRun(0, "messagesWithIds=2", importInto(uri, file, "--allow-differences"));
-            assertRun(0, "imported=1", importInto(uri, export(1, i -> message("queue://dead", null, ""))));
+            assertResult(1, "too old to keep messages that repeat a duplicate id", importInto(uri, file));
+            assertResult(1, "imported=0", importInto(uri, file, "--messages-only"));
+            assertResult(0, "messagesWithIds=2", importInto(uri, file, "--allow-differences"));
+            assertResult(0, "imported=1", importInto(uri, export(1, i -> message("queue://dead", null, ""))));
         }
 
         assertEquals(3, admin.queue("dead").messages());
@@ -120,10 +120,10 @@ class OnlineImportCountsTest {
         }
         String file = export(4, i -> message(i < 3 ? "topic://news" : "topic://nobody", "id-" + i, ""));
 
-        CliRun imported = importInto(broker.uri(), file, "--messages-only");
+        CliResult imported = importInto(broker.uri(), file, "--messages-only");
 
-        assertRun(0, "imported=1 leftOut=3", imported);
-        assertRun(0, "no matching durable subscription: count=3", imported);
+        assertResult(0, "imported=1 leftOut=3", imported);
+        assertResult(0, "no matching durable subscription: count=3", imported);
         assertEquals(1, admin.topic("news").messages());
     }
 
@@ -131,13 +131,13 @@ class OnlineImportCountsTest {
     void shouldFailIfALimitDropsMessagesUnlessThatIsAllowed() throws Exception {
         admin.setQueueProperties("short", true, Map.of("maxMessages", "10", "atLimit", "dropOldest"));
 
-        assertRun(0, "imported=10", importInto(broker.uri(), export(10, i -> message("queue://short", null, ""))));
+        assertResult(0, "imported=10", importInto(broker.uri(), export(10, i -> message("queue://short", null, ""))));
         String one = export(1, i -> message("queue://short", null, ""));
-        CliRun beyond = importInto(broker.uri(), one);
+        CliResult beyond = importInto(broker.uri(), one);
 
-        assertRun(1, "destination=queue://short count=1", beyond);
-        assertRun(1, "do not import them again", beyond);
-        assertRun(0, "destination=queue://short count=1", importInto(broker.uri(), one, "--allow-differences"));
+        assertResult(1, "destination=queue://short count=1", beyond);
+        assertResult(1, "do not import them again", beyond);
+        assertResult(0, "destination=queue://short count=1", importInto(broker.uri(), one, "--allow-differences"));
     }
 
     @Test
@@ -145,13 +145,13 @@ class OnlineImportCountsTest {
         admin.setQueueProperties("orders", true, Map.of("maxMessages", "1", "atLimit", "refuse"));
         String file = export(600, i -> message("queue://orders", "same", "" + i));
 
-        CliRun first = importInto(broker.uri(), file);
+        CliResult first = importInto(broker.uri(), file);
 
-        assertRun(1, "imported=256 leftOut=0 unknownFields= line=258 ", first);
+        assertResult(1, "imported=256 leftOut=0 unknownFields= line=258 ", first);
         Map<String, String> unlimited = new HashMap<>();
         unlimited.put("maxMessages", null);
         admin.setQueueProperties("orders", false, unlimited);
-        assertRun(0, "imported=344", importInto(broker.uri(), file, "--from-line", resumeLine(first.err())));
+        assertResult(0, "imported=344", importInto(broker.uri(), file, "--from-line", resumeLine(first.err())));
         assertQueued(600);
     }
 
@@ -160,7 +160,7 @@ class OnlineImportCountsTest {
         int count = 3_000;
         String file = export(count, i -> message("queue://orders", null, "" + i));
 
-        assertRun(0, "ok=true", importInto(broker.uri(), file, "--from-line", interruptImport(file)));
+        assertResult(0, "ok=true", importInto(broker.uri(), file, "--from-line", interruptImport(file)));
         assertQueued(count);
     }
 
@@ -178,7 +178,7 @@ class OnlineImportCountsTest {
 
         String line = interruptImport(file);
 
-        assertRun(0, "ok=true", importInto(broker.uri(), file, "--messages-only", "--from-line", line));
+        assertResult(0, "ok=true", importInto(broker.uri(), file, "--messages-only", "--from-line", line));
         assertEquals(2 * count, admin.topic("news").messages());
     }
 
@@ -199,7 +199,7 @@ class OnlineImportCountsTest {
         String file = export(2, i -> message(i == 0 ? "queue://dead" : "topic://news", "same", ""));
         Path users = directory.resolve("users");
         Path password = Files.writeString(directory.resolve("password"), "pw");
-        CliRun.run("pw", "users", "add", "loader", "--roles", "app", "--file", users.toString());
+        CliResult.run("pw", "users", "add", "loader", "--roles", "app", "--file", users.toString());
         try (EponaBroker secured = EponaBroker.builder()
                 .dataDirectory(directory.resolve("secured"))
                 .users(users)
@@ -208,7 +208,7 @@ class OnlineImportCountsTest {
                         "allow app send,create queue://dead\nallow app send,create topic://news"))
                 .port(0)
                 .start()) {
-            CliRun imported = importInto(
+            CliResult imported = importInto(
                     secured.uri() + "?clientId=loader",
                     file,
                     "--messages-only",
@@ -217,8 +217,8 @@ class OnlineImportCountsTest {
                     "--password-file",
                     password.toString());
 
-            assertRun(0, "imported=2 leftOut=0", imported);
-            assertRun(0, "counted as sent, since the broker does not show", imported);
+            assertResult(0, "imported=2 leftOut=0", imported);
+            assertResult(0, "counted as sent, since the broker does not show", imported);
         }
         assertFalse(importInto(broker.uri(), file, "--messages-only").toString().contains("counted as sent"));
     }

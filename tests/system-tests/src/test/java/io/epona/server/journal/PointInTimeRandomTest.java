@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Extended;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
@@ -36,7 +36,7 @@ class PointInTimeRandomTest {
         return SeedTests.of(Seeds.soakOr(Seeds.series(1, 1)), this::check);
     }
 
-    /** With an even seed, the history ends during the run. */
+    /** With an even seed, the history ends during the trial. */
     private void check(long seed) throws Exception {
         Random random = new Random(seed);
         long historyMs = seed % 2 == 0 ? 1 + random.nextInt(3_000) : 3_600_000;
@@ -69,9 +69,9 @@ class PointInTimeRandomTest {
     private static void observe(TwoSites sites, List<Point> points) {
         TwoSites.await(
                 () -> {
-                    CliRun before = TwoSites.run("journal", "export", sites.primary.data);
+                    CliResult before = TwoSites.run("journal", "export", sites.primary.data);
                     Instant time = sites.awaitShipped();
-                    CliRun after = TwoSites.run("journal", "export", sites.primary.data);
+                    CliResult after = TwoSites.run("journal", "export", sites.primary.data);
                     return before.exitCode() == 0
                             && after.exitCode() == 0
                             && contents(before).equals(contents(after))
@@ -81,7 +81,7 @@ class PointInTimeRandomTest {
     }
 
     /** The queued messages, subscriptions and prepared branches. */
-    private static List<String> contents(CliRun export) {
+    private static List<String> contents(CliResult export) {
         return export.out().stream()
                 .filter(line -> line.matches("\\{(\"destination\"|\"record\":\"(subscription|branch)\").*"))
                 .filter(line -> !line.contains("queue://churn") && !line.contains("\"consumed\":true"))
@@ -100,7 +100,7 @@ class PointInTimeRandomTest {
 
     private void restore(TwoSites sites, Point point, boolean mayHaveExpired) throws IOException {
         Path data = Files.createTempDirectory(root, "restored");
-        CliRun run = TwoSites.run("restore", "--until", point.time(), sites.standby.data, "--data", data);
+        CliResult run = TwoSites.run("restore", "--until", point.time(), sites.standby.data, "--data", data);
         if (run.exitCode() == 0) {
             assertFalse(point.contents().isEmpty());
             assertIterableEquals(point.contents(), contents(TwoSites.expect(0, "", "journal", "export", data)));

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.shell.CliExitCode;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,29 +33,29 @@ class ShardJournalToolsTest {
     @BeforeEach
     void importShard() {
         data = directory.resolve("data");
-        assertRun(CliExitCode.OK, "now the exported shard", run(export(SHARD, BRANCH, OUTCOME), "import", data));
+        assertResult(CliExitCode.OK, "now the exported shard", run(export(SHARD, BRANCH, OUTCOME), "import", data));
     }
 
     @Test
     void shouldKeepIdentityAndCrossShardTransactionsThroughImportRepairAndExport() {
         Path copy = directory.resolve("copy");
-        assertRun(CliExitCode.OK, "COPIED", run("", "repair", data, "--to", copy));
+        assertResult(CliExitCode.OK, "COPIED", run("", "repair", data, "--to", copy));
 
-        CliRun export = run("", "export", copy);
+        CliResult export = run("", "export", copy);
 
-        assertRun(CliExitCode.OK, "has only its part: shard=1", export);
+        assertResult(CliExitCode.OK, "has only its part: shard=1", export);
         assertEquals("{\"epona\":\"messages\",\"version\":3}", export.out().get(0));
         assertTrue(export.out().containsAll(List.of(SHARD, BRANCH, OUTCOME)), export::toString);
-        assertRun(CliExitCode.INCOMPLETE, "without its identity", run("", "export", copy, "--messages-only"));
+        assertResult(CliExitCode.INCOMPLETE, "without its identity", run("", "export", copy, "--messages-only"));
     }
 
     @Test
     void shouldInspectAShard() {
-        assertRun(CliExitCode.OK, "shard 1 epona://b:7667", run("", "dump", data, "--type", "ShardMapSet"));
-        assertRun(CliExitCode.OK, "\"shards\":[0,1]", run("", "dump", data, "--json"));
-        assertRun(CliExitCode.OK, "\"shards\":[1,2]", run("", "dump", data, "--json"));
-        assertRun(CliExitCode.OK, "\"ok\":true", run("", "verify", data, "--json"));
-        assertRun(CliExitCode.OK, "segments", run("", "stats", data, "--json"));
+        assertResult(CliExitCode.OK, "shard 1 epona://b:7667", run("", "dump", data, "--type", "ShardMapSet"));
+        assertResult(CliExitCode.OK, "\"shards\":[0,1]", run("", "dump", data, "--json"));
+        assertResult(CliExitCode.OK, "\"shards\":[1,2]", run("", "dump", data, "--json"));
+        assertResult(CliExitCode.OK, "\"ok\":true", run("", "verify", data, "--json"));
+        assertResult(CliExitCode.OK, "segments", run("", "stats", data, "--json"));
     }
 
     @Test
@@ -63,17 +63,17 @@ class ShardJournalToolsTest {
         Path other = directory.resolve("other");
         String conflict = "xid=1:0a:01 (it is a cross-shard transaction";
 
-        assertRun(CliExitCode.FAILED, conflict, run(export(BRANCH), "import", other));
+        assertResult(CliExitCode.FAILED, conflict, run(export(BRANCH), "import", other));
         try (EponaBroker broker =
                 EponaBroker.builder().dataDirectory(other).port(0).start()) {
-            CliRun.run("order\n", "send", "queue://orders", "--url", broker.uri());
-            CliRun online = run(export(SHARD, BRANCH, OUTCOME), "import", "--url", broker.uri());
-            assertRun(CliExitCode.FAILED, "does not become the exported shard", online);
-            assertRun(CliExitCode.FAILED, "cross-shard transactions are lost on this shard: transactions=2", online);
+            CliResult.run("order\n", "send", "queue://orders", "--url", broker.uri());
+            CliResult online = run(export(SHARD, BRANCH, OUTCOME), "import", "--url", broker.uri());
+            assertResult(CliExitCode.FAILED, "does not become the exported shard", online);
+            assertResult(CliExitCode.FAILED, "cross-shard transactions are lost on this shard: transactions=2", online);
         }
-        assertRun(CliExitCode.FAILED, conflict, run(export(SHARD, BRANCH), "import", other));
+        assertResult(CliExitCode.FAILED, conflict, run(export(SHARD, BRANCH), "import", other));
         String ordinary = BRANCH.replace(",\"shards\":[0,1]", "");
-        assertRun(CliExitCode.OK, "has not become the exported shard", run(export(SHARD, ordinary), "import", other));
+        assertResult(CliExitCode.OK, "has not become the exported shard", run(export(SHARD, ordinary), "import", other));
     }
 
     private static String export(String... records) {
@@ -81,14 +81,14 @@ class ShardJournalToolsTest {
                 + "\n{\"record\":\"end\",\"messages\":1,\"complete\":true}\n";
     }
 
-    private static CliRun run(String input, Object... arguments) {
-        return CliRun.run(
+    private static CliResult run(String input, Object... arguments) {
+        return CliResult.run(
                 input,
                 Stream.concat(Stream.of("journal"), Stream.of(arguments).map(Object::toString))
                         .toArray(String[]::new));
     }
 
-    private static void assertRun(int exitCode, String text, CliRun run) {
+    private static void assertResult(int exitCode, String text, CliResult run) {
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue((run.out() + " " + run.err()).contains(text), run::toString);
     }

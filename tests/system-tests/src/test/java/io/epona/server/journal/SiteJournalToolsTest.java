@@ -21,7 +21,7 @@ import io.epona.journal.SegmentJournal;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Durability;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import io.epona.testing.ManualBlock;
 import jakarta.jms.JMSContext;
@@ -51,7 +51,7 @@ class SiteJournalToolsTest {
     static void send(String uri, String queue, String... bodies) {
         assertEquals(
                 0,
-                CliRun.run(String.join("\n", bodies), "send", "queue://" + queue, "--url", uri)
+                CliResult.run(String.join("\n", bodies), "send", "queue://" + queue, "--url", uri)
                         .exitCode());
     }
 
@@ -105,7 +105,7 @@ class SiteJournalToolsTest {
         prepare(uri, "1:02:01", "unknown");
         expect(0, "", "subscriptions", "create", "desk", "topic://news", "--client-id", "app", "--url", uri);
         assertEquals(
-                0, CliRun.run("headline", "send", "topic://news", "--url", uri).exitCode());
+                0, CliResult.run("headline", "send", "topic://news", "--url", uri).exitCode());
     }
 
     @Test
@@ -518,7 +518,7 @@ class SiteJournalToolsTest {
     }
 
     @Test
-    void shouldNotTakeAnIncompleteSeedForAState() throws Exception {
+    void shouldNotTakeAnIncompleteBootstrapForAState() throws Exception {
         try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {
             sites.standby.start();
             sites.standby.awaitRole(SiteRole.SEEDING);

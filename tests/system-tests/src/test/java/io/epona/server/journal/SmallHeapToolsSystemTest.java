@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import io.epona.testing.production.SmallDisk;
 import jakarta.jms.Destination;
@@ -78,7 +78,7 @@ class SmallHeapToolsSystemTest {
                 }
             }
             assertEquals(
-                    0, CliRun.exitCodeOf("backup", directory.resolve("backup").toString(), "--url", uri));
+                    0, CliResult.exitCodeOf("backup", directory.resolve("backup").toString(), "--url", uri));
             assertEquals(0, broker.terminate());
         }
     }
@@ -100,12 +100,12 @@ class SmallHeapToolsSystemTest {
 
     @Test
     void shouldVerify() throws Exception {
-        assertRun(0, "\"ok\":true", "journal", "verify", data, "--json");
+        assertResult(0, "\"ok\":true", "journal", "verify", data, "--json");
     }
 
     @Test
     void shouldCount() throws Exception {
-        assertRun(0, "\"liveMessages\":" + COUNT + ",", "journal", "stats", data, "--json");
+        assertResult(0, "\"liveMessages\":" + COUNT + ",", "journal", "stats", data, "--json");
     }
 
     @Test
@@ -113,15 +113,15 @@ class SmallHeapToolsSystemTest {
         Path file = directory.resolve("export.jsonl");
         Path target = directory.resolve("imported");
 
-        assertRun(0, "", "journal", "export", data, "--file", file);
+        assertResult(0, "", "journal", "export", data, "--file", file);
 
-        assertRun(0, "imported=" + COUNT + " leftOut=0", "journal", "import", target, "--file", file);
-        assertRun(0, "imported=" + COUNT + " leftOut=0", "journal", "import", target, "--file", file);
+        assertResult(0, "imported=" + COUNT + " leftOut=0", "journal", "import", target, "--file", file);
+        assertResult(0, "imported=" + COUNT + " leftOut=0", "journal", "import", target, "--file", file);
     }
 
     @Test
     void shouldRestore() throws Exception {
-        assertRun(0, "", "restore", directory.resolve("backup"), "--data", directory.resolve("restored"));
+        assertResult(0, "", "restore", directory.resolve("backup"), "--data", directory.resolve("restored"));
     }
 
     @Test
@@ -139,8 +139,8 @@ class SmallHeapToolsSystemTest {
             first.write(ByteBuffer.allocate(4), 0);
         }
 
-        assertRun(4, "liveMessages=" + COUNT + " ", "journal", "repair", damaged, "--to", directory.resolve("copy"));
-        assertRun(
+        assertResult(4, "liveMessages=" + COUNT + " ", "journal", "repair", damaged, "--to", directory.resolve("copy"));
+        assertResult(
                 1,
                 "rebuilt",
                 "journal",
@@ -156,7 +156,7 @@ class SmallHeapToolsSystemTest {
         }
     }
 
-    private static void assertRun(int exitCode, String text, Object... arguments) throws Exception {
+    private static void assertResult(int exitCode, String text, Object... arguments) throws Exception {
         List<String> options = List.of(
                 "-Xmx" + HEAP + "m",
                 "-XX:+UseSerialGC",

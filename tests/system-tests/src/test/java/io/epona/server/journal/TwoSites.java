@@ -13,7 +13,7 @@ import io.epona.broker.site.SiteStatus;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.text.JsonObjectParser;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -167,12 +167,12 @@ final class TwoSites implements AutoCloseable {
         }
     }
 
-    static CliRun run(Object... arguments) {
-        return CliRun.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+    static CliResult run(Object... arguments) {
+        return CliResult.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
     }
 
-    static CliRun expect(int exitCode, String text, Object... arguments) {
-        CliRun run = run(arguments);
+    static CliResult expect(int exitCode, String text, Object... arguments) {
+        CliResult run = run(arguments);
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue(run.toString().contains(text), run::toString);
         return run;

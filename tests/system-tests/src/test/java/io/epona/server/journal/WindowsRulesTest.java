@@ -12,7 +12,7 @@ import io.epona.cluster.files.JournalIntegrityCheck;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.journal.WindowsFileSystem;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.cli.JournalFiles;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -51,7 +51,7 @@ class WindowsRulesTest {
 
     /** A word that starts with @ is a path in the test's directory. */
     private void run(int exitCode, String command) {
-        CliRun run = CliRun.run(
+        CliResult run = CliResult.run(
                 windows,
                 "",
                 Stream.of(command.split(" "))

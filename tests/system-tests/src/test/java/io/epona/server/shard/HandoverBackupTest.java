@@ -14,9 +14,9 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.protocol.shard.BacklogReceipt;
-import io.epona.protocol.shard.BatchFragment;
-import io.epona.protocol.wire.BatchOutcome;
-import io.epona.server.cli.CliRun;
+import io.epona.protocol.shard.TransferFragment;
+import io.epona.protocol.wire.TransferOutcome;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class HandoverBackupTest {
     private final int[] ports = {Ports.next(), Ports.next()};
     private final EponaBroker[] brokers = new EponaBroker[2];
 
-    /** How far the second batch has got. */
+    /** How far the second transfer has got. */
     enum Stage {
         LOCKED,
         PARTLY_PUT,
@@ -86,7 +86,7 @@ class HandoverBackupTest {
     }
 
     private static void run(String... words) {
-        CliRun run = CliRun.run("", words);
+        CliResult run = CliResult.run("", words);
         assertEquals(0, run.exitCode(), run::toString);
     }
 
@@ -97,14 +97,14 @@ class HandoverBackupTest {
     /** Returns how many messages each shard has in the backup. */
     private List<Long> backUpAt(Stage stage) throws JMSException {
         try (EponaAdmin admin = EponaAdmin.connect(uri(0))) {
-            BatchFragment next =
+            TransferFragment next =
                     HandoverSteps.takeMoving(admin, 0, HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE));
             if (stage == Stage.PARTLY_PUT) {
                 assertEquals(
-                        BatchOutcome.PENDING, HandoverSteps.put(admin, 1, next).outcome());
+                        TransferOutcome.PENDING, HandoverSteps.put(admin, 1, next).outcome());
             } else if (stage == Stage.STORED) {
                 assertEquals(
-                        BatchOutcome.STORED,
+                        TransferOutcome.STORED,
                         HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE).outcome());
             }
             backUp("backup");
@@ -179,7 +179,7 @@ class HandoverBackupTest {
 
     @ParameterizedTest
     @CsvSource({"LOCKED, 0", "PARTLY_PUT, 1", "STORED, 0", "STORED, 1"})
-    void shouldLoseAndDuplicateNothingIfAShardIsRestoredAloneBeforeTheNextBatch(Stage stage, int lost)
+    void shouldLoseAndDuplicateNothingIfAShardIsRestoredAloneBeforeTheNextTransfer(Stage stage, int lost)
             throws Exception {
         backUpAt(stage);
         try (EponaAdmin admin = EponaAdmin.connect(uri(0))) {

@@ -16,7 +16,7 @@ import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.Schedule;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.monitor.PrometheusCollector;
 import io.epona.testing.Extended;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
@@ -251,7 +251,7 @@ class RestoredShardTest {
         }
         run(0, 0, "shards resume");
 
-        CliRun status = run(4, 1, "shards status");
+        CliResult status = run(4, 1, "shards status");
         assertPrints("subscription=billing clientId= topic=prices missingOn=[0]", status);
         assertFalse(status.toString().contains("subscription=local"), status::toString);
 
@@ -260,7 +260,7 @@ class RestoredShardTest {
                 uri(0) + ALONE,
                 context -> context.createSharedDurableConsumer(context.createTopic("prices"), "billing", "n > 0")
                         .close());
-        CliRun warned = run(0, 1, "shards status");
+        CliResult warned = run(0, 1, "shards status");
         assertPrints("subscription=billing clientId= topic=prices variants=2", warned);
         assertPrints("properties of destination=queue://orders variants=2", warned);
     }
@@ -271,7 +271,7 @@ class RestoredShardTest {
 
     private void restore(int shard) throws Exception {
         brokers[shard].close();
-        CliRun restore = CliRun.run(
+        CliResult restore = CliResult.run(
                 "",
                 "restore",
                 directory.resolve("backup").toString(),
@@ -330,13 +330,13 @@ class RestoredShardTest {
         return "epona://127.0.0.1:" + ports[shard];
     }
 
-    private CliRun run(int exitCode, int shard, String line) {
-        CliRun run = CliRun.run("", (line + " --url " + uri(shard)).split(" "));
+    private CliResult run(int exitCode, int shard, String line) {
+        CliResult run = CliResult.run("", (line + " --url " + uri(shard)).split(" "));
         assertEquals(exitCode, run.exitCode(), line + ": " + run);
         return run;
     }
 
-    private static void assertPrints(String text, CliRun run) {
+    private static void assertPrints(String text, CliResult run) {
         assertTrue(run.toString().contains(text), run::toString);
     }
 }

@@ -11,7 +11,7 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.ShardStatus;
 import io.epona.protocol.BranchXid;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSConsumer;
@@ -75,7 +75,7 @@ class ShardCommandsTest {
         assertLine(out(0, "shards status"), "has no shards");
 
         assertEquals(List.of("shard=1 address=" + shards.uri(1)), out(0, "shards add " + shards.uri(1)));
-        CliRun move = shards.run(0, "shards move queue://orders --to all --json");
+        CliResult move = shards.run(0, "shards move queue://orders --to all --json");
         shards.sendGroups();
 
         assertEquals(List.of("{\"destinations\":\"queue://orders\",\"shards\":[0,1],\"unordered\":false}"), move.out());
@@ -205,7 +205,7 @@ class ShardCommandsTest {
         assertLine(out(4, "status --json"), "\"shard\":1,[^{]*\"reachable\":false");
         for (String change :
                 List.of("definitions export", "destinations create queue://new", "messages purge queue://orders")) {
-            CliRun run = shards.run(1, change);
+            CliResult run = shards.run(1, change);
             assertLine(run.err(), "EPONA-1020");
             assertEquals(List.of(), run.out());
         }
@@ -284,11 +284,11 @@ class ShardCommandsTest {
             out(0, "send queue://orders --count 1 --group g" + group + source);
         }
         out(0, "subscriptions create desk topic://news" + source);
-        CliRun.run("", "schedules", "create", "daily", "topic://news", "--cron", "0 3 1 1 *", "--url", shards.uri(2));
+        CliResult.run("", "schedules", "create", "daily", "topic://news", "--cron", "0 3 1 1 *", "--url", shards.uri(2));
         List<String> definitions = out(0, "definitions export" + source);
         shards.stop(2);
-        CliRun export =
-                CliRun.run("", "journal", "export", directory.resolve("data2").toString());
+        CliResult export =
+                CliResult.run("", "journal", "export", directory.resolve("data2").toString());
 
         out(0, "definitions apply " + Files.write(directory.resolve("definitions.json"), definitions));
         out(0, "journal import --file " + Files.write(directory.resolve("export.jsonl"), export.out()));

@@ -2,7 +2,7 @@ package io.epona.server.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.http.HttpBrokerFixture;
@@ -61,8 +61,8 @@ public final class ShardFixture implements AutoCloseable {
     }
 
     /** Runs a command line, split at spaces, against the first broker unless it has a URL, and checks its exit code. */
-    public CliRun run(int exitCode, String line) {
-        CliRun run = CliRun.run("", (line.contains("--url") ? line : line + " --url " + uri(0)).split(" "));
+    public CliResult run(int exitCode, String line) {
+        CliResult run = CliResult.run("", (line.contains("--url") ? line : line + " --url " + uri(0)).split(" "));
         assertEquals(exitCode, run.exitCode(), line + ": " + run);
         return run;
     }

@@ -22,7 +22,7 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.SupervisorState.Kind;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.OpenConsumerDecoder;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Full;
 import io.epona.testing.production.Login;
@@ -235,7 +235,7 @@ class ShardSupervisorTest {
     @Test
     void shouldLogInWithAClientCertificateInsteadOfAPassword() throws Exception {
         shards = new SupervisedShards(directory, true);
-        CliRun created = CliRun.run(
+        CliResult created = CliResult.run(
                 "", "certificate", "create", "--client", Login.SUPERVISOR.user(), "--directory", shards.path("ca"));
         assertEquals(0, created.exitCode(), created::toString);
         // The certificate and its key, in separate files

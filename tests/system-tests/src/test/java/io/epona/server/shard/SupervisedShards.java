@@ -9,7 +9,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.SupervisorState;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.BrokerReports;
@@ -99,11 +99,11 @@ final class SupervisedShards implements AutoCloseable {
     }
 
     /** Runs a command line as the operator, against shard 0 unless it has a URL, and checks its exit code. */
-    CliRun run(int exitCode, String line) {
+    CliResult run(int exitCode, String line) {
         List<String> words =
                 new ArrayList<>(List.of((line.contains("--url") ? line : line + " --url " + uri(0)).split(" ")));
         words.addAll(Login.OPERATOR.commandOptions());
-        CliRun run = CliRun.run("", words.toArray(new String[0]));
+        CliResult run = CliResult.run("", words.toArray(new String[0]));
         assertEquals(exitCode, run.exitCode(), line + ": " + run);
         return run;
     }

@@ -13,7 +13,7 @@ import io.epona.broker.site.link.SiteAdmin;
 import io.epona.demo.LedgerLoad;
 import io.epona.harness.Ports;
 import io.epona.journal.segment.SegmentHeader;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Queue;
@@ -100,7 +100,7 @@ class ClusterSiteSystemTest {
         fenceTheCluster();
         for (ConfiguredSite node : nodes) {
             await(
-                    () -> CliRun.run("", "site", "loss-report", node.data.toString()),
+                    () -> CliResult.run("", "site", "loss-report", node.data.toString()),
                     run -> run.exitCode() == 0 && run.toString().contains(" lost=2 redelivered=1 "));
         }
     }
@@ -120,9 +120,9 @@ class ClusterSiteSystemTest {
         assertOutcome(0, "\"messages\":30,", tool("journal", "export", data));
         assertOutcome(0, "", tool("journal", "repair", data, "--to", copy));
         assertOutcome(0, "\"messages\":30,", tool("journal", "export", copy));
-        CliRun doctor = tool("doctor", "--data", data, "--json");
+        CliResult doctor = tool("doctor", "--data", data, "--json");
         assertTrue(doctor.toString().contains("\"journalMessages\":30"), doctor::toString);
-        assertOutcome(1, "cluster node", CliRun.run(EMPTY_EXPORT, "journal", "import", data.toString()));
+        assertOutcome(1, "cluster node", CliResult.run(EMPTY_EXPORT, "journal", "import", data.toString()));
 
         damage(data.resolve("journal").resolve(SegmentHeader.fileName(0)), "EPONAJNL");
         assertOutcome(1, "\"messages\":30,", tool("journal", "export", data));
@@ -179,8 +179,8 @@ class ClusterSiteSystemTest {
         Files.write(file, content);
     }
 
-    private static CliRun tool(Object... arguments) {
-        return CliRun.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+    private static CliResult tool(Object... arguments) {
+        return CliResult.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
     }
 
     /** The cluster consumes one message that the stopped broker has, and stores two more. */
@@ -191,7 +191,7 @@ class ClusterSiteSystemTest {
             context.createProducer().send(queue, "again");
             context.commit();
             await(
-                    () -> CliRun.run("", "journal", "export", broker.data.toString(), "--queue", "diverged"),
+                    () -> CliResult.run("", "journal", "export", broker.data.toString(), "--queue", "diverged"),
                     run -> run.toString().contains("\"body\":\"again\""));
             broker.close();
             assertEquals("again", context.createConsumer(queue).receiveBody(String.class, 90_000));
@@ -207,7 +207,7 @@ class ClusterSiteSystemTest {
                 .set("site.partner", "127.0.0.1:" + Ports.next())
                 .start();
         await(
-                () -> CliRun.run("", "site", "promote", "--force", "--site", "127.0.0.1:" + port),
+                () -> CliResult.run("", "site", "promote", "--force", "--site", "127.0.0.1:" + port),
                 run -> run.exitCode() == 0);
         broker.close();
         broker.set("site.port", broker.sitePort).set("site.partner", addresses).start();
@@ -239,8 +239,8 @@ class ClusterSiteSystemTest {
         await(() -> command("switchover", site), run -> run.exitCode() == 0);
     }
 
-    private static CliRun command(String name, String site) {
-        CliRun run = CliRun.run("", "site", name, "--site", site);
+    private static CliResult command(String name, String site) {
+        CliResult run = CliResult.run("", "site", name, "--site", site);
         System.out.println(name + ": " + run);
         return run;
     }

@@ -13,7 +13,7 @@ import io.epona.demo.LedgerLoad;
 import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.cli.EponaCli;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigException;
@@ -145,11 +145,11 @@ final class ConfiguredSite implements AutoCloseable {
     }
 
     /** Runs a subcommand of {@code epona site} against this node. */
-    CliRun command(String line) {
-        return CliRun.run("", ("site " + line + " --site " + address()).split(" "));
+    CliResult command(String line) {
+        return CliResult.run("", ("site " + line + " --site " + address()).split(" "));
     }
 
-    static void assertOutcome(int exitCode, String text, CliRun run) {
+    static void assertOutcome(int exitCode, String text, CliResult run) {
         assertTrue(run.exitCode() == exitCode && run.toString().contains(text), run::toString);
     }
 

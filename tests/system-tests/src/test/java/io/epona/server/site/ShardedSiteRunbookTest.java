@@ -12,7 +12,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
 import io.epona.server.certificate.HostCertificates;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.Full;
 import io.epona.testing.ManualBlock;
@@ -103,9 +103,9 @@ class ShardedSiteRunbookTest {
         return local + "?tlsTrust=" + certificates.trust();
     }
 
-    private CliRun run(String user, String command) {
+    private CliResult run(String user, String command) {
         String line = localize(command.contains("--url") ? command : command + " --url epona://east0:7667,west0:7667");
-        return CliRun.run(
+        return CliResult.run(
                 "",
                 (line.substring("epona ".length()) + " --user " + user + " --password-file " + password).split(" "));
     }
@@ -169,7 +169,7 @@ class ShardedSiteRunbookTest {
         await(
                 () -> run("ops", "epona site promote --force --site east0:7666"),
                 run -> run.toString().contains("missing=[1]"));
-        CliRun promotion = run("ops", promote);
+        CliResult promotion = run("ops", promote);
         assertOutcome(0, "role=primary", promotion);
         assertOutcome(0, "loss-report for each shard: discardingShards=[0", promotion);
         assertFalse(promotion.toString().contains("xid="), promotion::toString);
@@ -195,7 +195,7 @@ class ShardedSiteRunbookTest {
         assertOutcome(1, "given twice", reportLoss(0, otherShard(0)));
         String lost = directory.resolve("loss1/lost.jsonl").toString();
         String other = nodes.get("west0").data.toString();
-        assertOutcome(1, "of another shard", CliRun.run("", "journal", "import", other, "--file", lost));
+        assertOutcome(1, "of another shard", CliResult.run("", "journal", "import", other, "--file", lost));
         for (String file : List.of("loss0/lost", "loss1/lost", "loss1/lost")) {
             assertOutcome(
                     0, "", run("app", "epona journal import --once --file " + directory.resolve(file + ".jsonl")));
@@ -207,13 +207,13 @@ class ShardedSiteRunbookTest {
         return "--other-shard=" + nodes.get("west" + shard).data + "=" + nodes.get("east" + shard).data;
     }
 
-    private CliRun reportLoss(int shard, String... options) {
+    private CliResult reportLoss(int shard, String... options) {
         Stream<String> command = Stream.of(
                 "site",
                 "loss-report",
                 nodes.get("west" + shard).data.toString(),
                 "--new-site=" + nodes.get("east" + shard).data);
-        return CliRun.run("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+        return CliResult.run("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
 
     /** Consumes half of the kept messages, and returns their ids. */

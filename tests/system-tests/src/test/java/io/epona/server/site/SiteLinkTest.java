@@ -21,7 +21,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.protocol.BranchXid;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSConsumer;
@@ -89,9 +89,9 @@ class SiteLinkTest {
     void shouldNotServeABackupFromBeforeTheStandbyUnlessItHasServedSince(@TempDir Path out) throws Exception {
         String backup = out.resolve("backup").toString();
         try (EponaBroker original = startWithoutSite(out.resolve("original"))) {
-            assertOutcome(0, "", CliRun.run("", "backup", backup, "--url", original.uri()));
+            assertOutcome(0, "", CliResult.run("", "backup", backup, "--url", original.uri()));
         }
-        assertOutcome(0, "", CliRun.run("", "restore", backup, "--data", east.data.toString()));
+        assertOutcome(0, "", CliResult.run("", "restore", backup, "--data", east.data.toString()));
 
         for (int start = 0; start < 2; start++) {
             east.start();
@@ -109,7 +109,7 @@ class SiteLinkTest {
     }
 
     @Test
-    void shouldSeedRestartAndSwitchOverUnderLoadWithoutLossOrANewSeed() throws Exception {
+    void shouldBootstrapRestartAndSwitchOverUnderLoadWithoutLossOrANewBootstrap() throws Exception {
         east.startAlone();
         try (LedgerLoad load = new LedgerLoad(factory(east, west), "load.")) {
             awaitProgress(load);

@@ -15,7 +15,7 @@ import io.epona.journal.segment.SegmentHeader;
 import io.epona.server.BuildVersion;
 import io.epona.server.certificate.HostCertificates;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.cli.EponaCli;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.system.jvm.QuickJvm;
@@ -155,7 +155,7 @@ class StandbyRunbooksSystemTest {
 
     private void loseThePrimary() throws Exception {
         await(
-                () -> CliRun.run("", "journal", "export", west.data.toString()),
+                () -> CliResult.run("", "journal", "export", west.data.toString()),
                 run -> run.toString().contains("at the other site"));
         west.close();
         send("not shipped");

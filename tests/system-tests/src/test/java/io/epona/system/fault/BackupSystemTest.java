@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,7 +94,7 @@ class BackupSystemTest {
 
             BackupLoad.assertState(cluster.uri(), single.atLeast(), single.atMost());
 
-            CliRun rejected = CliRun.run("", "backup", backup(), "--url", cluster.uri());
+            CliResult rejected = CliResult.run("", "backup", backup(), "--url", cluster.uri());
             assertTrue(rejected.err().toString().contains("another broker or cluster"), rejected::toString);
             cluster.checkLogs();
         }
@@ -130,7 +130,7 @@ class BackupSystemTest {
     }
 
     private static void succeed(String... arguments) {
-        CliRun run = CliRun.run("", arguments);
+        CliResult run = CliResult.run("", arguments);
         assertEquals(0, run.exitCode(), run::toString);
     }
 }

@@ -2,7 +2,7 @@ package io.epona.system.fault;
 
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.shell.CliExitCode;
 import java.io.IOException;
 
@@ -22,7 +22,7 @@ final class CanStopInvariant {
     }
 
     static boolean allows(FaultTestCluster rig, ClusterNodeProcess node) {
-        CliRun run = rig.cluster.command("cluster", "can-stop", Integer.toString(node.number));
+        CliResult run = rig.cluster.command("cluster", "can-stop", Integer.toString(node.number));
         FaultLogClock.print("  can-stop: " + run);
         assertNotEquals(CliExitCode.USAGE, run.exitCode(), run::toString);
         return run.exitCode() == CliExitCode.OK;

@@ -24,12 +24,12 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Seeded faults against three node processes, under the model's operations and a concurrent ledger:
- * first one at a time, and then overlapping. The run has a process of its own, with its own network and mounts
+ * first one at a time, and then overlapping. The trial has a process of its own, with its own network and mounts
  * if the machine allows that. The system properties are in docs/internals/testing.md.
  */
 @Full
 class ClusterFaultSystemTest {
-    /** Every wait of a run has a shorter deadline. */
+    /** Every wait of a trial has a shorter deadline. */
     private static final int MAX_SILENCE_MINUTES = 10;
 
     @Test
@@ -76,11 +76,11 @@ class ClusterFaultSystemTest {
         System.getProperties().stringPropertyNames().stream()
                 .filter(name -> name.startsWith("epona."))
                 .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
-        command.addAll(List.of(FaultRun.class.getName(), directory.toString(), available.name()));
+        command.addAll(List.of(FaultTrial.class.getName(), directory.toString(), available.name()));
         return command;
     }
 
-    /** Copies the output of the run to this JVM's and to a file, and returns the exit code. */
+    /** Copies the output of the trial to this JVM's and to a file, and returns the exit code. */
     private static int run(List<String> command, Path log, List<String> failures)
             throws IOException, InterruptedException {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -106,7 +106,7 @@ class ClusterFaultSystemTest {
         }
     }
 
-    /** Kills a run that hangs, which ends its output. */
+    /** Kills a trial that hangs, which ends its output. */
     private static String readLine(BufferedReader output, Process process) throws IOException {
         CompletableFuture<Void> line = new CompletableFuture<>();
         line.orTimeout(MAX_SILENCE_MINUTES, TimeUnit.MINUTES).exceptionally(timeout -> {

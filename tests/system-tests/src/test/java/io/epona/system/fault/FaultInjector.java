@@ -118,7 +118,7 @@ final class FaultInjector implements ModelBroker {
         leaderCount = rig.cluster.countLogged(READY);
     }
 
-    /** The cluster outlives the model's run. */
+    /** The cluster outlives the model's trial. */
     @Override
     public void close() {
         FaultLogClock.print("model has ended");

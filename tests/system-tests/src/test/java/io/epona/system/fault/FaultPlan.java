@@ -18,7 +18,7 @@ final class FaultPlan {
             .flatMap(List::stream)
             .toList();
 
-    /** The short run has one fault for each of these. */
+    /** The short trial has one fault for each of these. */
     private static final List<String> SHORT = List.of(
             "released-client",
             "clock-boot",

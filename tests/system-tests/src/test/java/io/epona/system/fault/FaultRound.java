@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.system.fault.Fault.Needs;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,7 +32,7 @@ final class FaultRound {
     }
 
     /**
-     * One run of the model, and the faults that it has left.
+     * One trial of the model, and the faults that it has left.
      *
      * @param hasTime is checked before each remaining fault of the model
      */
@@ -46,7 +46,7 @@ final class FaultRound {
         run(settings.heartbeatTimeoutMs(), isTls, "", rig -> {
             FaultInjector injector = new FaultInjector(rig, plan, random, table);
             if (settings.hasModel()) {
-                FaultModelRun.run(seed, injector, plan.size());
+                FaultModelTrial.run(seed, injector, plan.size());
             }
             boolean hasMore = true;
             while (hasMore && hasTime.getAsBoolean()) {
@@ -105,7 +105,7 @@ final class FaultRound {
         rig.traffic.close();
         NodeJournalChecks.stopAndCompare(cluster);
         ClusterNodeProcess node = rig.anyNode();
-        CliRun detach = CliRun.run("", "cluster", "detach", "--data", node.data.toString());
+        CliResult detach = CliResult.run("", "cluster", "detach", "--data", node.data.toString());
         assertEquals(0, detach.exitCode(), detach::toString);
         try (EponaBroker broker = EponaBroker.builder()
                 .dataDirectory(node.data)

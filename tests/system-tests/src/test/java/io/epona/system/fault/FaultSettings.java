@@ -4,15 +4,15 @@ import io.epona.testing.Seeds;
 import java.util.List;
 
 /**
- * What a run does, from system properties that docs/internals/testing.md lists.
+ * What a trial does, from system properties that docs/internals/testing.md lists.
  *
- * @param seed from which the rounds take theirs, see {@link FaultModelRun#nextSeed}
+ * @param seed from which the rounds take theirs, see {@link FaultModelTrial#nextSeed}
  * @param minutes for which new rounds are started; 0: one round
  * @param kinds names of faults, or their first words; empty: the short selection
  * @param faultCount in a round; 0: each of the kinds once
  * @param hasModel false: the ledger is the only load
  * @param isTls whether the nodes encrypt their traffic in every round
- * @param overlap if not empty, the run has only overlapping faults: {@link #SHORT_OVERLAP}, or the labels of modes
+ * @param overlap if not empty, the trial has only overlapping faults: {@link #SHORT_OVERLAP}, or the labels of modes
  * @param overlapTimeoutMs the heartbeat timeout during overlapping faults
  */
 record FaultSettings(

@@ -20,7 +20,7 @@ import io.epona.jms.admin.ShardStatus;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.BacklogReceipt;
-import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.TransferOutcome;
 import io.epona.server.cli.CliProcess;
 import io.epona.server.cli.EponaCli;
 import io.epona.system.release.ReleasedBuild;
@@ -51,7 +51,7 @@ class HandoverFaultSystemTest {
     private static final MoveOptions PATIENT = new MoveOptions(Duration.ofSeconds(90), false, line -> {});
     private static final MoveOptions IMPATIENT = new MoveOptions(Duration.ofMillis(200), false, line -> {});
 
-    /** A batch then has 64 messages, and three fragments. */
+    /** A transfer then has 64 messages, and three fragments. */
     private static final int LENGTH = 8 * 1024;
 
     private static final int COUNT = 300;
@@ -112,7 +112,7 @@ class HandoverFaultSystemTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Full
-    void shouldWaitForRoomOnTheTarget(boolean isMidBatch) throws Exception {
+    void shouldWaitForRoomOnTheTarget(boolean isMidTransfer) throws Exception {
         try (SmallDisk disk = SmallDisk.mount(directory.resolve("shard1"), 48 << 20);
                 CliProcess second = CliProcess.startOn(disk, runArguments(0))) {
             assumeFalse(disk.commandPrefix().isEmpty(), "a small disk can be made by root only");
@@ -121,7 +121,7 @@ class HandoverFaultSystemTest {
             admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", "item"));
             send(first.uri(), 0, COUNT, LENGTH);
             // The supervisor of shard 1 leaves the move to shard 0, which has none.
-            if (isMidBatch) {
+            if (isMidTransfer) {
                 HandoverSteps.assign(admin, RULE, 1);
                 BacklogReceipt stored = HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE);
                 HandoverSteps.put(admin, 1, HandoverSteps.takeMoving(admin, 0, stored));
@@ -129,7 +129,7 @@ class HandoverFaultSystemTest {
             fill("filler");
 
             awaitBlocked("disk is full", () -> admin.shards().move(RULE, List.of(1), false, IMPATIENT));
-            assertEquals(List.of(isMidBatch ? "assigned" : "closed"), phases());
+            assertEquals(List.of(isMidTransfer ? "assigned" : "closed"), phases());
             assertEquals(COUNT, admin.queue("orders").messages());
             admin.purge("filler", "", EponaAdmin.NO_LIMIT, count -> {});
             admin.shards().resume(PATIENT);
@@ -169,7 +169,7 @@ class HandoverFaultSystemTest {
 
     @Test
     @Full
-    void shouldHandEachMessageOverOnceIfARaftShardFailsOverWithinABatch() throws Exception {
+    void shouldHandEachMessageOverOnceIfARaftShardFailsOverWithinATransfer() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(Files.createDirectory(directory.resolve("shard1")), false)) {
             cluster.start(FaultSettings.ofSystem().heartbeatTimeoutMs(), false);
             cluster.awaitRejoin();
@@ -187,16 +187,16 @@ class HandoverFaultSystemTest {
         }
     }
 
-    /** The leader dies between two fragments of a batch, and again when only the target knows that it has stored that. */
+    /** The leader dies between two fragments of a transfer, and again when only the target knows that it has stored that. */
     private void moveThroughFailovers(ProcessCluster cluster, int source, int target) throws Exception {
         HandoverSteps.assign(admin, RULE, target);
         BacklogReceipt partial =
                 HandoverSteps.put(admin, target, HandoverSteps.takeMoving(admin, source, BacklogReceipt.NONE));
-        assertEquals(BatchOutcome.PENDING, partial.outcome());
+        assertEquals(TransferOutcome.PENDING, partial.outcome());
         failOver(cluster);
 
         BacklogReceipt stored = HandoverSteps.carry(admin, source, target, partial);
-        assertEquals(new BacklogReceipt(partial.batch(), BatchOutcome.STORED, 0, ""), stored);
+        assertEquals(new BacklogReceipt(partial.transfer(), TransferOutcome.STORED, 0, ""), stored);
         failOver(cluster);
 
         admin.shards().resume(PATIENT);

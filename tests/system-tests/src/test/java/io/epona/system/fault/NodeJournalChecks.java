@@ -3,7 +3,7 @@ package io.epona.system.fault;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import java.io.IOException;
 import java.util.List;
 
@@ -11,12 +11,12 @@ import java.util.List;
 final class NodeJournalChecks {
     private NodeJournalChecks() {}
 
-    static CliRun verify(ClusterNodeProcess node) {
-        return CliRun.run("", "journal", "verify", node.data.toString());
+    static CliResult verify(ClusterNodeProcess node) {
+        return CliResult.run("", "journal", "verify", node.data.toString());
     }
 
-    private static CliRun export(ClusterNodeProcess node) {
-        return CliRun.run("", "journal", "export", node.data.toString());
+    private static CliResult export(ClusterNodeProcess node) {
+        return CliResult.run("", "journal", "export", node.data.toString());
     }
 
     /** Sends a message, and waits until it is in every journal. That works with nodes of any release. */
@@ -38,7 +38,7 @@ final class NodeJournalChecks {
         }
         List<String> expected = messages(cluster.leader());
         for (ClusterNodeProcess node : cluster.nodes) {
-            CliRun verify = verify(node);
+            CliResult verify = verify(node);
             assertEquals(0, verify.exitCode(), () -> "journal is damaged: " + node + " " + verify);
             assertTrue(expected.equals(messages(node)), "journals differ: " + node + " and " + cluster.leader());
         }
@@ -46,7 +46,7 @@ final class NodeJournalChecks {
     }
 
     private static List<String> messages(ClusterNodeProcess node) {
-        CliRun export = export(node);
+        CliResult export = export(node);
         assertEquals(0, export.exitCode(), () -> "journal export fails: " + node + " " + export.err());
         // Each node drops segments at its own pace, and with them the outcomes of old transactions.
         return export.out().stream()

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.epona.cluster.AeronAgreement;
 import io.epona.harness.Jdk;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.system.jvm.QuickJvm;
 import io.epona.system.model.ModelBroker;
 import io.epona.testing.production.Login;
@@ -111,7 +111,7 @@ final class ProcessCluster implements AutoCloseable {
         List<String> command =
                 new ArrayList<>(List.of("certificate", "create", "--directory", certificates.toString()));
         nodes.forEach(node -> command.addAll(List.of("--host", node.member.host())));
-        CliRun created = CliRun.run("", command.toArray(String[]::new));
+        CliResult created = CliResult.run("", command.toArray(String[]::new));
         assertEquals(0, created.exitCode(), created::toString);
         return List.of(
                 "cluster.tls.certificate=" + certificate(),
@@ -144,14 +144,14 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Runs a command against the cluster, as its operator if it is secured. */
-    CliRun command(String... arguments) {
+    CliResult command(String... arguments) {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.addAll(List.of("--url", isSecured ? LoopbackTls.secure(uri()) : uri()));
         if (isSecured) {
             all.addAll(
                     List.of("--user", Login.OPERATOR.user(), "--password-file=" + ProductionConditions.passwordFile()));
         }
-        return CliRun.run("", all.toArray(String[]::new));
+        return CliResult.run("", all.toArray(String[]::new));
     }
 
     /** Fails at the deadline, or as soon as a node exits unexpectedly. */

@@ -2,7 +2,7 @@ package io.epona.system.fault;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.system.fault.Fault.Needs;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,8 +20,8 @@ final class ReloadFaults {
     private static void replaceCertificate(FaultTestCluster rig) throws Exception {
         Path certificate = rig.cluster.certificate();
         Path other = Files.createTempDirectory(rig.directory, "foreign").resolve("certificates");
-        CliRun created =
-                CliRun.run("", "certificate", "create", "--directory", other.toString(), "--host", "elsewhere.example");
+        CliResult created =
+                CliResult.run("", "certificate", "create", "--directory", other.toString(), "--host", "elsewhere.example");
         assertEquals(0, created.exitCode(), created::toString);
         Path valid = Files.copy(certificate, other.resolve("valid.pem"));
         ClusterNodeProcess node = rig.anyNode();

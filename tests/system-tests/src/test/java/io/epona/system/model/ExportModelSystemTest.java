@@ -3,7 +3,7 @@ package io.epona.system.model;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.cli.JournalFiles;
 import io.epona.testing.Full;
 import io.epona.testing.SeedTests;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ExportModelSystemTest {
     private static final int SEED_COUNT = 2;
     private static final int OPERATIONS = 150;
-    private static final int SHRINK_RUNS = 4;
+    private static final int SHRINK_TRIALS = 4;
 
     private final AtomicInteger transferCount = new AtomicInteger();
 
@@ -49,7 +49,7 @@ class ExportModelSystemTest {
                                 setup.isCompressing()),
                         features,
                         OPERATIONS,
-                        SHRINK_RUNS)
+                        SHRINK_TRIALS)
                 .seedTests(1, SEED_COUNT);
 
         return SeedTests.withCoverage(
@@ -59,12 +59,12 @@ class ExportModelSystemTest {
     /** Replaces a data directory with the import of its export. */
     private void transfer(Path data) {
         transferCount.incrementAndGet();
-        CliRun export = CliRun.run("", "journal", "export", data.toString(), "--history");
+        CliResult export = CliResult.run("", "journal", "export", data.toString(), "--history");
         ModelViolation.unless(export.exitCode() == 0, "export fails", export.err()::toString);
         Path scratch = JmsCall.get(() -> Files.createTempDirectory(data.getParent(), "transfer"));
         JmsCall.run(() -> Files.move(data, scratch.resolve("exported")));
         Path target = scratch.resolve("imported");
-        CliRun imported = CliRun.run(String.join("\n", export.out()), "journal", "import", target.toString());
+        CliResult imported = CliResult.run(String.join("\n", export.out()), "journal", "import", target.toString());
         ModelViolation.unless(imported.exitCode() == 0, "import fails", imported::toString);
         requireSameExport(export.out(), target);
         // An import writes segments of the default size. The broker would never fill one, and so never compact.
@@ -73,7 +73,7 @@ class ExportModelSystemTest {
 
     private static void requireSameExport(List<String> exported, Path imported) {
         List<String> first = comparable(exported);
-        List<String> second = comparable(CliRun.run("", "journal", "export", imported.toString(), "--history")
+        List<String> second = comparable(CliResult.run("", "journal", "export", imported.toString(), "--history")
                 .out());
         ModelViolation.unless(
                 first.equals(second),

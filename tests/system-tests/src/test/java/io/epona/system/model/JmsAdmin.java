@@ -36,7 +36,7 @@ final class JmsAdmin implements AdminDriver {
     private static final LongConsumer NO_PROGRESS = count -> {};
     private static final long CATCH_UP_NS = TimeUnit.SECONDS.toNanos(30);
 
-    /** Never due during a run, unless that is at midnight before a leap day. */
+    /** Never due during a trial, unless that is at midnight before a leap day. */
     private static final String SELDOM = "0 0 29 2 *";
 
     private final EponaAdmin admin;

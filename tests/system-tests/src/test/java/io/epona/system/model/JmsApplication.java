@@ -22,7 +22,7 @@ import java.util.concurrent.locks.LockSupport;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
-/** One run of an application: a connection with a session of each mode. It fetches nothing ahead. */
+/** One incarnation of an application: a connection with a session of each mode. It fetches nothing ahead. */
 final class JmsApplication implements AutoCloseable {
     private static final int FORMAT_ID = 7;
     private static final long CLOSE_LIMIT_NS = TimeUnit.SECONDS.toNanos(1);

@@ -2,7 +2,7 @@ package io.epona.system.model;
 
 import io.epona.jms.EponaJms;
 import io.epona.jms.errors.Backpressure;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.driver.BrokerResponse;
 import io.epona.testing.driver.ClientDriver;
 import io.epona.testing.driver.ModelConsumerSpec;
@@ -52,7 +52,7 @@ final class JmsClients implements ClientDriver {
     private final List<ObservedDelivery> deliveries = new ArrayList<>();
 
     /**
-     * Names go into Xids, which must differ between runs: a closed connection with an active branch stays known to the
+     * Names go into Xids, which must differ between trials: a closed connection with an active branch stays known to the
      * client, in the whole process, until it is garbage-collected.
      */
     private final String namePrefix = "app" + Long.toString(System.nanoTime(), Character.MAX_RADIX) + ".";
@@ -178,7 +178,7 @@ final class JmsClients implements ClientDriver {
 
     private BrokerResponse decideByCommand(String branch, String verb) {
         String xid = JmsApplication.xid(branch).toString();
-        CliRun decided = broker.run(Login.OPERATOR, "tx", verb, xid);
+        CliResult decided = broker.run(Login.OPERATOR, "tx", verb, xid);
         JmsCall.attempt(() -> operator.resource().forget(JmsApplication.xid(branch)));
         return decided.exitCode() == 0 ? BrokerResponse.ACCEPTED : BrokerResponse.rejected(decided.toString());
     }

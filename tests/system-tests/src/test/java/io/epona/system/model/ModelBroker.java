@@ -1,7 +1,7 @@
 package io.epona.system.model;
 
 import io.epona.jms.admin.EponaAdmin;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.LoopbackTls;
 import io.epona.testing.production.ProductionConditions;
@@ -56,13 +56,13 @@ public interface ModelBroker extends AutoCloseable {
     }
 
     /** Runs a command against this broker. */
-    default CliRun run(Login login, String... command) {
+    default CliResult run(Login login, String... command) {
         List<String> arguments = new ArrayList<>(List.of(command));
         arguments.addAll(List.of("--url", uri()));
         if (isSecured()) {
             arguments.addAll(login.commandOptions());
         }
-        return CliRun.run("", arguments.toArray(String[]::new));
+        return CliResult.run("", arguments.toArray(String[]::new));
     }
 
     static String uri(List<Integer> ports) {

@@ -16,7 +16,7 @@ final class ModelClock {
         nowMs = newNowMs;
     }
 
-    /** The only time in the past that a run knows. */
+    /** The only time in the past that a trial knows. */
     Instant start() {
         return start;
     }

@@ -2,7 +2,7 @@ package io.epona.system.model;
 
 import io.epona.harness.Ports;
 import io.epona.server.cli.CliProcess;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.model.ModelViolation;
@@ -100,7 +100,7 @@ final class ProcessBroker implements ModelBroker {
         require("backup", run(Login.BACKUP, "backup", backup.toString()));
         close();
         data = JmsCall.get(() -> Files.createTempDirectory(data.getParent(), "restored"));
-        require("restore", CliRun.run("", "restore", backup.toString(), "--data", data.toString()));
+        require("restore", CliResult.run("", "restore", backup.toString(), "--data", data.toString()));
         start();
     }
 
@@ -108,10 +108,10 @@ final class ProcessBroker implements ModelBroker {
     public void close() {
         process.close();
         JmsCall.run(disk::close);
-        require("journal verify", CliRun.run("", "journal", "verify", data.toString()));
+        require("journal verify", CliResult.run("", "journal", "verify", data.toString()));
     }
 
-    private static void require(String command, CliRun run) {
+    private static void require(String command, CliResult run) {
         ModelViolation.unless(run.exitCode() == 0, "epona " + command + " fails", run::toString);
     }
 }

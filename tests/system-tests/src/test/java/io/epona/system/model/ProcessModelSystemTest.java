@@ -17,12 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessModelSystemTest {
     private static final int SEED_COUNT = 2;
     private static final int OPERATIONS = 150;
-    private static final int SHRINK_RUNS = 6;
+    private static final int SHRINK_TRIALS = 6;
 
     @TestFactory
     Stream<DynamicTest> shouldMatchTheModel(@TempDir Path directory) {
         return new ModelTestRunner(
-                        setup -> new ProcessDriver(setup, directory), ProcessDriver.FEATURES, OPERATIONS, SHRINK_RUNS)
+                        setup -> new ProcessDriver(setup, directory), ProcessDriver.FEATURES, OPERATIONS, SHRINK_TRIALS)
                 .seedTests(1, SEED_COUNT);
     }
 }

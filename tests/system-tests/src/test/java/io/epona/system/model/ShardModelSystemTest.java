@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ShardModelSystemTest {
     private static final int EMBEDDED_SEED_COUNT = 2;
     private static final int OPERATIONS = 150;
-    private static final int SHRINK_RUNS = 6;
+    private static final int SHRINK_TRIALS = 6;
 
     @TempDir
     private Path directory;
@@ -79,7 +79,7 @@ class ShardModelSystemTest {
                         setup.isCompressing()),
                 features,
                 OPERATIONS,
-                SHRINK_RUNS);
+                SHRINK_TRIALS);
     }
 
     private Path newDirectory() {

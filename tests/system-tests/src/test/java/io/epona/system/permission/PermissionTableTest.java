@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.console.ConsoleRoutes;
 import io.epona.testing.Extended;
 import java.io.IOException;
@@ -178,7 +178,7 @@ class PermissionTableTest {
         Stream<String> routes = ConsoleRoutes.routes().stream()
                 .filter(route -> route.path().startsWith("/api/"))
                 .map(route -> route.method() + " " + route.path());
-        Stream<String> commands = CliRun.commandsWith("--user").stream();
+        Stream<String> commands = CliResult.commandsWith("--user").stream();
 
         List<String> missing = Stream.of(reports, routes, commands)
                 .flatMap(names -> names)

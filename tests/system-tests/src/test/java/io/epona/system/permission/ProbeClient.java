@@ -8,7 +8,7 @@ import io.epona.jms.check.CheckSettings;
 import io.epona.jms.check.CheckedTransactions;
 import io.epona.jms.check.TransactionChecker;
 import io.epona.protocol.BranchXid;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Destination;
@@ -65,8 +65,8 @@ record ProbeClient(Deployment deployment, String user) {
         }
         arguments.addAll(List.of("--url", deployment.uri(), "--user", user));
         arguments.addAll(List.of("--password-file", deployment.passwordFile().toString()));
-        CliRun run =
-                CliRun.run(sides.length > 1 ? sides[1].replace("\\n", "\n") : "", arguments.toArray(String[]::new));
+        CliResult run =
+                CliResult.run(sides.length > 1 ? sides[1].replace("\\n", "\n") : "", arguments.toArray(String[]::new));
         return new Result(run.exitCode() == 0, run.out() + " " + run.err());
     }
 

@@ -8,7 +8,7 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.Schedule;
 import io.epona.protocol.BranchXid;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
@@ -144,7 +144,7 @@ final class Scene implements AutoCloseable {
 
     private String decide(String xid) {
         String passwordFile = deployment.passwordFile().toString();
-        CliRun run = CliRun.run(
+        CliResult run = CliResult.run(
                 "",
                 "tx",
                 "commit",

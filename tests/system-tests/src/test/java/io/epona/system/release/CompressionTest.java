@@ -10,7 +10,7 @@ import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.demo.ReleasedClient;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -73,7 +73,7 @@ class CompressionTest {
     }
 
     private static List<String> run(String input, String... arguments) {
-        CliRun run = CliRun.run(input, arguments);
+        CliResult run = CliResult.run(input, arguments);
         assertEquals(0, run.exitCode(), run.err()::toString);
         return run.out();
     }

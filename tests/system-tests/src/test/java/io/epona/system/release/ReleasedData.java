@@ -14,7 +14,7 @@ import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -171,7 +171,7 @@ public final class ReleasedData {
                 schedules.stream()
                         .map(row -> List.of(row.get("name"), row.get("cron"), row.get("zone"), row.get("body")))
                         .toList());
-        CliRun found = CliRun.run(
+        CliResult found = CliResult.run(
                 "", "messages", "find", "queue://indexed", "--property", "customer=c3", "--json", "--url", uri);
         assertEquals(1, found.out().size(), found::toString);
     }

@@ -9,7 +9,7 @@ import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Retention;
 import io.epona.broker.settings.Tracking;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Extended;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ class ReleasedDataTest {
     }
 
     private static void assertSucceeds(String... arguments) {
-        CliRun run = CliRun.run("", arguments);
+        CliResult run = CliResult.run("", arguments);
         assertEquals(0, run.exitCode(), run::toString);
     }
 
@@ -92,8 +92,8 @@ class ReleasedDataTest {
         ReleasedData.unpack(release, directory);
         Path imported = directory.resolve("imported");
 
-        CliRun export = CliRun.run("", "journal", "export", directory.toString());
-        CliRun result = CliRun.run(String.join("\n", export.out()), "journal", "import", imported.toString());
+        CliResult export = CliResult.run("", "journal", "export", directory.toString());
+        CliResult result = CliResult.run(String.join("\n", export.out()), "journal", "import", imported.toString());
 
         assertEquals(0, export.exitCode(), export.err()::toString);
         assertEquals(0, result.exitCode(), result::toString);

@@ -13,7 +13,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.Replay;
 import io.epona.jms.admin.Schedule;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.http.HttpBrokerFixture;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SenderSurvivalTest extends VerifyingBrokerTest {
     private static final int MIGRATE_TIMEOUT_S = 120;
 
-    private static String succeeds(CliRun run) {
+    private static String succeeds(CliResult run) {
         assertEquals(0, run.exitCode(), run::toString);
         return String.join("\n", run.out());
     }
@@ -82,7 +82,7 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
         stopBroker();
         Path export = directory.resolve("export.jsonl");
         succeeds(
-                CliRun.run("", "journal", "export", directory.resolve("data").toString(), "--file", export.toString()));
+                CliResult.run("", "journal", "export", directory.resolve("data").toString(), "--file", export.toString()));
         return export;
     }
 
@@ -91,7 +91,7 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
         Path export = exportOfAliceAndNobody();
 
         succeeds(
-                CliRun.run("", "journal", "import", directory.resolve("copy").toString(), "--file", export.toString()));
+                CliResult.run("", "journal", "import", directory.resolve("copy").toString(), "--file", export.toString()));
         broker = builder("copy").start();
 
         assertEquals("alice", receiveSender("orders"));
@@ -103,7 +103,7 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
         Path export = exportOfAliceAndNobody();
         broker = builder("copy").start();
 
-        CliRun denied = run("bob", "", "journal", "import", "--messages-only", "--file", export);
+        CliResult denied = run("bob", "", "journal", "import", "--messages-only", "--file", export);
         assertNotEquals(0, denied.exitCode());
         assertTrue(denied.toString().contains("needs the permission impersonate"), denied::toString);
         assertEmpty(ORDERS);
@@ -142,7 +142,7 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
                 .limits(limits.withMessageSize(Math.max(smallest, limit - 1024)))
                 .start();
         if (limit > smallest) {
-            CliRun tooLong = run("relay", "", "journal", "import", "--messages-only", "--file", export);
+            CliResult tooLong = run("relay", "", "journal", "import", "--messages-only", "--file", export);
             assertTrue(tooLong.toString().contains("nothing was imported"), tooLong::toString);
         }
         restart(builder("copy").limits(limits));
@@ -172,9 +172,9 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
         assertEquals("alice", receiveSender("orders"));
     }
 
-    private CliRun migrate(EponaBroker source, String user, int timeoutS) {
+    private CliResult migrate(EponaBroker source, String user, int timeoutS) {
         String password = ProductionConditions.passwordFile().toString();
-        return CliRun.run(
+        return CliResult.run(
                 "",
                 "migrate",
                 "queue://orders",
@@ -226,7 +226,7 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
         restart(builder("other"));
         succeeds(run("root", "", "definitions", "apply", file));
 
-        CliRun again = run("root", "", "definitions", "apply", file);
+        CliResult again = run("root", "", "definitions", "apply", file);
 
         succeeds(again);
         assertTrue(again.toString().contains("create=0 update=0"), again::toString);

@@ -11,7 +11,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.Protocol;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.production.Login;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.JMSConsumer;
@@ -111,10 +111,10 @@ abstract class VerifyingBrokerTest {
         return closedLater(EponaAdmin.connect(broker.uri(), user, Login.PASSWORD));
     }
 
-    CliRun run(String user, String input, Object... arguments) throws IOException {
+    CliResult run(String user, String input, Object... arguments) throws IOException {
         Stream<Object> login = Stream.of(
                 "--url", broker.uri(), "--user", user, "--password-file", ProductionConditions.passwordFile());
-        return CliRun.run(
+        return CliResult.run(
                 input,
                 Stream.concat(Stream.of(arguments), login).map(Object::toString).toArray(String[]::new));
     }

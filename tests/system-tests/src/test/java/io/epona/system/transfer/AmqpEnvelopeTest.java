@@ -11,7 +11,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.protocol.Protocol;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.message.DeadLetterRedrive;
 import io.epona.testing.Full;
 import jakarta.jms.Connection;
@@ -57,7 +57,7 @@ class AmqpEnvelopeTest {
     }
 
     private static void run(Object... arguments) {
-        CliRun run = CliRun.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+        CliResult run = CliResult.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
         assertEquals(0, run.exitCode(), run::toString);
     }
 
@@ -153,18 +153,18 @@ class AmqpEnvelopeTest {
         return "{\"epona\":\"messages\",\"version\":" + version + "}";
     }
 
-    private CliRun export(String name, String... options) {
+    private CliResult export(String name, String... options) {
         Stream<String> command =
                 Stream.of("journal", "export", directory.resolve(name).toString());
-        CliRun export =
-                CliRun.run("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
+        CliResult export =
+                CliResult.run("", Stream.concat(command, Stream.of(options)).toArray(String[]::new));
         assertEquals(0, export.exitCode(), export::toString);
         return export;
     }
 
-    private CliRun importInto(String name, int version, List<String> export) {
+    private CliResult importInto(String name, int version, List<String> export) {
         String input = header(version) + "\n" + String.join("\n", export.subList(1, export.size()));
-        return CliRun.run(input, "journal", "import", directory.resolve(name).toString());
+        return CliResult.run(input, "journal", "import", directory.resolve(name).toString());
     }
 
     private void storeMessage(String name) throws Exception {
@@ -183,7 +183,7 @@ class AmqpEnvelopeTest {
             assertEquals(0, importInto("version" + version, version, export).exitCode());
             assertEquals(export, export("version" + version).out());
         }
-        CliRun newer = importInto("newer", 6, export);
+        CliResult newer = importInto("newer", 6, export);
 
         assertEquals(1, newer.exitCode());
         assertTrue(newer.err().toString().contains("unsupported export version: version=6 known=5"), newer::toString);
@@ -193,7 +193,7 @@ class AmqpEnvelopeTest {
     void shouldOmitEnvelopesFromVersion1AndExportVersion2WithoutThem() throws Exception {
         storeMessage("data");
 
-        CliRun export = export("data", "--messages-only");
+        CliResult export = export("data", "--messages-only");
 
         assertEquals(header(1), export.out().get(0));
         assertFalse(export.out().get(1).contains("envelope"), export::toString);
@@ -215,7 +215,7 @@ class AmqpEnvelopeTest {
                 "{\"record\":\"branch\",\"xid\":\"1:01:02\",\"clientId\":\"\",\"connection\":\"" + "1".repeat(32)
                         + "\"}",
                 "{\"record\":\"end\"}");
-        CliRun imported = importInto("prepared", 4, prepared);
+        CliResult imported = importInto("prepared", 4, prepared);
         assertEquals(0, imported.exitCode(), imported::toString);
 
         assertEquals(header(4), export("prepared").out().get(0));

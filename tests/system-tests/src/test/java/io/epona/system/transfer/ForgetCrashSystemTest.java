@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.system.transfer.StopPoint.Call;
 import io.epona.system.transfer.StopPoint.When;
 import io.epona.testing.Full;
@@ -67,7 +67,7 @@ class ForgetCrashSystemTest {
         session.createProducer(session.createQueue(XaMessageMover.OUT)).send(session.createTextMessage("a"));
         resource.end(XID, XAResource.TMSUCCESS);
         resource.prepare(XID);
-        CliRun operator = CliRun.run("", "tx", "commit", XID.toString(), "--url", rig.brokerUri());
+        CliResult operator = CliResult.run("", "tx", "commit", XID.toString(), "--url", rig.brokerUri());
         assertEquals(0, operator.exitCode(), () -> String.join(" ", operator.err()));
         return resource;
     }

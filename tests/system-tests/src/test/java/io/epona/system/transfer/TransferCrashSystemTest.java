@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Moves of a message and a row together, while the broker, the process that moves, or both are killed at random times:
  * afterwards each move is on both sides or on neither.
  *
- * <p>{@code -Depona.seed=N} repeats one run, {@code -Depona.transfer.runs=N} does so many.
+ * <p>{@code -Depona.seed=N} repeats one trial, {@code -Depona.transfer.runs=N} does so many.
  */
 class TransferCrashSystemTest {
     private static final int MOVE_COUNT = 1_000;

@@ -3,7 +3,7 @@ package io.epona.system.transfer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.system.transfer.StopPoint.Call;
 import io.epona.system.transfer.StopPoint.When;
@@ -122,7 +122,7 @@ final class TransferLane {
     }
 
     private void checkEnd() throws Exception {
-        CliRun list = CliRun.run("", "tx", "list", "--url", rig.brokerUri());
+        CliResult list = CliResult.run("", "tx", "list", "--url", rig.brokerUri());
         assertEquals(0, list.exitCode(), name);
         assertTrue(
                 list.out().stream().noneMatch(line -> line.contains("PREPARED") || line.contains("HEURISTIC")),

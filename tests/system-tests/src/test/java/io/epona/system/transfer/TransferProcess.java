@@ -2,7 +2,7 @@ package io.epona.system.transfer;
 
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.BranchXid;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.system.transfer.StopPoint.Call;
 import io.epona.system.transfer.StopPoint.Side;
 import io.epona.system.transfer.StopPoint.When;
@@ -156,7 +156,7 @@ final class TransferProcess implements AutoCloseable {
     private void commitAsOperator() {
         try {
             Xid[] prepared = ofBroker.recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN);
-            CliRun.exitCodeOf("tx", "commit", BranchXid.of(prepared[0]).toString(), "--url", uri);
+            CliResult.exitCodeOf("tx", "commit", BranchXid.of(prepared[0]).toString(), "--url", uri);
         } catch (XAException e) {
             throw new IllegalStateException(e);
         }

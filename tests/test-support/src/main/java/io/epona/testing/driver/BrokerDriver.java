@@ -1,6 +1,6 @@
 package io.epona.testing.driver;
 
-/** A broker and its clients, for one run. */
+/** A broker and its clients, for one trial. */
 public interface BrokerDriver extends AutoCloseable {
     ClientDriver clients();
 

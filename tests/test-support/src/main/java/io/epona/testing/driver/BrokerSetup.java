@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * The broker of one run.
+ * The broker of one trial.
  *
  * @param seed for what the driver chooses by itself, such as the sizes of segments and buffers
  * @param patternSettings destination properties that the configuration gives to the pattern {@code #}
@@ -29,7 +29,7 @@ public record BrokerSetup(long seed, Set<ModelTestFeature> features, Map<String,
         return all;
     }
 
-    /** The broker's message limit: above the default in runs with maximum bodies, unless there may be older clients. */
+    /** The broker's message limit: above the default in trials with maximum bodies, unless there may be older clients. */
     public int messageLimit() {
         return (has(ModelTestFeature.MAXIMUM_BODIES) && !isCompressing() ? 19 : 16) * 1024 * 1024;
     }

@@ -1,7 +1,7 @@
 package io.epona.testing.driver;
 
 /**
- * A broker feature that a run may use. Each seed enables a random subset, so that no feature is drowned out by the
+ * A broker feature that a trial may use. Each seed enables a random subset, so that no feature is drowned out by the
  * others (swarm testing).
  */
 public enum ModelTestFeature {
@@ -43,7 +43,7 @@ public enum ModelTestFeature {
     /** Settings for all destinations in the broker's configuration. */
     PATTERN_SETTINGS,
     NO_AUTO_CREATE,
-    /** Clients log in with a password. In other runs that {@link BrokerSetup#hasLogins have logins}, they have a certificate. */
+    /** Clients log in with a password. In other trials that {@link BrokerSetup#hasLogins have logins}, they have a certificate. */
     USERS,
     /** Enough traffic for the journal to be compacted many times. */
     CHURN,

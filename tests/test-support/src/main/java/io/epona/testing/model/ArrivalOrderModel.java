@@ -108,7 +108,7 @@ final class ArrivalOrderModel {
     private static Map<ModelMessageCopy, Long> ranksOf(List<ModelMessageCopy> copies, List<ObservedDelivery> browsed) {
         // One that may look either way must not take the place of a copy that can look only one way.
         Map<String, List<ModelMessageCopy>> byId = copies.stream()
-                .sorted(Comparator.comparing(copy -> copy.arrival.isMarkOptional))
+                .sorted(Comparator.comparing(copy -> copy.arrival.isFlagOptional))
                 .collect(Collectors.groupingBy(copy -> copy.message().id()));
         Map<ModelMessageCopy, Long> ranks = new HashMap<>();
         for (ObservedDelivery seen : browsed.stream()

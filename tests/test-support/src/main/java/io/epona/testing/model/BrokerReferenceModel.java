@@ -184,11 +184,11 @@ public final class BrokerReferenceModel {
             source.owner = null;
             source.pinnedGroups.clear();
             consumers.updateStickiness(source);
-            source.markedStep = source.hasHadConsumer ? topology.step : -1;
+            source.flaggedStep = source.hasHadConsumer ? topology.step : -1;
         }
         for (int client : lostClients) {
             for (ModelConsumer consumer : consumers.ofClient(client)) {
-                consumer.held.forEach(copy -> copy.isMarked = true);
+                consumer.held.forEach(copy -> copy.isFlagged = true);
                 consumer.held().forEach(consumers::requeue);
             }
             replaceClient(client);

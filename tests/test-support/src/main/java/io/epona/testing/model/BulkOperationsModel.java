@@ -64,7 +64,7 @@ public final class BulkOperationsModel {
             copy.remove();
             ModelMessageArrival arrival =
                     new ModelMessageArrival(moved, copy.arrival.cause, copy.arrival.isReplayed, dueMs);
-            arrival.isMarkOptional = copy.arrival.isMarkOptional;
+            arrival.isFlagOptional = copy.arrival.isFlagOptional;
             topology.publish(arrival, null);
         }
         return taken.size();

@@ -160,7 +160,7 @@ final class MessageLifecycleModel {
             ModelMessageArrival moved =
                     new ModelMessageArrival(copy.message().movedTo(queue, 0), cause, copy.arrival.isReplayed, dueMs);
             // A non-durable subscription may mark messages from history only as it delivers them.
-            moved.isMarkOptional = copy.arrival.isMarkOptional || moved.isReplayed && !copy.source.isDurable();
+            moved.isFlagOptional = copy.arrival.isFlagOptional || moved.isReplayed && !copy.source.isDurable();
             topology.unordered.addAll(topology.publish(moved, null));
         }
     }

@@ -18,8 +18,8 @@ final class ModelMessageArrival {
     /** 0 if it never had to wait. */
     long dueMs;
 
-    /** Whether the broker may have left out the mark that {@link #isReplayed} stands for. */
-    boolean isMarkOptional;
+    /** Whether the broker may have left out the flag that {@link #isReplayed} stands for. */
+    boolean isFlagOptional;
 
     boolean isCancelled;
     /** The broker added it together with others, and a browser could not see their order: it had left, or was delayed. */

@@ -31,7 +31,7 @@ public final class ModelMessageCopy {
     int failureCount;
     boolean wasBlocked;
     /** A client that did not outlive a restart had it, so it must arrive as redelivered. */
-    boolean isMarked;
+    boolean isFlagged;
     /** A newer value of its key has arrived while it was in flight. */
     boolean isSuperseded;
     /** It was delayed, and had become due before its subscription got it from history. */
@@ -76,8 +76,8 @@ public final class ModelMessageCopy {
         if (deliveryCount > 0) {
             return count == deliveryCount + 1;
         }
-        boolean mayBeMarked = enteredStep <= source.markedStep || arrival.isReplayed && source.markedStep >= 0;
-        return count == 1 && !isMarked || count == 2 && (isMarked || mayBeMarked);
+        boolean mayBeFlagged = enteredStep <= source.flaggedStep || arrival.isReplayed && source.flaggedStep >= 0;
+        return count == 1 && !isFlagged || count == 2 && (isFlagged || mayBeFlagged);
     }
 
     boolean isInFlight() {
@@ -116,7 +116,7 @@ public final class ModelMessageCopy {
                 && message().destination().equals(seen.destination())
                 && Objects.equals(message().properties().routedFrom(), seen.routedFrom())
                 && arrival.cause.equals(seen.deadLetterCause())
-                && (arrival.isReplayed == seen.isReplayed() || arrival.isMarkOptional);
+                && (arrival.isReplayed == seen.isReplayed() || arrival.isFlagOptional);
     }
 
     /** The application settles it. Its consumer, if it still has one, has thereby made progress. */

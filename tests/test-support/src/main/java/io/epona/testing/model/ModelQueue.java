@@ -32,7 +32,7 @@ public final class ModelQueue {
     boolean hasHadConsumer;
     boolean hasLostConsumer;
     /** The step of the last restart that may have marked its messages as redelivered. */
-    long markedStep = -1;
+    long flaggedStep = -1;
 
     Exclusivity exclusivity = Exclusivity.OFF;
     /** The consumer that an exclusive source has chosen; null if that is open. */

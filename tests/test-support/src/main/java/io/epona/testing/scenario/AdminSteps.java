@@ -24,209 +24,209 @@ final class AdminSteps {
 
     private AdminSteps() {}
 
-    static void create(RunContext run) {
-        ModelDestinationName destination = run.destination();
-        run.note("create " + destination);
-        run.expect(true, run.crashable(false, () -> run.admin.create(destination)));
-        run.topology.declare(destination);
+    static void create(TrialContext trial) {
+        ModelDestinationName destination = trial.destination();
+        trial.note("create " + destination);
+        trial.expect(true, trial.crashable(false, () -> trial.admin.create(destination)));
+        trial.topology.declare(destination);
     }
 
-    static void delete(RunContext run) {
-        ModelDestinationName destination = run.existing(modelDestinationName -> true);
+    static void delete(TrialContext trial) {
+        ModelDestinationName destination = trial.existing(modelDestinationName -> true);
         if (destination != null) {
-            delete(run, destination);
+            delete(trial, destination);
         }
     }
 
-    static void delete(RunContext run, ModelDestinationName destination) {
-        boolean isForced = !run.oneIn(3);
-        List<ModelConsumer> consumers = run.model.consumersOf(destination);
-        List<ModelQueue> sources = run.topology.ownSourcesOf(destination);
+    static void delete(TrialContext trial, ModelDestinationName destination) {
+        boolean isForced = !trial.oneIn(3);
+        List<ModelConsumer> consumers = trial.model.consumersOf(destination);
+        List<ModelQueue> sources = trial.topology.ownSourcesOf(destination);
         boolean isUnused = destination.isTopic()
                 ? sources.isEmpty()
                 : sources.get(0).isIdle()
                         && sources.get(0).size() == 0
-                        && !run.model.transactions().isPreparedFor(destination);
+                        && !trial.model.transactions().isPreparedFor(destination);
         // A prepared branch may or may not count that has sent to an earlier queue of this name.
-        boolean isOpen = run.model.transactions().isPreparedForFormer(destination);
-        if (isForced ? !consumers.isEmpty() && !run.has(ModelTestFeature.DELETION_IN_USE) : isOpen) {
+        boolean isOpen = trial.model.transactions().isPreparedForFormer(destination);
+        if (isForced ? !consumers.isEmpty() && !trial.has(ModelTestFeature.DELETION_IN_USE) : isOpen) {
             return;
         }
-        run.note("delete " + destination + (isForced ? " by force" : ""));
+        trial.note("delete " + destination + (isForced ? " by force" : ""));
         if (!isUnused && !isForced) {
-            run.expect(false, run.admin.delete(destination, false, Set.of()));
+            trial.expect(false, trial.admin.delete(destination, false, Set.of()));
             return;
         }
         Set<Integer> closed = consumers.stream().map(ModelConsumer::id).collect(Collectors.toSet());
-        Supplier<BrokerResponse> call = () -> run.admin.delete(destination, isForced, closed);
+        Supplier<BrokerResponse> call = () -> trial.admin.delete(destination, isForced, closed);
         // Clients that resume send their transactions again, which creates the destination before or after it is
         // deleted.
         boolean isRepeatable =
-                consumers.isEmpty() && run.model.schedules().all().isEmpty();
-        BrokerResponse response = isRepeatable ? run.crashable(true, call) : call.get();
-        run.expect(true, run.hasCrashed() ? BrokerResponse.ACCEPTED : response);
-        run.model.delete(destination);
+                consumers.isEmpty() && trial.model.schedules().all().isEmpty();
+        BrokerResponse response = isRepeatable ? trial.crashable(true, call) : call.get();
+        trial.expect(true, trial.hasCrashed() ? BrokerResponse.ACCEPTED : response);
+        trial.model.delete(destination);
     }
 
-    static void setProperties(RunContext run) {
-        ModelDestinationName pattern = run.existing(ModelDestinationName::isPattern);
-        ModelDestinationName destination = pattern != null && run.oneIn(6) ? pattern : run.destination();
+    static void setProperties(TrialContext trial) {
+        ModelDestinationName pattern = trial.existing(ModelDestinationName::isPattern);
+        ModelDestinationName destination = pattern != null && trial.oneIn(6) ? pattern : trial.destination();
         setProperties(
-                run,
+                trial,
                 destination,
-                new RandomDestinationProperties(run.features.setup().features(), run.random, run.features.queues())
+                new RandomDestinationProperties(trial.features.setup().features(), trial.random, trial.features.queues())
                         .changes());
     }
 
-    static void setProperties(RunContext run, ModelDestinationName destination, Map<String, String> changes) {
-        if (run.model.history().wouldRestrictOpenArrival(destination, changes)) {
+    static void setProperties(TrialContext trial, ModelDestinationName destination, Map<String, String> changes) {
+        if (trial.model.history().wouldRestrictOpenArrival(destination, changes)) {
             return;
         }
-        run.note("set " + destination + " " + changes);
-        Supplier<BrokerResponse> call = () -> run.admin.setProperties(destination, changes);
-        run.expect(true, run.model.hasVolatileState() ? call.get() : run.crashable(false, call));
-        run.topology.setProperties(destination, changes);
+        trial.note("set " + destination + " " + changes);
+        Supplier<BrokerResponse> call = () -> trial.admin.setProperties(destination, changes);
+        trial.expect(true, trial.model.hasVolatileState() ? call.get() : trial.crashable(false, call));
+        trial.topology.setProperties(destination, changes);
     }
 
     /** Sets, replaces or removes a route. One that would form a cycle must be rejected. */
-    static void route(RunContext run) {
+    static void route(TrialContext trial) {
         ModelDestinationName source =
-                run.has(ModelTestFeature.TOPICS) && run.has(ModelTestFeature.WILDCARDS) && run.oneIn(4)
+                trial.has(ModelTestFeature.TOPICS) && trial.has(ModelTestFeature.WILDCARDS) && trial.oneIn(4)
                         ? RoutesModel.WILDCARD
-                        : run.destination();
-        String key = "route.r" + run.random.nextInt(2);
+                        : trial.destination();
+        String key = "route.r" + trial.random.nextInt(2);
         List<ModelDestinationName> targets = Stream.generate(
-                        () -> run.oneIn(3) ? ModelDestinationName.queue("audit") : run.destination())
-                .limit(run.random.nextInt(1, 3))
+                        () -> trial.oneIn(3) ? ModelDestinationName.queue("audit") : trial.destination())
+                .limit(trial.random.nextInt(1, 3))
                 .distinct()
                 .toList();
-        ModelRoute route = run.oneIn(4) ? null : new ModelRoute(run.oneIn(3), targets, run.selector());
+        ModelRoute route = trial.oneIn(4) ? null : new ModelRoute(trial.oneIn(3), targets, trial.selector());
         Map<String, String> changes = Collections.singletonMap(key, route == null ? null : route.text());
-        run.note("set " + source + " " + changes);
-        Supplier<BrokerResponse> call = () -> run.admin.setProperties(source, changes);
-        if (route != null && run.topology.routes().wouldFormCycle(source, route)) {
-            run.expect(false, call.get());
+        trial.note("set " + source + " " + changes);
+        Supplier<BrokerResponse> call = () -> trial.admin.setProperties(source, changes);
+        if (route != null && trial.topology.routes().wouldFormCycle(source, route)) {
+            trial.expect(false, call.get());
             return;
         }
         // After a crash, a transaction is sent again before or after the change.
-        boolean isRepeatable = !run.model.hasVolatileState()
-                && run.sessions().stream()
-                        .allMatch(each -> run.model.transactions().pending(each).isEmpty());
-        run.expect(true, isRepeatable ? run.crashable(false, call) : call.get());
-        run.topology.routes().set(source, key, route);
+        boolean isRepeatable = !trial.model.hasVolatileState()
+                && trial.sessions().stream()
+                        .allMatch(each -> trial.model.transactions().pending(each).isEmpty());
+        trial.expect(true, isRepeatable ? trial.crashable(false, call) : call.get());
+        trial.topology.routes().set(source, key, route);
     }
 
-    static int limit(RunContext run) {
-        return run.oneIn(2) ? Integer.MAX_VALUE : run.random.nextInt(1, 5);
+    static int limit(TrialContext trial) {
+        return trial.oneIn(2) ? Integer.MAX_VALUE : trial.random.nextInt(1, 5);
     }
 
     /** A sweep with a limit takes more if it is repeated. */
-    static BrokerResponse sweep(RunContext run, boolean isRepeatable, Supplier<BrokerResponse> call) {
-        return isRepeatable ? run.crashable(false, call) : call.get();
+    static BrokerResponse sweep(TrialContext trial, boolean isRepeatable, Supplier<BrokerResponse> call) {
+        return isRepeatable ? trial.crashable(false, call) : call.get();
     }
 
     /** Whether a queue gets no message because of what a sweep does, which its repetition would take, too. */
-    static boolean isQuiet(RunContext run) {
-        return !run.model.hasInterference() && run.model.schedules().all().isEmpty();
+    static boolean isQuiet(TrialContext trial) {
+        return !trial.model.hasInterference() && trial.model.schedules().all().isEmpty();
     }
 
-    static void purge(RunContext run) {
-        ModelDestinationName queue = run.existing(modelDestinationName -> !modelDestinationName.isTopic());
+    static void purge(TrialContext trial) {
+        ModelDestinationName queue = trial.existing(modelDestinationName -> !modelDestinationName.isTopic());
         if (queue != null) {
-            purge(run, queue, run.selector(), limit(run));
+            purge(trial, queue, trial.selector(), limit(trial));
         }
     }
 
-    static void purge(RunContext run, ModelDestinationName queue, ModelSelector selector, int limit) {
-        run.note("purge " + queue + " " + selector + " limit=" + limit);
+    static void purge(TrialContext trial, ModelDestinationName queue, ModelSelector selector, int limit) {
+        trial.note("purge " + queue + " " + selector + " limit=" + limit);
         BrokerResponse response =
-                sweep(run, limit == Integer.MAX_VALUE && isQuiet(run), () -> run.admin.purge(queue, selector, limit));
-        run.expectCount(run.model.sweeps().purge(run.topology.sourcesOf(queue).get(0), selector, limit), response);
+                sweep(trial, limit == Integer.MAX_VALUE && isQuiet(trial), () -> trial.admin.purge(queue, selector, limit));
+        trial.expectCount(trial.model.sweeps().purge(trial.topology.sourcesOf(queue).get(0), selector, limit), response);
     }
 
     /** A long sweep is done in parts, between which limits and last values take effect. */
-    static int limitFor(RunContext run, ModelDestinationName target, int limit) {
-        return run.topology.isRestricted(target) && !run.has(ModelTestFeature.MAXIMUM_BODIES)
+    static int limitFor(TrialContext trial, ModelDestinationName target, int limit) {
+        return trial.topology.isRestricted(target) && !trial.has(ModelTestFeature.MAXIMUM_BODIES)
                 ? Math.min(limit, 4)
                 : limit;
     }
 
-    static void move(RunContext run) {
-        ModelDestinationName queue = run.existing(modelDestinationName -> !modelDestinationName.isTopic());
-        ModelDestinationName target = run.existing(
+    static void move(TrialContext trial) {
+        ModelDestinationName queue = trial.existing(modelDestinationName -> !modelDestinationName.isTopic());
+        ModelDestinationName target = trial.existing(
                 modelDestinationName -> !modelDestinationName.isTopic() && !modelDestinationName.equals(queue));
         if (target == null) {
             return;
         }
-        ModelSelector selector = run.selector();
-        int limit = limitFor(run, target, limit(run));
-        run.note("move " + queue + " to " + target + " " + selector + " limit=" + limit);
+        ModelSelector selector = trial.selector();
+        int limit = limitFor(trial, target, limit(trial));
+        trial.note("move " + queue + " to " + target + " " + selector + " limit=" + limit);
         BrokerResponse response = sweep(
-                run, limit == Integer.MAX_VALUE && isQuiet(run), () -> run.admin.move(queue, target, selector, limit));
-        run.expectCount(run.model.sweeps().move(queue, target, selector, limit), response);
+                trial, limit == Integer.MAX_VALUE && isQuiet(trial), () -> trial.admin.move(queue, target, selector, limit));
+        trial.expectCount(trial.model.sweeps().move(queue, target, selector, limit), response);
     }
 
-    static void reschedule(RunContext run) {
-        ModelDestinationName queue = run.existing(modelDestinationName -> !modelDestinationName.isTopic());
+    static void reschedule(TrialContext trial) {
+        ModelDestinationName queue = trial.existing(modelDestinationName -> !modelDestinationName.isTopic());
         if (queue == null) {
             return;
         }
-        ModelSelector selector = run.selector();
+        ModelSelector selector = trial.selector();
         // The arrival time of a delayed message that was rescheduled depends on whether the broker has restarted since.
-        boolean isArrivalOpen = run.model.sweeps().hasDelayed(queue)
-                && RandomDestinationProperties.BY_ARRIVAL.stream().anyMatch(run::has);
+        boolean isArrivalOpen = trial.model.sweeps().hasDelayed(queue)
+                && RandomDestinationProperties.BY_ARRIVAL.stream().anyMatch(trial::has);
         long dueMs =
-                isArrivalOpen ? -1 : run.pick(List.of(-1L, 0L, run.faults.nowMs() + 750, run.faults.nowMs() + 4_750));
-        run.note("reschedule " + queue + " " + selector + " dueMs=" + dueMs);
-        BrokerResponse response = sweep(run, isQuiet(run), () -> run.admin.reschedule(queue, selector, dueMs));
-        run.expectCount(run.model.sweeps().reschedule(queue, selector, dueMs), response);
+                isArrivalOpen ? -1 : trial.pick(List.of(-1L, 0L, trial.faults.nowMs() + 750, trial.faults.nowMs() + 4_750));
+        trial.note("reschedule " + queue + " " + selector + " dueMs=" + dueMs);
+        BrokerResponse response = sweep(trial, isQuiet(trial), () -> trial.admin.reschedule(queue, selector, dueMs));
+        trial.expectCount(trial.model.sweeps().reschedule(queue, selector, dueMs), response);
     }
 
     /** Creates or deletes one. Two that are due together race for room, and nobody can browse a subscription for their order. */
-    static void schedule(RunContext run) {
-        List<ModelScheduleSpec> all = run.model.schedules().all();
-        ModelDestinationName destination = run.destination();
+    static void schedule(TrialContext trial) {
+        List<ModelScheduleSpec> all = trial.model.schedules().all();
+        ModelDestinationName destination = trial.destination();
         boolean isTaken = all.stream()
                 .map(ModelScheduleSpec::destination)
                 .anyMatch(other -> other.equals(destination) || other.isTopic() && destination.isTopic());
         // Routes may lead any two to the same destination.
-        if (isTaken || all.size() == (run.has(ModelTestFeature.ROUTES) ? 1 : MAX_SCHEDULES)) {
-            deleteSchedule(run, run.pick(all));
-        } else if (run.topology.find(destination) != null) {
+        if (isTaken || all.size() == (trial.has(ModelTestFeature.ROUTES) ? 1 : MAX_SCHEDULES)) {
+            deleteSchedule(trial, trial.pick(all));
+        } else if (trial.topology.find(destination) != null) {
             int fanOut = 10;
             ModelScheduleSpec schedule = new ModelScheduleSpec(
-                    "cron" + run.nextId(),
+                    "cron" + trial.nextId(),
                     destination,
-                    run.messages.labels(run.random, true),
-                    run.messages.body(run.random, fanOut));
-            run.note("create " + schedule);
-            BrokerResponse response = run.crashable(false, () -> run.admin.createSchedule(schedule));
-            run.expect(true, run.hasCrashed() ? BrokerResponse.ACCEPTED : response);
-            run.model.schedules().add(schedule);
-            run.verify();
-            run.admin.readReports(destination, null);
+                    trial.messages.labels(trial.random, true),
+                    trial.messages.body(trial.random, fanOut));
+            trial.note("create " + schedule);
+            BrokerResponse response = trial.crashable(false, () -> trial.admin.createSchedule(schedule));
+            trial.expect(true, trial.hasCrashed() ? BrokerResponse.ACCEPTED : response);
+            trial.model.schedules().add(schedule);
+            trial.verify();
+            trial.admin.readReports(destination, null);
         }
     }
 
-    static void deleteSchedule(RunContext run, ModelScheduleSpec schedule) {
-        run.note("delete schedule " + schedule.name());
-        BrokerResponse response = run.crashable(false, () -> run.admin.deleteSchedule(schedule.name()));
-        run.expect(true, run.hasCrashed() ? BrokerResponse.ACCEPTED : response);
-        run.model.schedules().remove(schedule);
+    static void deleteSchedule(TrialContext trial, ModelScheduleSpec schedule) {
+        trial.note("delete schedule " + schedule.name());
+        BrokerResponse response = trial.crashable(false, () -> trial.admin.deleteSchedule(schedule.name()));
+        trial.expect(true, trial.hasCrashed() ? BrokerResponse.ACCEPTED : response);
+        trial.model.schedules().remove(schedule);
     }
 
-    static void inspect(RunContext run) {
-        ModelDestinationName destination = run.existing(modelDestinationName -> true);
+    static void inspect(TrialContext trial) {
+        ModelDestinationName destination = trial.existing(modelDestinationName -> true);
         if (destination == null) {
             return;
         }
-        run.note("inspect " + destination);
-        run.admin.readReports(destination, run.pick(run.model.history().messages(destination)));
+        trial.note("inspect " + destination);
+        trial.admin.readReports(destination, trial.pick(trial.model.history().messages(destination)));
         if (destination.isTopic()) {
-            Map<String, Long> expected = run.topology.ownSourcesOf(destination).stream()
+            Map<String, Long> expected = trial.topology.ownSourcesOf(destination).stream()
                     .filter(ModelQueue::isDurable)
                     .collect(Collectors.toMap(ModelQueue::key, source -> (long) source.size()));
-            Map<String, Long> listed = run.admin.subscriptions(destination);
+            Map<String, Long> listed = trial.admin.subscriptions(destination);
             ModelViolation.unless(
                     expected.equals(listed), "subscriptions differ", () -> "expected=" + expected + " got=" + listed);
         }

@@ -24,72 +24,72 @@ final class ConsumerSteps {
 
     private ConsumerSteps() {}
 
-    static List<ModelConsumer> openConsumers(RunContext run) {
-        return run.model.consumers().all().stream()
+    static List<ModelConsumer> openConsumers(TrialContext trial) {
+        return trial.model.consumers().all().stream()
                 .filter(consumer -> !consumer.isClosed())
                 .toList();
     }
 
-    static void open(RunContext run) {
-        if (openConsumers(run).size() < MAX_CONSUMERS) {
-            open(run, draw(run));
+    static void open(TrialContext trial) {
+        if (openConsumers(trial).size() < MAX_CONSUMERS) {
+            open(trial, draw(trial));
         }
     }
 
-    private static ModelConsumerSpec draw(RunContext run) {
-        ModelSessionId session = run.pick(run.sessions());
-        ModelQueue durable = durableSubscription(run, source -> true);
-        if (durable != null && run.oneIn(3)) {
-            return rejoin(run, durable, session);
+    private static ModelConsumerSpec draw(TrialContext trial) {
+        ModelSessionId session = trial.pick(trial.sessions());
+        ModelQueue durable = durableSubscription(trial, source -> true);
+        if (durable != null && trial.oneIn(3)) {
+            return rejoin(trial, durable, session);
         }
-        ModelDestination temporary = run.pick(run.topology.destinations().stream()
+        ModelDestination temporary = trial.pick(trial.topology.destinations().stream()
                 .filter(each -> each.modelDestinationName().isTemporary() && each.owner() == session.client()));
         ModelDestinationName destination =
-                temporary != null && run.oneIn(2) ? temporary.modelDestinationName() : run.destination();
+                temporary != null && trial.oneIn(2) ? temporary.modelDestinationName() : trial.destination();
         if (destination.isTopic()
                 && !destination.isTemporary()
-                && run.has(ModelTestFeature.WILDCARDS)
-                && run.oneIn(3)) {
-            destination = ModelDestinationName.topic(run.pick(List.of("prices.*", "prices.#", "#")));
+                && trial.has(ModelTestFeature.WILDCARDS)
+                && trial.oneIn(3)) {
+            destination = ModelDestinationName.topic(trial.pick(List.of("prices.*", "prices.#", "#")));
         }
-        return spec(run, session, destination, "s" + run.random.nextInt(3), ModelConsumerSpec.NOW);
+        return spec(trial, session, destination, "s" + trial.random.nextInt(3), ModelConsumerSpec.NOW);
     }
 
     /** A consumer of any kind that the session's client can have there. */
     static ModelConsumerSpec spec(
-            RunContext run, ModelSessionId session, ModelDestinationName destination, String name, long fromMs) {
+            TrialContext trial, ModelSessionId session, ModelDestinationName destination, String name, long fromMs) {
         boolean hasClientId = !ModelSessionId.clientId(session.client()).isEmpty();
-        ModelConsumerSpec.Kind kind = run.pick(Stream.of(ModelConsumerSpec.Kind.values())
+        ModelConsumerSpec.Kind kind = trial.pick(Stream.of(ModelConsumerSpec.Kind.values())
                 .filter(each ->
                         each == ModelConsumerSpec.Kind.PLAIN || destination.isTopic() && !destination.isTemporary())
                 .filter(each -> each != ModelConsumerSpec.Kind.DURABLE || hasClientId));
         return new ModelConsumerSpec(
-                run.nextId(),
+                trial.nextId(),
                 session,
                 destination,
-                run.selector(),
+                trial.selector(),
                 kind,
                 kind == ModelConsumerSpec.Kind.PLAIN ? "" : name,
-                destination.isTopic() && !kind.isShared() && run.oneIn(4),
-                run.has(ModelTestFeature.PREFETCH) && run.oneIn(4) ? run.random.nextInt(-1, 2) : 0,
+                destination.isTopic() && !kind.isShared() && trial.oneIn(4),
+                trial.has(ModelTestFeature.PREFETCH) && trial.oneIn(4) ? trial.random.nextInt(-1, 2) : 0,
                 fromMs);
     }
 
     /** Null if there is none. Those of a fan-out count as one. */
-    static ModelQueue durableSubscription(RunContext run, Predicate<ModelQueue> isWanted) {
-        boolean mayBeOfFanOut = run.oneIn(4);
-        return run.pick(run.topology.sources().stream()
+    static ModelQueue durableSubscription(TrialContext trial, Predicate<ModelQueue> isWanted) {
+        boolean mayBeOfFanOut = trial.oneIn(4);
+        return trial.pick(trial.topology.sources().stream()
                 .filter(source -> source.spec() != null && source.isDurable())
                 .filter(source -> mayBeOfFanOut || !source.spec().subscription().startsWith(FAN_OUT_PREFIX))
                 .filter(isWanted));
     }
 
     /** Another consumer of a queue or durable subscription, in the session or, if the client id differs, one like it. */
-    static ModelConsumerSpec rejoin(RunContext run, ModelQueue source, ModelSessionId session) {
+    static ModelConsumerSpec rejoin(TrialContext trial, ModelQueue source, ModelSessionId session) {
         ModelConsumerSpec modelConsumerSpec = source.spec();
         if (modelConsumerSpec == null) {
             return new ModelConsumerSpec(
-                    run.nextId(),
+                    trial.nextId(),
                     session,
                     source.modelDestinationName(),
                     ModelSelector.ALL,
@@ -102,7 +102,7 @@ final class ConsumerSteps {
         int owner = modelConsumerSpec.session().client();
         boolean isEntitled = ModelSessionId.clientId(owner).equals(ModelSessionId.clientId(session.client()));
         return new ModelConsumerSpec(
-                run.nextId(),
+                trial.nextId(),
                 isEntitled ? session : new ModelSessionId(owner, session.mode()),
                 modelConsumerSpec.destination(),
                 modelConsumerSpec.selector(),
@@ -114,8 +114,8 @@ final class ConsumerSteps {
     }
 
     /** A consumer of all messages, with a durable subscription of its own. */
-    static ModelConsumerSpec durable(RunContext run, ModelDestinationName topic, String prefix, long fromMs) {
-        int id = run.nextId();
+    static ModelConsumerSpec durable(TrialContext trial, ModelDestinationName topic, String prefix, long fromMs) {
+        int id = trial.nextId();
         ModelSessionId session = new ModelSessionId(0, ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
         return new ModelConsumerSpec(
                 id,
@@ -130,144 +130,144 @@ final class ConsumerSteps {
     }
 
     /** Null if it is not opened. */
-    static ModelConsumer open(RunContext run, ModelConsumerSpec spec) {
-        if (run.model.consumers().createsTopicInVain(spec)) {
+    static ModelConsumer open(TrialContext trial, ModelConsumerSpec spec) {
+        if (trial.model.consumers().createsTopicInVain(spec)) {
             return null;
         }
-        run.note("open " + spec);
-        boolean canOpen = run.model.consumers().canOpen(spec);
-        run.expect(canOpen, run.clients.open(spec));
-        return canOpen ? run.model.open(spec) : null;
+        trial.note("open " + spec);
+        boolean canOpen = trial.model.consumers().canOpen(spec);
+        trial.expect(canOpen, trial.clients.open(spec));
+        return canOpen ? trial.model.open(spec) : null;
     }
 
     /** Creates many durable subscriptions of one topic, once, and has compaction deal with messages that they share. */
-    static void fanOut(RunContext run) {
-        ModelDestinationName topic = run.features.topics().get(0);
+    static void fanOut(TrialContext trial) {
+        ModelDestinationName topic = trial.features.topics().get(0);
         // Each subscription may dead-letter a copy of its own, and the simulated disk is in the heap.
-        boolean isBulky = run.has(ModelTestFeature.BYTE_LIMITS) || run.has(ModelTestFeature.LARGE_BODIES);
-        int count = isBulky ? FAN_OUTS.get(0) : run.pick(FAN_OUTS);
-        if (!run.topology.isUsable(topic) || run.topology.sources().size() >= FAN_OUTS.get(0)) {
+        boolean isBulky = trial.has(ModelTestFeature.BYTE_LIMITS) || trial.has(ModelTestFeature.LARGE_BODIES);
+        int count = isBulky ? FAN_OUTS.get(0) : trial.pick(FAN_OUTS);
+        if (!trial.topology.isUsable(topic) || trial.topology.sources().size() >= FAN_OUTS.get(0)) {
             return;
         }
-        run.note("create " + count + " durable subscriptions of " + topic);
+        trial.note("create " + count + " durable subscriptions of " + topic);
         for (int i = 0; i < count; i++) {
-            ModelConsumerSpec spec = durable(run, topic, FAN_OUT_PREFIX, ModelConsumerSpec.NOW);
-            run.expect(true, run.clients.open(spec));
-            run.clients.close(spec.id(), List.of());
-            run.model.consumers().close(run.model.open(spec), List.of());
+            ModelConsumerSpec spec = durable(trial, topic, FAN_OUT_PREFIX, ModelConsumerSpec.NOW);
+            trial.expect(true, trial.clients.open(spec));
+            trial.clients.close(spec.id(), List.of());
+            trial.model.consumers().close(trial.model.open(spec), List.of());
         }
-        run.verify();
-        ProducerSteps.sendTo(run, topic);
-        if (run.has(ModelTestFeature.VIRTUAL_TIME)) {
-            run.verify();
-            ProducerSteps.turnLogOver(run);
+        trial.verify();
+        ProducerSteps.sendTo(trial, topic);
+        if (trial.has(ModelTestFeature.VIRTUAL_TIME)) {
+            trial.verify();
+            ProducerSteps.turnLogOver(trial);
         }
     }
 
-    static void close(RunContext run) {
-        ModelConsumer consumer = run.pick(openConsumers(run));
+    static void close(TrialContext trial) {
+        ModelConsumer consumer = trial.pick(openConsumers(trial));
         if (consumer != null) {
-            close(run, consumer, seen(run, consumer));
+            close(trial, consumer, seen(trial, consumer));
         }
     }
 
-    static void close(RunContext run, ModelConsumer consumer, List<ModelMessageCopy> seen) {
-        run.note("close consumer " + consumer.id() + ", which has seen " + seen.size());
-        run.clients.close(consumer.id(), RunContext.deliveries(seen));
-        run.model.consumers().close(consumer, seen);
+    static void close(TrialContext trial, ModelConsumer consumer, List<ModelMessageCopy> seen) {
+        trial.note("close consumer " + consumer.id() + ", which has seen " + seen.size());
+        trial.clients.close(consumer.id(), TrialContext.deliveries(seen));
+        trial.model.consumers().close(consumer, seen);
     }
 
     /** The messages that the application has seen: all that a consumer holds or, with prefetch, the first ones. */
-    static List<ModelMessageCopy> seen(RunContext run, ModelConsumer consumer) {
+    static List<ModelMessageCopy> seen(TrialContext trial, ModelConsumer consumer) {
         List<ModelMessageCopy> held = consumer.held();
-        boolean isAll = consumer.isClosed() || !run.has(ModelTestFeature.PREFETCH) || run.oneIn(2);
-        return isAll ? held : held.subList(0, run.random.nextInt(held.size() + 1));
+        boolean isAll = consumer.isClosed() || !trial.has(ModelTestFeature.PREFETCH) || trial.oneIn(2);
+        return isAll ? held : held.subList(0, trial.random.nextInt(held.size() + 1));
     }
 
-    static void receive(RunContext run) {
-        ModelConsumer consumer = run.pick(openConsumers(run));
+    static void receive(TrialContext trial) {
+        ModelConsumer consumer = trial.pick(openConsumers(trial));
         if (consumer != null) {
-            receive(run, consumer, run.oneIn(10) ? 300 : run.random.nextInt(1, 5));
+            receive(trial, consumer, trial.oneIn(10) ? 300 : trial.random.nextInt(1, 5));
         }
     }
 
-    static void receive(RunContext run, ModelConsumer consumer, int count) {
-        run.note("consumer " + consumer.id() + " receives up to " + count);
-        run.clients.pull(consumer.id(), count);
+    static void receive(TrialContext trial, ModelConsumer consumer, int count) {
+        trial.note("consumer " + consumer.id() + " receives up to " + count);
+        trial.clients.pull(consumer.id(), count);
         consumer.setCredit(consumer.credit() + count);
-        run.verify();
+        trial.verify();
         consumer.setCredit(0);
     }
 
-    static void grantCredit(RunContext run) {
-        ModelConsumer consumer = run.pick(openConsumers(run));
-        int credit = run.oneIn(4) ? 1_000 : run.random.nextInt(1, 6);
+    static void grantCredit(TrialContext trial) {
+        ModelConsumer consumer = trial.pick(openConsumers(trial));
+        int credit = trial.oneIn(4) ? 1_000 : trial.random.nextInt(1, 6);
         if (consumer != null) {
-            run.note("consumer " + consumer.id() + " gets credit for " + credit);
-            run.clients.grant(consumer.id(), credit);
+            trial.note("consumer " + consumer.id() + " gets credit for " + credit);
+            trial.clients.grant(consumer.id(), credit);
             consumer.setCredit(consumer.credit() + credit);
         }
     }
 
-    static void release(RunContext run) {
-        ModelMessageCopy copy = run.pick(openConsumers(run).stream().flatMap(consumer -> consumer.held().stream()));
+    static void release(TrialContext trial) {
+        ModelMessageCopy copy = trial.pick(openConsumers(trial).stream().flatMap(consumer -> consumer.held().stream()));
         if (copy == null) {
             return;
         }
         long expirationMs = copy.message().expirationMs();
-        boolean isExpired = expirationMs != 0 && expirationMs <= run.faults.nowMs() && run.oneIn(2);
-        run.note((isExpired ? "expire " : "give back ") + copy.delivery());
-        run.clients.release(copy.delivery(), isExpired);
-        run.model.consumers().requeue(copy);
+        boolean isExpired = expirationMs != 0 && expirationMs <= trial.faults.nowMs() && trial.oneIn(2);
+        trial.note((isExpired ? "expire " : "give back ") + copy.delivery());
+        trial.clients.release(copy.delivery(), isExpired);
+        trial.model.consumers().requeue(copy);
     }
 
     /** A connection consumer gets one message of a group at a time, which the others here do not; so no group is loaded. */
-    static void load(RunContext run) {
+    static void load(TrialContext trial) {
         ModelConsumer consumer =
-                run.pick(openConsumers(run).stream().filter(each -> !each.held().isEmpty()));
-        if (consumer == null || run.has(ModelTestFeature.EXCLUSIVE_CONSUMERS)) {
+                trial.pick(openConsumers(trial).stream().filter(each -> !each.held().isEmpty()));
+        if (consumer == null || trial.has(ModelTestFeature.EXCLUSIVE_CONSUMERS)) {
             return;
         }
         List<ModelMessageCopy> copies = consumer.held().stream()
                 .filter(copy -> copy.message().properties().group() == null)
-                .limit(run.random.nextInt(1, 4))
+                .limit(trial.random.nextInt(1, 4))
                 .toList();
-        ModelSessionId session = run.pick(run.sessions().stream()
+        ModelSessionId session = trial.pick(trial.sessions().stream()
                 .filter(each -> each.client() == consumer.session().client()));
         if (!copies.isEmpty()) {
-            int id = run.nextId();
-            run.note("load " + RunContext.deliveries(copies) + " into consumer " + id + " of " + session);
-            run.model.consumers().load(copies, run.clients.load(RunContext.deliveries(copies), session, id), session);
+            int id = trial.nextId();
+            trial.note("load " + TrialContext.deliveries(copies) + " into consumer " + id + " of " + session);
+            trial.model.consumers().load(copies, trial.clients.load(TrialContext.deliveries(copies), session, id), session);
         }
     }
 
-    static void browse(RunContext run) {
-        ModelDestinationName queue = run.existing(modelDestinationName -> !modelDestinationName.isTopic());
-        ModelSelector selector = run.selector();
+    static void browse(TrialContext trial) {
+        ModelDestinationName queue = trial.existing(modelDestinationName -> !modelDestinationName.isTopic());
+        ModelSelector selector = trial.selector();
         if (queue != null) {
-            run.note("browse " + queue + " " + selector);
-            run.model.sweeps().checkBrowsed(queue, selector, run.clients.browse(queue, selector));
+            trial.note("browse " + queue + " " + selector);
+            trial.model.sweeps().checkBrowsed(queue, selector, trial.clients.browse(queue, selector));
         }
     }
 
-    static void unsubscribe(RunContext run) {
-        ModelQueue subscription = durableSubscription(run, source -> true);
+    static void unsubscribe(TrialContext trial) {
+        ModelQueue subscription = durableSubscription(trial, source -> true);
         if (subscription != null) {
-            unsubscribe(run, subscription);
+            unsubscribe(trial, subscription);
         }
     }
 
-    static void unsubscribe(RunContext run, ModelQueue subscription) {
+    static void unsubscribe(TrialContext trial, ModelQueue subscription) {
         ModelConsumerSpec modelConsumerSpec = subscription.spec();
-        run.note("unsubscribe " + subscription);
+        trial.note("unsubscribe " + subscription);
         Supplier<BrokerResponse> call =
-                () -> run.clients.unsubscribe(modelConsumerSpec.session().client(), modelConsumerSpec.subscription());
+                () -> trial.clients.unsubscribe(modelConsumerSpec.session().client(), modelConsumerSpec.subscription());
         if (subscription.isIdle()) {
-            BrokerResponse response = run.crashable(false, call);
-            run.expect(true, run.hasCrashed() ? BrokerResponse.ACCEPTED : response);
-            run.topology.remove(subscription);
+            BrokerResponse response = trial.crashable(false, call);
+            trial.expect(true, trial.hasCrashed() ? BrokerResponse.ACCEPTED : response);
+            trial.topology.remove(subscription);
         } else {
-            run.expect(false, call.get());
+            trial.expect(false, call.get());
         }
     }
 }

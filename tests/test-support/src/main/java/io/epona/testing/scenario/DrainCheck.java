@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The end of a run: after a restart, every message that the model has left must be delivered, and the log must shrink. */
+/** The end of a trial: after a restart, every message that the model has left must be delivered, and the log must shrink. */
 final class DrainCheck {
     /** Longer than any delay. */
     private static final int WAIT_SECONDS = 10;
@@ -24,82 +24,82 @@ final class DrainCheck {
 
     private DrainCheck() {}
 
-    static void run(RunContext run) {
-        run.note("drain");
-        SettlementSteps.releaseAll(run, run.sessions());
-        for (ModelConsumer consumer : ConsumerSteps.openConsumers(run)) {
-            ConsumerSteps.close(run, consumer, List.of());
-            run.verify();
+    static void run(TrialContext trial) {
+        trial.note("drain");
+        SettlementSteps.releaseAll(trial, trial.sessions());
+        for (ModelConsumer consumer : ConsumerSteps.openConsumers(trial)) {
+            ConsumerSteps.close(trial, consumer, List.of());
+            trial.verify();
         }
-        for (ModelScheduleSpec schedule : run.model.schedules().all()) {
-            AdminSteps.deleteSchedule(run, schedule);
-            run.verify();
+        for (ModelScheduleSpec schedule : trial.model.schedules().all()) {
+            AdminSteps.deleteSchedule(trial, schedule);
+            trial.verify();
         }
-        for (String branch : run.model.transactions().prepared()) {
+        for (String branch : trial.model.transactions().prepared()) {
             SettlementSteps.decide(
-                    run, branch, run.model.transactions().decisionsFor(branch).get(0));
-            run.verify();
+                    trial, branch, trial.model.transactions().decisionsFor(branch).get(0));
+            trial.verify();
         }
-        if (run.has(ModelTestFeature.VIRTUAL_TIME)) {
+        if (trial.has(ModelTestFeature.VIRTUAL_TIME)) {
             // A clock that was set back has lengthened the delays.
-            long behindMs = Math.max(0, Collections.max(run.ticksMs) - run.faults.nowMs());
-            FaultSteps.passTime(run, WAIT_SECONDS + (int) ((behindMs + 999) / 1_000));
-            run.verify();
+            long behindMs = Math.max(0, Collections.max(trial.ticksMs) - trial.faults.nowMs());
+            FaultSteps.passTime(trial, WAIT_SECONDS + (int) ((behindMs + 999) / 1_000));
+            trial.verify();
         }
-        FaultSteps.restartOrPromote(run, RestartKind.POWER_LOSS, Set.of());
-        run.verify();
-        setOnAll(run, Collections.singletonMap("paused", null));
-        consumeAll(run);
-        if (run.oneIn(3)) {
-            setOnAll(run, Map.of("retentionMs", "0", "retentionBytes", "0"));
+        FaultSteps.restartOrPromote(trial, RestartKind.POWER_LOSS, Set.of());
+        trial.verify();
+        setOnAll(trial, Collections.singletonMap("paused", null));
+        consumeAll(trial);
+        if (trial.oneIn(3)) {
+            setOnAll(trial, Map.of("retentionMs", "0", "retentionBytes", "0"));
         }
-        run.faults.checkLogIsBounded(run.model.history().maxRetainedLength());
+        trial.faults.checkLogIsBounded(trial.model.history().maxRetainedLength());
     }
 
-    private static void setOnAll(RunContext run, Map<String, String> changes) {
-        for (ModelDestination destination : run.topology.destinations()) {
+    private static void setOnAll(TrialContext trial, Map<String, String> changes) {
+        for (ModelDestination destination : trial.topology.destinations()) {
             if (!destination.modelDestinationName().isTemporary()
                     && !destination.properties().isEmpty()) {
-                AdminSteps.setProperties(run, destination.modelDestinationName(), changes);
-                run.verify();
+                AdminSteps.setProperties(trial, destination.modelDestinationName(), changes);
+                trial.verify();
             }
         }
     }
 
-    private static void consumeAll(RunContext run) {
+    private static void consumeAll(TrialContext trial) {
         List<ModelConsumer> consumers = new ArrayList<>();
-        for (ModelQueue source : run.topology.sources()) {
+        for (ModelQueue source : trial.topology.sources()) {
             if (source.isDurable() && source.size() > 0) {
                 ModelConsumerSpec spec = ConsumerSteps.rejoin(
-                        run, source, new ModelSessionId(0, ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
-                run.expect(true, run.clients.open(spec));
-                consumers.add(run.model.open(spec));
+                        trial, source, new ModelSessionId(0, ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
+                trial.expect(true, trial.clients.open(spec));
+                consumers.add(trial.model.open(spec));
             }
         }
         boolean hasReceived = true;
         while (hasReceived) {
-            run.note("receive and acknowledge everything");
+            trial.note("receive and acknowledge everything");
             for (ModelConsumer consumer : consumers) {
-                run.clients.pull(consumer.id(), BATCH);
+                trial.clients.pull(consumer.id(), BATCH);
                 consumer.setCredit(BATCH);
             }
-            run.verify();
+            trial.verify();
             consumers.forEach(consumer -> consumer.setCredit(0));
-            hasReceived = acknowledgeAll(run, consumers);
+            hasReceived = acknowledgeAll(trial, consumers);
         }
     }
 
-    private static boolean acknowledgeAll(RunContext run, List<ModelConsumer> consumers) {
+    private static boolean acknowledgeAll(TrialContext trial, List<ModelConsumer> consumers) {
         boolean isAny = false;
-        for (ModelSessionId session : run.sessions()) {
+        for (ModelSessionId session : trial.sessions()) {
             List<ModelMessageCopy> held = consumers.stream()
                     .filter(consumer -> consumer.session().equals(session))
                     .flatMap(consumer -> consumer.held().stream())
                     .toList();
             if (!held.isEmpty()) {
-                run.expect(true, run.clients.commit(session, RunContext.deliveries(held)));
-                run.model.commit(session, held);
-                run.verify();
+                trial.expect(true, trial.clients.commit(session, TrialContext.deliveries(held)));
+                trial.model.commit(session, held);
+                trial.verify();
                 isAny = true;
             }
         }

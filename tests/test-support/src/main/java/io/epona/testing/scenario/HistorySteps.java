@@ -23,147 +23,147 @@ final class HistorySteps {
 
     private HistorySteps() {}
 
-    private static boolean isReadable(RunContext run, ModelDestinationName source, long fromMs) {
-        MessageHistoryModel history = run.model.history();
+    private static boolean isReadable(TrialContext trial, ModelDestinationName source, long fromMs) {
+        MessageHistoryModel history = trial.model.history();
         return !source.isPattern()
                 && history.isOrderKnown(source, fromMs)
                 && history.messages(source).size() < MAX_HISTORY;
     }
 
     /** Unlike a replay, a subscription can read a topic only while that has retention. */
-    private static boolean isSeekable(RunContext run, ModelDestinationName topic, long fromMs) {
-        return isReadable(run, topic, fromMs) && run.model.history().hasRetention(topic) && isCountable(run, topic);
+    private static boolean isSeekable(TrialContext trial, ModelDestinationName topic, long fromMs) {
+        return isReadable(trial, topic, fromMs) && trial.model.history().hasRetention(topic) && isCountable(trial, topic);
     }
 
     /** Whether the request took effect; it must have, if all of the history is retained. */
-    private static boolean isDone(RunContext run, ModelDestinationName source, long fromMs, BrokerResponse response) {
-        boolean mayBeGap = !run.model.history().isRetained(source, fromMs);
-        run.expect(response.isAccepted() || !mayBeGap, response);
+    private static boolean isDone(TrialContext trial, ModelDestinationName source, long fromMs, BrokerResponse response) {
+        boolean mayBeGap = !trial.model.history().isRetained(source, fromMs);
+        trial.expect(response.isAccepted() || !mayBeGap, response);
         return response.isAccepted();
     }
 
-    static void replay(RunContext run) {
-        replay(run, modelDestinationName -> true);
+    static void replay(TrialContext trial) {
+        replay(trial, modelDestinationName -> true);
     }
 
-    static void replay(RunContext run, Predicate<ModelDestinationName> isWanted) {
-        long fromMs = run.pick(run.ticksMs);
-        ModelDestinationName source = run.existing(modelDestinationName ->
-                isWanted.test(modelDestinationName) && isReadable(run, modelDestinationName, fromMs));
+    static void replay(TrialContext trial, Predicate<ModelDestinationName> isWanted) {
+        long fromMs = trial.pick(trial.ticksMs);
+        ModelDestinationName source = trial.existing(modelDestinationName ->
+                isWanted.test(modelDestinationName) && isReadable(trial, modelDestinationName, fromMs));
         // A replay is done in parts, between which limits and last values take effect.
-        ModelDestinationName target = run.existing(modelDestinationName -> !modelDestinationName.isTopic()
-                && (!run.topology.isRestricted(modelDestinationName) || source != null && isShort(run, source)));
+        ModelDestinationName target = trial.existing(modelDestinationName -> !modelDestinationName.isTopic()
+                && (!trial.topology.isRestricted(modelDestinationName) || source != null && isShort(trial, source)));
         if (source == null || target == null) {
             return;
         }
-        Long laterMs = run.pick(run.ticksMs.stream().filter(tickMs -> tickMs > fromMs));
-        long toMs = laterMs == null || run.oneIn(2) ? 0 : laterMs;
-        ModelSelector selector = run.selector();
-        run.note("replay " + source + " to " + target + " " + selector + " fromMs=" + fromMs + " toMs=" + toMs);
-        Supplier<BrokerResponse> call = () -> run.admin.replay(source, target, selector, fromMs, toMs);
+        Long laterMs = trial.pick(trial.ticksMs.stream().filter(tickMs -> tickMs > fromMs));
+        long toMs = laterMs == null || trial.oneIn(2) ? 0 : laterMs;
+        ModelSelector selector = trial.selector();
+        trial.note("replay " + source + " to " + target + " " + selector + " fromMs=" + fromMs + " toMs=" + toMs);
+        Supplier<BrokerResponse> call = () -> trial.admin.replay(source, target, selector, fromMs, toMs);
         BrokerResponse response =
-                run.model.history().isRetained(source, fromMs) ? run.crashable(false, call) : call.get();
-        if (isDone(run, source, fromMs, response)) {
-            run.expectCount(run.model.history().replay(source, target, selector, fromMs, toMs), response);
+                trial.model.history().isRetained(source, fromMs) ? trial.crashable(false, call) : call.get();
+        if (isDone(trial, source, fromMs, response)) {
+            trial.expectCount(trial.model.history().replay(source, target, selector, fromMs, toMs), response);
         }
     }
 
-    private static boolean isShort(RunContext run, ModelDestinationName source) {
-        return run.model.history().messages(source).size() <= 1;
+    private static boolean isShort(TrialContext trial, ModelDestinationName source) {
+        return trial.model.history().messages(source).size() <= 1;
     }
 
-    private static long point(RunContext run) {
-        return run.oneIn(2) ? ModelConsumerSpec.START : run.pick(run.ticksMs);
+    private static long point(TrialContext trial) {
+        return trial.oneIn(2) ? ModelConsumerSpec.START : trial.pick(trial.ticksMs);
     }
 
     /** How many messages the broker has added to the subscriptions of a topic, beyond those that the model has. */
-    private static long added(RunContext run, ModelDestinationName topic) {
-        return run.admin.destinations().get(topic).messages()
-                - DestinationTopologyModel.stateOf(run.topology.sourcesOf(topic), Map.of())
+    private static long added(TrialContext trial, ModelDestinationName topic) {
+        return trial.admin.destinations().get(topic).messages()
+                - DestinationTopologyModel.stateOf(trial.topology.sourcesOf(topic), Map.of())
                         .messages();
     }
 
     /** Limits and last values would remove messages before {@link #added} has counted them. */
-    private static boolean isCountable(RunContext run, ModelDestinationName topic) {
-        return !run.topology.isRestricted(topic);
+    private static boolean isCountable(TrialContext trial, ModelDestinationName topic) {
+        return !trial.topology.isRestricted(topic);
     }
 
-    private static void catchUp(RunContext run, ModelQueue subscription, long fromMs) {
+    private static void catchUp(TrialContext trial, ModelQueue subscription, long fromMs) {
         boolean isExact = fromMs != ModelConsumerSpec.START
-                || run.model.history().isRetained(subscription.modelDestinationName(), fromMs);
-        run.model
+                || trial.model.history().isRetained(subscription.modelDestinationName(), fromMs);
+        trial.model
                 .history()
-                .seek(subscription, fromMs, isExact ? Long.MAX_VALUE : added(run, subscription.modelDestinationName()));
+                .seek(subscription, fromMs, isExact ? Long.MAX_VALUE : added(trial, subscription.modelDestinationName()));
     }
 
-    static void seek(RunContext run) {
-        seek(run, run.oneIn(5) ? ModelConsumerSpec.NOW : point(run), topic -> true);
+    static void seek(TrialContext trial) {
+        seek(trial, trial.oneIn(5) ? ModelConsumerSpec.NOW : point(trial), topic -> true);
     }
 
-    static void seek(RunContext run, long fromMs, Predicate<ModelDestinationName> isWanted) {
+    static void seek(TrialContext trial, long fromMs, Predicate<ModelDestinationName> isWanted) {
         ModelQueue subscription = ConsumerSteps.durableSubscription(
-                run,
+                trial,
                 source -> isWanted.test(source.modelDestinationName())
-                        && (fromMs == ModelConsumerSpec.NOW || isSeekable(run, source.modelDestinationName(), fromMs)));
+                        && (fromMs == ModelConsumerSpec.NOW || isSeekable(trial, source.modelDestinationName(), fromMs)));
         if (subscription == null) {
             return;
         }
         ModelConsumerSpec modelConsumerSpec = subscription.spec();
-        run.note("seek " + subscription + " fromMs=" + fromMs);
-        Supplier<BrokerResponse> call = () -> run.admin.seek(
+        trial.note("seek " + subscription + " fromMs=" + fromMs);
+        Supplier<BrokerResponse> call = () -> trial.admin.seek(
                 ModelSessionId.clientId(modelConsumerSpec.session().client()),
                 modelConsumerSpec.subscription(),
                 fromMs);
         if (!subscription.isIdle()) {
-            run.expect(false, call.get());
+            trial.expect(false, call.get());
             return;
         }
         // A seek backwards that is repeated after it has taken effect is one forwards.
         boolean isRepeatable = fromMs == ModelConsumerSpec.START
-                && run.model.history().isRetained(subscription.modelDestinationName(), fromMs)
-                && !run.model.hasVolatileState();
-        BrokerResponse response = isRepeatable ? run.crashable(false, call) : call.get();
+                && trial.model.history().isRetained(subscription.modelDestinationName(), fromMs)
+                && !trial.model.hasVolatileState();
+        BrokerResponse response = isRepeatable ? trial.crashable(false, call) : call.get();
         if (fromMs <= ModelConsumerSpec.START) {
-            run.expect(true, response);
+            trial.expect(true, response);
         }
-        if (isDone(run, subscription.modelDestinationName(), fromMs, response)) {
-            catchUp(run, subscription, fromMs);
+        if (isDone(trial, subscription.modelDestinationName(), fromMs, response)) {
+            catchUp(trial, subscription, fromMs);
         }
     }
 
-    static void subscribe(RunContext run) {
-        long fromMs = point(run);
+    static void subscribe(TrialContext trial) {
+        long fromMs = point(trial);
         ModelDestinationName topic =
-                run.existing(modelDestinationName -> canSubscribe(run, modelDestinationName, fromMs));
+                trial.existing(modelDestinationName -> canSubscribe(trial, modelDestinationName, fromMs));
         if (topic != null) {
-            subscribe(run, ConsumerSteps.spec(run, run.pick(run.sessions()), topic, "past" + run.nextId(), fromMs));
+            subscribe(trial, ConsumerSteps.spec(trial, trial.pick(trial.sessions()), topic, "past" + trial.nextId(), fromMs));
         }
     }
 
-    static boolean canSubscribe(RunContext run, ModelDestinationName modelDestinationName, long fromMs) {
-        return modelDestinationName.isTopic() && isSeekable(run, modelDestinationName, fromMs);
+    static boolean canSubscribe(TrialContext trial, ModelDestinationName modelDestinationName, long fromMs) {
+        return modelDestinationName.isTopic() && isSeekable(trial, modelDestinationName, fromMs);
     }
 
-    static void subscribe(RunContext run, ModelConsumerSpec spec) {
-        run.note("open " + spec);
-        if (isDone(run, spec.destination(), spec.fromMs(), run.clients.open(spec))) {
-            catchUp(run, run.model.open(spec).source(), spec.fromMs());
+    static void subscribe(TrialContext trial, ModelConsumerSpec spec) {
+        trial.note("open " + spec);
+        if (isDone(trial, spec.destination(), spec.fromMs(), trial.clients.open(spec))) {
+            catchUp(trial, trial.model.open(spec).source(), spec.fromMs());
         }
     }
 
-    static void search(RunContext run) {
-        search(run, run.existing(modelDestinationName -> run.model.history().isRetained(modelDestinationName, 0)));
+    static void search(TrialContext trial) {
+        search(trial, trial.existing(modelDestinationName -> trial.model.history().isRetained(modelDestinationName, 0)));
     }
 
     /** @param destination null for none */
-    static void search(RunContext run, ModelDestinationName destination) {
+    static void search(TrialContext trial, ModelDestinationName destination) {
         ModelMessage message =
-                destination == null ? null : run.pick(run.model.history().messages(destination));
+                destination == null ? null : trial.pick(trial.model.history().messages(destination));
         if (message != null
-                && run.model.history().isRetained(destination, 0)
+                && trial.model.history().isRetained(destination, 0)
                 && message.id().startsWith("m")) {
-            run.note("search " + message);
-            ModelViolation.unless(run.admin.isStored(message), "retained message is not found", message::toString);
+            trial.note("search " + message);
+            ModelViolation.unless(trial.admin.isStored(message), "retained message is not found", message::toString);
         }
     }
 }

@@ -13,34 +13,34 @@ final class IdleDestinationSteps {
     private IdleDestinationSteps() {}
 
     /** Gives a destination an idle time, whether or not it is in use, and lets that pass. */
-    static void idleOut(RunContext run) {
-        ModelDestinationName destination = run.destination();
-        if (run.oneIn(2)) {
-            AdminSteps.setProperties(run, destination, Map.of("autoDeleteAfterMs", "1500"));
-            run.verify();
+    static void idleOut(TrialContext trial) {
+        ModelDestinationName destination = trial.destination();
+        if (trial.oneIn(2)) {
+            AdminSteps.setProperties(trial, destination, Map.of("autoDeleteAfterMs", "1500"));
+            trial.verify();
         }
         boolean mustBeDeleted = true;
         for (int i = 0; i < IDLE_SECONDS; i++) {
-            mustBeDeleted &= run.model.idle().mustBeDeleted(destination);
-            FaultSteps.passTime(run, 1);
+            mustBeDeleted &= trial.model.idle().mustBeDeleted(destination);
+            FaultSteps.passTime(trial, 1);
             // A restart begins the idle time again.
-            mustBeDeleted &= !run.hasCrashed();
-            run.verify();
+            mustBeDeleted &= !trial.hasCrashed();
+            trial.verify();
         }
         ModelViolation.unless(!mustBeDeleted, "idle destination is not deleted", destination::toString);
     }
 
     /** Sets the kind of a name that may be both a queue and a topic. */
-    static void setKind(RunContext run) {
-        String name = run.destination().name();
+    static void setKind(TrialContext trial) {
+        String name = trial.destination().name();
         ModelDestinationName destination =
-                run.oneIn(2) ? ModelDestinationName.queue(name) : ModelDestinationName.topic(name);
-        String kind = run.oneIn(3) ? "auto" : destination.isTopic() ? "topic" : "queue";
+                trial.oneIn(2) ? ModelDestinationName.queue(name) : ModelDestinationName.topic(name);
+        String kind = trial.oneIn(3) ? "auto" : destination.isTopic() ? "topic" : "queue";
         AdminSteps.setProperties(
-                run, destination, Map.of("kind", kind, "foreignSyntax", run.pick(List.of("warn", "reject", "allow"))));
-        if (run.has(ModelTestFeature.GATEWAYS)) {
-            run.verify();
-            GatewaySteps.checkKind(run, name);
+                trial, destination, Map.of("kind", kind, "foreignSyntax", trial.pick(List.of("warn", "reject", "allow"))));
+        if (trial.has(ModelTestFeature.GATEWAYS)) {
+            trial.verify();
+            GatewaySteps.checkKind(trial, name);
         }
     }
 }

@@ -14,8 +14,8 @@ final class MessageGenerator {
     /** The room that a maximum body leaves for the longest names and the other fields. */
     private static final int HEADERS_LENGTH = 1_400;
 
-    private static final long BYTES_PER_RUN = 24 * 1024 * 1024;
-    private static final long COPIES_PER_RUN = 30_000;
+    private static final long BYTES_PER_TRIAL = 24 * 1024 * 1024;
+    private static final long COPIES_PER_TRIAL = 30_000;
 
     private final BrokerSetup setup;
     private int count;
@@ -26,9 +26,9 @@ final class MessageGenerator {
         this.setup = setup;
     }
 
-    /** Whether the run can afford another message with so many copies. */
+    /** Whether the trial can afford another message with so many copies. */
     boolean hasRoomFor(int fanOut) {
-        return fanOut < 10 || copies + fanOut < COPIES_PER_RUN;
+        return fanOut < 10 || copies + fanOut < COPIES_PER_TRIAL;
     }
 
     ModelMessage next(SplittableRandom random, ModelDestinationName destination, int fanOut, long nowMs) {
@@ -95,7 +95,7 @@ final class MessageGenerator {
 
     private int afford(int length, int fanOut) {
         long cost = (long) length * Math.max(1, fanOut);
-        if (bytes + cost > BYTES_PER_RUN) {
+        if (bytes + cost > BYTES_PER_TRIAL) {
             return 0;
         }
         bytes += cost;

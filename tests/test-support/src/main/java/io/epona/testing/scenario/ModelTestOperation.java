@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * One step of a run. Its arguments are drawn from its own seed and from the state that it meets, so every sublist of a run can be
+ * One step of a trial. Its arguments are drawn from its own seed and from the state that it meets, so every sublist of a trial can be
  * run, too.
  */
 record ModelTestOperation(OperationKind kind, long seed) {
-    /** Draws the operations of a run. Each run favours some kinds over others. */
+    /** Draws the operations of a trial. Each trial favours some kinds over others. */
     static List<ModelTestOperation> draw(BrokerSetup setup, SplittableRandom random, int operationCount) {
         List<ModelTestOperation> operations = new ArrayList<>();
         List<OperationKind> lots = new ArrayList<>();

@@ -23,26 +23,26 @@ public final class ModelTestRunner {
     private final Function<BrokerSetup, BrokerDriver> drivers;
     private final Set<ModelTestFeature> supported;
     private final int operationCount;
-    private final int shrinkRuns;
+    private final int shrinkTrials;
     private int inconclusiveCount;
 
     /**
      * @param drivers starts a broker with an empty store
      * @param supported the features that the driver has
-     * @param shrinkRuns how many runs may be spent on shortening one that fails
+     * @param shrinkTrials how many runs may be spent on shortening one that fails
      */
     public ModelTestRunner(
             Function<BrokerSetup, BrokerDriver> drivers,
             Set<ModelTestFeature> supported,
             int operationCount,
-            int shrinkRuns) {
+            int shrinkTrials) {
         this.drivers = drivers;
         this.supported = supported;
         this.operationCount = operationCount;
-        this.shrinkRuns = shrinkRuns;
+        this.shrinkTrials = shrinkTrials;
     }
 
-    /** @param cause null if the run has passed */
+    /** @param cause null if the trial has passed */
     private record Outcome(List<String> trace, int doneCount, Throwable cause) {
         /** A key that is equal for failures that probably have the same cause. */
         String kind() {
@@ -73,7 +73,7 @@ public final class ModelTestRunner {
         }
     }
 
-    /** Everything that a run does and observes. Two runs of one seed have the same, if the driver is deterministic. */
+    /** Everything that a trial does and observes. Two trials of one seed have the same, if the driver is deterministic. */
     public List<String> trace(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         FeatureSelection features = new FeatureSelection(seed, supported, random);
@@ -85,18 +85,18 @@ public final class ModelTestRunner {
         List<String> trace = new ArrayList<>();
         int doneCount = 0;
         try (BrokerDriver driver = drivers.apply(features.setup())) {
-            RunContext run = new RunContext(features, driver, trace);
+            TrialContext trial = new TrialContext(features, driver, trace);
             for (ModelTestOperation operation : operations) {
                 doneCount++;
-                run.begin(operation.seed());
+                trial.begin(operation.seed());
                 int lines = trace.size();
-                operation.kind().apply(run);
+                operation.kind().apply(trial);
                 if (trace.size() > lines) {
-                    run.verify();
+                    trial.verify();
                 }
             }
-            run.begin(features.setup().seed());
-            DrainCheck.run(run);
+            trial.begin(features.setup().seed());
+            DrainCheck.run(trial);
             return new Outcome(trace, doneCount, null);
         } catch (InconclusiveModelTestException e) {
             inconclusiveCount++;
@@ -106,15 +106,15 @@ public final class ModelTestRunner {
         }
     }
 
-    /** Leaves out ever shorter stretches of operations, as long as the run fails in the same way. */
+    /** Leaves out ever shorter stretches of operations, as long as the trial fails in the same way. */
     private Outcome shrink(FeatureSelection features, List<ModelTestOperation> all, Outcome failure) {
         Outcome shortest = failure;
         List<ModelTestOperation> operations = all.subList(0, failure.doneCount());
-        int runsLeft = shrinkRuns;
-        for (int length = operations.size() / 2; length > 0 && runsLeft > 0; ) {
+        int trialsLeft = shrinkTrials;
+        for (int length = operations.size() / 2; length > 0 && trialsLeft > 0; ) {
             int before = operations.size();
             for (int end = operations.size();
-                    end > 0 && runsLeft-- > 0;
+                    end > 0 && trialsLeft-- > 0;
                     end = Math.min(end - length, operations.size())) {
                 List<ModelTestOperation> shorter = new ArrayList<>(operations);
                 shorter.subList(Math.max(0, end - length), end).clear();

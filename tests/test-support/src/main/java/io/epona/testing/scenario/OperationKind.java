@@ -74,10 +74,10 @@ enum OperationKind {
     SET_KIND(2, IdleDestinationSteps::setKind, ModelTestFeature.IDLE_DESTINATIONS);
 
     private final int weight;
-    private final Consumer<RunContext> step;
+    private final Consumer<TrialContext> step;
     private final List<ModelTestFeature> needs;
 
-    OperationKind(int weight, Consumer<RunContext> step, ModelTestFeature... needs) {
+    OperationKind(int weight, Consumer<TrialContext> step, ModelTestFeature... needs) {
         this.weight = weight;
         this.step = step;
         this.needs = List.of(needs);
@@ -94,7 +94,7 @@ enum OperationKind {
                 .allMatch(feature -> !needs.contains(feature) || features.contains(feature));
     }
 
-    void apply(RunContext run) {
-        step.accept(run);
+    void apply(TrialContext trial) {
+        step.accept(trial);
     }
 }

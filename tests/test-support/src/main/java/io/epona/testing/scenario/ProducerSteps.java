@@ -30,22 +30,22 @@ final class ProducerSteps {
 
     private ProducerSteps() {}
 
-    private static ModelDestinationName target(RunContext run) {
-        ModelDestination temporary = run.pick(run.topology.destinations().stream()
+    private static ModelDestinationName target(TrialContext trial) {
+        ModelDestination temporary = trial.pick(trial.topology.destinations().stream()
                 .filter(each -> each.modelDestinationName().isTemporary()));
-        return temporary != null && run.oneIn(4) ? temporary.modelDestinationName() : run.destination();
+        return temporary != null && trial.oneIn(4) ? temporary.modelDestinationName() : trial.destination();
     }
 
-    private static List<ModelMessage> draw(RunContext run, ModelDestinationName destination, int count) {
-        int fanOut = run.topology.routes().reachable(destination).stream()
-                .mapToInt(each -> run.topology.sourcesOf(each).size())
+    private static List<ModelMessage> draw(TrialContext trial, ModelDestinationName destination, int count) {
+        int fanOut = trial.topology.routes().reachable(destination).stream()
+                .mapToInt(each -> trial.topology.sourcesOf(each).size())
                 .sum();
         List<ModelMessage> messages = new ArrayList<>();
-        while (messages.size() < count && run.messages.hasRoomFor(fanOut)) {
-            ModelMessage message = run.messages.next(run.random, destination, fanOut, run.faults.nowMs());
+        while (messages.size() < count && trial.messages.hasRoomFor(fanOut)) {
+            ModelMessage message = trial.messages.next(trial.random, destination, fanOut, trial.faults.nowMs());
             // The producer is not notified when a non-persistent message is rejected.
             boolean isCertain =
-                    run.topology.isUsable(destination) && !mayReach(run, destination, run.topology::mayReject);
+                    trial.topology.isUsable(destination) && !mayReach(trial, destination, trial.topology::mayReject);
             messages.add(isCertain ? message : message.asPersistent());
         }
         return messages;
@@ -53,43 +53,43 @@ final class ProducerSteps {
 
     /** Whether a send to the destination may be stored in one that matches. */
     private static boolean mayReach(
-            RunContext run, ModelDestinationName destination, Predicate<ModelDestinationName> isWanted) {
-        return run.topology.routes().reachable(destination).stream().anyMatch(isWanted);
+            TrialContext trial, ModelDestinationName destination, Predicate<ModelDestinationName> isWanted) {
+        return trial.topology.routes().reachable(destination).stream().anyMatch(isWanted);
     }
 
-    static ModelSessionId plainSession(RunContext run) {
+    static ModelSessionId plainSession(TrialContext trial) {
         return new ModelSessionId(
-                run.random.nextInt(ModelSessionId.CLIENTS), ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+                trial.random.nextInt(ModelSessionId.CLIENTS), ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
     }
 
-    static void send(RunContext run) {
-        sendTo(run, target(run));
+    static void send(TrialContext trial) {
+        sendTo(trial, target(trial));
     }
 
-    static void sendTo(RunContext run, ModelDestinationName destination) {
+    static void sendTo(TrialContext trial, ModelDestinationName destination) {
         // Whether a value is replaced before or after the next one arrives is up to the broker.
-        boolean isSingle = run.oneIn(2) || mayReach(run, destination, run.topology::hasLastValueKey);
-        int count = isSingle ? 1 : run.random.nextInt(2, run.oneIn(40) ? 700 : 8);
+        boolean isSingle = trial.oneIn(2) || mayReach(trial, destination, trial.topology::hasLastValueKey);
+        int count = isSingle ? 1 : trial.random.nextInt(2, trial.oneIn(40) ? 700 : 8);
         send(
-                run,
-                plainSession(run),
+                trial,
+                plainSession(trial),
                 draw(
-                        run,
+                        trial,
                         destination,
-                        mayReach(run, destination, run.topology::isRestricted) ? Math.min(count, 8) : count));
+                        mayReach(trial, destination, trial.topology::isRestricted) ? Math.min(count, 8) : count));
     }
 
-    static void send(RunContext run, ModelSessionId session, List<ModelMessage> messages) {
-        run.note("send " + session + " " + RunContext.shortened(messages));
-        Supplier<List<BrokerResponse>> call = () -> run.clients.send(session, messages);
+    static void send(TrialContext trial, ModelSessionId session, List<ModelMessage> messages) {
+        trial.note("send " + session + " " + TrialContext.shortened(messages));
+        Supplier<List<BrokerResponse>> call = () -> trial.clients.send(session, messages);
         // A destination that a non-persistent message creates may be lost with it.
         boolean isRepeatable = !isVolatile(messages)
-                || !mayReach(run, messages.get(0).destination(), each -> run.topology.find(each) == null);
-        List<BrokerResponse> results = isRepeatable ? run.crashable(isVolatile(messages), call) : call.get();
+                || !mayReach(trial, messages.get(0).destination(), each -> trial.topology.find(each) == null);
+        List<BrokerResponse> results = isRepeatable ? trial.crashable(isVolatile(messages), call) : call.get();
         for (int i = 0; i < messages.size(); i++) {
-            run.expect(run.model.accepts(messages.get(i)), results.get(i));
+            trial.expect(trial.model.accepts(messages.get(i)), results.get(i));
             if (results.get(i).isAccepted()) {
-                run.model.publish(session, messages.get(i));
+                trial.model.publish(session, messages.get(i));
             }
         }
     }
@@ -99,108 +99,108 @@ final class ProducerSteps {
     }
 
     /** A send waits at a paused or full destination, until an administrator lifts the restriction. */
-    static void sendBlocked(RunContext run) {
-        ModelDestinationName destination = run.existing(modelDestinationName -> !modelDestinationName.isPattern()
-                && run.topology.isBlocking(modelDestinationName)
-                && !run.topology.routes().hasRoutes(modelDestinationName));
+    static void sendBlocked(TrialContext trial) {
+        ModelDestinationName destination = trial.existing(modelDestinationName -> !modelDestinationName.isPattern()
+                && trial.topology.isBlocking(modelDestinationName)
+                && !trial.topology.routes().hasRoutes(modelDestinationName));
         if (destination == null
-                || !run.model.schedules().all().isEmpty()
-                || run.topology.hasLastValueKey(destination)) {
+                || !trial.model.schedules().all().isEmpty()
+                || trial.topology.hasLastValueKey(destination)) {
             return;
         }
-        ModelSessionId session = plainSession(run);
+        ModelSessionId session = plainSession(trial);
         Map<String, String> changes = new TreeMap<>(UNLIMITED);
         changes.put("paused", null);
-        for (ModelMessage message : draw(run, destination, 1)) {
-            run.note("send " + session + " " + message + ", which waits for " + changes);
-            Runnable makeRoom = () -> run.expect(true, run.admin.setProperties(destination, changes));
-            BrokerResponse response = run.clients.sendBlocked(session, message, makeRoom);
-            run.topology.setProperties(destination, changes);
+        for (ModelMessage message : draw(trial, destination, 1)) {
+            trial.note("send " + session + " " + message + ", which waits for " + changes);
+            Runnable makeRoom = () -> trial.expect(true, trial.admin.setProperties(destination, changes));
+            BrokerResponse response = trial.clients.sendBlocked(session, message, makeRoom);
+            trial.topology.setProperties(destination, changes);
             if (response.isAccepted() || !response.error().startsWith(RESOURCES_EXHAUSTED)) {
-                run.expect(true, response);
-                run.model.publish(session, message);
+                trial.expect(true, response);
+                trial.model.publish(session, message);
             }
         }
     }
 
     /** Null if the seed has no transactions. */
-    static ModelSessionId transactedSession(RunContext run) {
-        return run.pick(
-                run.sessions().stream().filter(each -> each.mode() != ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
+    static ModelSessionId transactedSession(TrialContext trial) {
+        return trial.pick(
+                trial.sessions().stream().filter(each -> each.mode() != ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE));
     }
 
-    static void sendInTransaction(RunContext run) {
-        ModelSessionId session = transactedSession(run);
+    static void sendInTransaction(TrialContext trial) {
+        ModelSessionId session = transactedSession(trial);
         if (session != null) {
             // Its requester may have gone.
-            ModelDestinationName replyTo = run.pick(run.temporaries);
-            ModelDestinationName destination = replyTo != null && run.oneIn(4) ? replyTo : target(run);
-            List<ModelMessage> messages = draw(run, destination, run.random.nextInt(1, run.oneIn(20) ? 100 : 5));
+            ModelDestinationName replyTo = trial.pick(trial.temporaries);
+            ModelDestinationName destination = replyTo != null && trial.oneIn(4) ? replyTo : target(trial);
+            List<ModelMessage> messages = draw(trial, destination, trial.random.nextInt(1, trial.oneIn(20) ? 100 : 5));
             // Whether a value that has expired by the commit still replaces its predecessor is up to the broker.
             messages.replaceAll(each -> each.properties().key() == null ? each : each.movedTo(each.destination(), 0));
-            sendInTransaction(run, session, messages);
+            sendInTransaction(trial, session, messages);
         }
     }
 
-    static void sendInTransaction(RunContext run, ModelSessionId session, List<ModelMessage> messages) {
-        run.note("send " + session + " " + RunContext.shortened(messages));
-        run.clients.sendInTransaction(session, messages);
-        messages.forEach(message -> run.model.transactions().send(session, message));
+    static void sendInTransaction(TrialContext trial, ModelSessionId session, List<ModelMessage> messages) {
+        trial.note("send " + session + " " + TrialContext.shortened(messages));
+        trial.clients.sendInTransaction(session, messages);
+        messages.forEach(message -> trial.model.transactions().send(session, message));
     }
 
     /** Churns so much that compaction gets to what is in the log now, unless that is retained or very long. */
-    static void turnLogOver(RunContext run) {
+    static void turnLogOver(TrialContext trial) {
         for (int i = 0; i < TURNOVER_ROUNDS; i++) {
-            churn(run);
-            run.verify();
+            churn(trial);
+            trial.verify();
         }
     }
 
     /** Passes some segments' worth of messages through a queue of their own. */
-    static void churn(RunContext run) {
-        if (run.topology.find(CHURN_QUEUE) == null) {
-            run.expect(true, run.admin.setProperties(CHURN_QUEUE, UNLIMITED));
-            run.topology.setProperties(CHURN_QUEUE, UNLIMITED);
+    static void churn(TrialContext trial) {
+        if (trial.topology.find(CHURN_QUEUE) == null) {
+            trial.expect(true, trial.admin.setProperties(CHURN_QUEUE, UNLIMITED));
+            trial.topology.setProperties(CHURN_QUEUE, UNLIMITED);
         }
-        List<ModelMessage> fillers = IntStream.range(0, run.random.nextInt(2, 16))
-                .mapToObj(i -> run.messages.filler(CHURN_QUEUE, run.random.nextInt(10_000, 50_000)))
+        List<ModelMessage> fillers = IntStream.range(0, trial.random.nextInt(2, 16))
+                .mapToObj(i -> trial.messages.filler(CHURN_QUEUE, trial.random.nextInt(10_000, 50_000)))
                 .toList();
-        send(run, plainSession(run), fillers);
-        run.verify();
-        AdminSteps.purge(run, CHURN_QUEUE, ModelSelector.ALL, Integer.MAX_VALUE);
+        send(trial, plainSession(trial), fillers);
+        trial.verify();
+        AdminSteps.purge(trial, CHURN_QUEUE, ModelSelector.ALL, Integer.MAX_VALUE);
     }
 
-    static void createTemporary(RunContext run) {
-        int client = run.random.nextInt(ModelSessionId.CLIENTS);
+    static void createTemporary(TrialContext trial) {
+        int client = trial.random.nextInt(ModelSessionId.CLIENTS);
         ModelDestinationName modelDestinationName =
-                new ModelDestinationName(ModelDestinationName.TEMPORARY_PREFIX + run.nextId(), run.oneIn(3));
-        run.note("create " + modelDestinationName + " for client " + client);
-        run.clients.createTemporary(client, modelDestinationName);
-        run.model.createTemporary(client, modelDestinationName);
-        run.temporaries.add(modelDestinationName);
+                new ModelDestinationName(ModelDestinationName.TEMPORARY_PREFIX + trial.nextId(), trial.oneIn(3));
+        trial.note("create " + modelDestinationName + " for client " + client);
+        trial.clients.createTemporary(client, modelDestinationName);
+        trial.model.createTemporary(client, modelDestinationName);
+        trial.temporaries.add(modelDestinationName);
     }
 
-    static void deleteTemporary(RunContext run) {
-        ModelDestination temporary = run.pick(run.topology.destinations().stream()
+    static void deleteTemporary(TrialContext trial) {
+        ModelDestination temporary = trial.pick(trial.topology.destinations().stream()
                 .filter(each -> each.modelDestinationName().isTemporary()));
         if (temporary == null) {
             return;
         }
         ModelDestinationName modelDestinationName = temporary.modelDestinationName();
-        boolean isUnused = run.model.consumersOf(modelDestinationName).stream().allMatch(ModelConsumer::isClosed);
-        run.note("delete " + modelDestinationName);
-        run.expect(isUnused, run.clients.deleteTemporary(temporary.owner(), modelDestinationName));
+        boolean isUnused = trial.model.consumersOf(modelDestinationName).stream().allMatch(ModelConsumer::isClosed);
+        trial.note("delete " + modelDestinationName);
+        trial.expect(isUnused, trial.clients.deleteTemporary(temporary.owner(), modelDestinationName));
         if (isUnused) {
-            run.model.delete(modelDestinationName);
-            sendLateReplies(run, modelDestinationName);
+            trial.model.delete(modelDestinationName);
+            sendLateReplies(trial, modelDestinationName);
         }
     }
 
     /** Only right after a deletion: a broker that has restarted since accepts them for a while. */
-    private static void sendLateReplies(RunContext run, ModelDestinationName deleted) {
-        ModelSessionId session = plainSession(run);
-        List<ModelMessage> replies = draw(run, deleted, run.random.nextInt(1, 4));
-        run.note("send " + session + " " + replies);
-        run.clients.send(session, replies).forEach(response -> run.expect(false, response));
+    private static void sendLateReplies(TrialContext trial, ModelDestinationName deleted) {
+        ModelSessionId session = plainSession(trial);
+        List<ModelMessage> replies = draw(trial, deleted, trial.random.nextInt(1, 4));
+        trial.note("send " + session + " " + replies);
+        trial.clients.send(session, replies).forEach(response -> trial.expect(false, response));
     }
 }

@@ -80,7 +80,7 @@ final class RandomDestinationProperties {
                 Map.entry("indexedProperties", ModelMessageProperties.COLOR),
                 Map.entry("trace", trace),
                 Map.entry("stickyGroups", Boolean.toString(!"off".equals(trace))),
-                // No run reaches this rate: a delivery between two operations would be unpredictable.
+                // No trial reaches this rate: a delivery between two operations would be unpredictable.
                 Map.entry("deliveryRate", "1000000"),
                 Map.entry("ackTimeoutMs", "0"));
     }

@@ -21,184 +21,184 @@ final class SettlementSteps {
     private SettlementSteps() {}
 
     /** A session that has something to settle; null if there is none. */
-    static ModelSessionId busySession(RunContext run, Predicate<ModelSessionId> isWanted) {
-        return run.pick(run.sessions().stream().filter(isWanted).filter(session -> isBusy(run, session)));
+    static ModelSessionId busySession(TrialContext trial, Predicate<ModelSessionId> isWanted) {
+        return trial.pick(trial.sessions().stream().filter(isWanted).filter(session -> isBusy(trial, session)));
     }
 
-    static boolean isBusy(RunContext run, ModelSessionId session) {
-        return !run.model.transactions().pending(session).isEmpty()
-                || run.model.consumers().of(session).stream()
+    static boolean isBusy(TrialContext trial, ModelSessionId session) {
+        return !trial.model.transactions().pending(session).isEmpty()
+                || trial.model.consumers().of(session).stream()
                         .anyMatch(consumer -> !consumer.held().isEmpty());
     }
 
-    static List<ModelMessageCopy> seen(RunContext run, ModelSessionId session) {
-        return run.model.consumers().of(session).stream()
-                .flatMap(consumer -> ConsumerSteps.seen(run, consumer).stream())
+    static List<ModelMessageCopy> seen(TrialContext trial, ModelSessionId session) {
+        return trial.model.consumers().of(session).stream()
+                .flatMap(consumer -> ConsumerSteps.seen(trial, consumer).stream())
                 .toList();
     }
 
     /** Whether the transaction can take effect. */
-    private static boolean willSucceed(RunContext run, ModelSessionId session, List<ModelMessageCopy> consumed) {
-        TransactionsModel transactions = run.model.transactions();
+    private static boolean willSucceed(TrialContext trial, ModelSessionId session, List<ModelMessageCopy> consumed) {
+        TransactionsModel transactions = trial.model.transactions();
         return !transactions.isDoomed(session) && !transactions.isBlocked(session, consumed);
     }
 
-    static void commit(RunContext run) {
-        ModelSessionId session = busySession(run, each -> true);
+    static void commit(TrialContext trial) {
+        ModelSessionId session = busySession(trial, each -> true);
         if (session != null) {
-            commit(run, session);
+            commit(trial, session);
         }
     }
 
-    static void commit(RunContext run, ModelSessionId session) {
-        List<ModelMessageCopy> consumed = seen(run, session).stream()
-                .filter(copy -> session.mode() != ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE || !run.oneIn(4))
+    static void commit(TrialContext trial, ModelSessionId session) {
+        List<ModelMessageCopy> consumed = seen(trial, session).stream()
+                .filter(copy -> session.mode() != ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE || !trial.oneIn(4))
                 .toList();
-        run.note("commit " + session + " " + RunContext.shortened(RunContext.deliveries(consumed)));
-        if (end(run, session, consumed, () -> run.clients.commit(session, RunContext.deliveries(consumed)))) {
-            run.model.commit(session, consumed);
+        trial.note("commit " + session + " " + TrialContext.shortened(TrialContext.deliveries(consumed)));
+        if (end(trial, session, consumed, () -> trial.clients.commit(session, TrialContext.deliveries(consumed)))) {
+            trial.model.commit(session, consumed);
         }
     }
 
-    static void prepare(RunContext run) {
-        ModelSessionId session = busySession(run, each -> each.mode() == ModelSessionId.Mode.XA);
-        List<ModelMessageCopy> consumed = session == null ? List.of() : seen(run, session);
-        TransactionsModel transactions = run.model.transactions();
+    static void prepare(TrialContext trial) {
+        ModelSessionId session = busySession(trial, each -> each.mode() == ModelSessionId.Mode.XA);
+        List<ModelMessageCopy> consumed = session == null ? List.of() : seen(trial, session);
+        TransactionsModel transactions = trial.model.transactions();
         // Whether a branch with nothing but late replies is read-only is up to the broker.
         if (session == null
                 || consumed.isEmpty() && transactions.pending(session).stream().allMatch(transactions::isLateReply)) {
             return;
         }
-        String branch = run.clients.branch(session);
-        run.note("prepare " + branch + " of " + session + " " + RunContext.shortened(RunContext.deliveries(consumed)));
-        if (end(run, session, consumed, () -> run.clients.prepare(session, RunContext.deliveries(consumed)))) {
-            run.model.prepare(branch, session, consumed);
+        String branch = trial.clients.branch(session);
+        trial.note("prepare " + branch + " of " + session + " " + TrialContext.shortened(TrialContext.deliveries(consumed)));
+        if (end(trial, session, consumed, () -> trial.clients.prepare(session, TrialContext.deliveries(consumed)))) {
+            trial.model.prepare(branch, session, consumed);
         }
     }
 
     /** Commits or prepares; whether that has succeeded. If not, the driver has rolled back. */
     private static boolean end(
-            RunContext run, ModelSessionId session, List<ModelMessageCopy> consumed, Supplier<BrokerResponse> call) {
-        if (willSucceed(run, session, consumed)) {
+            TrialContext trial, ModelSessionId session, List<ModelMessageCopy> consumed, Supplier<BrokerResponse> call) {
+        if (willSucceed(trial, session, consumed)) {
             // A branch that has consumed nothing but volatile messages is empty after a crash.
-            boolean isRepeatable = session.mode() != ModelSessionId.Mode.XA || !run.model.hasVolatileState();
+            boolean isRepeatable = session.mode() != ModelSessionId.Mode.XA || !trial.model.hasVolatileState();
             // The moment of the crash would decide whether the former routes apply, or those at the time of the resend.
-            isRepeatable &= !run.model.transactions().isRoutedDifferentlyNow(session);
+            isRepeatable &= !trial.model.transactions().isRoutedDifferentlyNow(session);
             boolean isVolatile =
-                    ProducerSteps.isVolatile(run.model.transactions().pending(session));
-            run.expect(true, isRepeatable ? run.crashable(isVolatile, call) : call.get());
+                    ProducerSteps.isVolatile(trial.model.transactions().pending(session));
+            trial.expect(true, isRepeatable ? trial.crashable(isVolatile, call) : call.get());
             return true;
         }
-        TransactionsModel transactions = run.model.transactions();
+        TransactionsModel transactions = trial.model.transactions();
         boolean backsOff = !consumed.isEmpty() && !transactions.isDoomed(session);
         // In real time, an XA branch would wait 20 seconds for room.
-        boolean isPredictable = run.has(ModelTestFeature.VIRTUAL_TIME)
+        boolean isPredictable = trial.has(ModelTestFeature.VIRTUAL_TIME)
                 ? !backsOff || transactions.canPredictBackoff(consumed)
                 : !backsOff && session.mode() != ModelSessionId.Mode.XA;
         if (!isPredictable) {
-            rollBack(run, session, consumed);
+            rollBack(trial, session, consumed);
             return false;
         }
-        run.expect(false, call.get());
+        trial.expect(false, call.get());
         if (backsOff) {
             // This runs the broker's timers, which ends the pause of a sole consumer's queue.
-            run.faults.setClock(run.faults.nowMs());
+            trial.faults.setClock(trial.faults.nowMs());
             transactions.onBlocked(consumed);
         }
-        onRolledBack(run, session, backsOff ? List.of() : consumed);
+        onRolledBack(trial, session, backsOff ? List.of() : consumed);
         return false;
     }
 
-    static void rollBack(RunContext run) {
-        ModelSessionId session = busySession(run, each -> true);
+    static void rollBack(TrialContext trial) {
+        ModelSessionId session = busySession(trial, each -> true);
         if (session != null) {
-            rollBack(run, session, seen(run, session));
+            rollBack(trial, session, seen(trial, session));
         }
     }
 
-    private static void rollBack(RunContext run, ModelSessionId session, List<ModelMessageCopy> seen) {
-        run.note("roll back " + session + " " + RunContext.shortened(RunContext.deliveries(seen)));
-        run.clients.rollBack(session, RunContext.deliveries(seen));
-        onRolledBack(run, session, seen);
+    private static void rollBack(TrialContext trial, ModelSessionId session, List<ModelMessageCopy> seen) {
+        trial.note("roll back " + session + " " + TrialContext.shortened(TrialContext.deliveries(seen)));
+        trial.clients.rollBack(session, TrialContext.deliveries(seen));
+        onRolledBack(trial, session, seen);
     }
 
-    static void onRolledBack(RunContext run, ModelSessionId session, List<ModelMessageCopy> seen) {
-        run.model.transactions().rollBack(session, seen);
+    static void onRolledBack(TrialContext trial, ModelSessionId session, List<ModelMessageCopy> seen) {
+        trial.model.transactions().rollBack(session, seen);
         if (session.mode() != ModelSessionId.Mode.XA) {
-            for (ModelConsumer consumer : run.model.consumers().of(session)) {
-                consumer.held().forEach(run.model.consumers()::requeue);
+            for (ModelConsumer consumer : trial.model.consumers().of(session)) {
+                consumer.held().forEach(trial.model.consumers()::requeue);
                 consumer.setCredit(0);
             }
         }
     }
 
     /** Takes all credit from the consumers, then rolls back all that their sessions hold. */
-    static void releaseAll(RunContext run, List<ModelSessionId> sessions) {
+    static void releaseAll(TrialContext trial, List<ModelSessionId> sessions) {
         for (ModelSessionId session : sessions) {
-            run.model.consumers().of(session).stream()
+            trial.model.consumers().of(session).stream()
                     .filter(consumer -> consumer.credit() > 0)
-                    .forEach(consumer -> ConsumerSteps.receive(run, consumer, 0));
+                    .forEach(consumer -> ConsumerSteps.receive(trial, consumer, 0));
         }
         for (ModelSessionId session : sessions) {
-            if (isBusy(run, session)) {
+            if (isBusy(trial, session)) {
                 rollBack(
-                        run,
+                        trial,
                         session,
-                        run.model.consumers().of(session).stream()
+                        trial.model.consumers().of(session).stream()
                                 .flatMap(consumer -> consumer.held().stream())
                                 .toList());
-                run.verify();
+                trial.verify();
             }
         }
     }
 
     /** A consumer fails again and again. */
-    static void poison(RunContext run) {
-        ModelConsumer consumer = run.pick(ConsumerSteps.openConsumers(run));
+    static void poison(TrialContext trial) {
+        ModelConsumer consumer = trial.pick(ConsumerSteps.openConsumers(trial));
         for (int round = 0; consumer != null && round < POISON_ROUNDS; round++) {
-            ConsumerSteps.receive(run, consumer, 1);
+            ConsumerSteps.receive(trial, consumer, 1);
             if (consumer.held().isEmpty()) {
                 return;
             }
-            releaseAll(run, List.of(consumer.session()));
+            releaseAll(trial, List.of(consumer.session()));
         }
     }
 
-    static void decide(RunContext run) {
-        String branch = run.pick(run.model.transactions().prepared());
+    static void decide(TrialContext trial) {
+        String branch = trial.pick(trial.model.transactions().prepared());
         if (branch != null) {
-            decide(run, branch, run.pick(run.model.transactions().decisionsFor(branch)));
+            decide(trial, branch, trial.pick(trial.model.transactions().decisionsFor(branch)));
         }
     }
 
-    static void decide(RunContext run, String branch, ModelXaBranchDecision decision) {
-        TransactionsModel transactions = run.model.transactions();
-        Set<String> listed = run.clients.preparedBranches();
+    static void decide(TrialContext trial, String branch, ModelXaBranchDecision decision) {
+        TransactionsModel transactions = trial.model.transactions();
+        Set<String> listed = trial.clients.preparedBranches();
         ModelViolation.unless(
                 listed.equals(Set.copyOf(transactions.prepared())),
                 "other branches are prepared",
                 () -> "expected=" + transactions.prepared() + " got=" + listed);
-        run.note("decide " + branch + " " + decision);
-        Supplier<BrokerResponse> call = () -> run.clients.decide(branch, decision);
+        trial.note("decide " + branch + " " + decision);
+        Supplier<BrokerResponse> call = () -> trial.clients.decide(branch, decision);
         boolean isRollback =
                 decision == ModelXaBranchDecision.ROLLBACK || decision == ModelXaBranchDecision.OPERATOR_ROLLBACK;
         // A crash may lose a delivery count, and the non-persistent messages of a prepared branch.
         boolean isRepeatable =
                 isRollback ? !transactions.hasConsumed(branch) : !ProducerSteps.isVolatile(transactions.sent(branch));
-        run.expect(true, isRepeatable ? run.crashable(false, call) : call.get());
+        trial.expect(true, isRepeatable ? trial.crashable(false, call) : call.get());
         transactions.decide(branch, decision);
     }
 
     /** An application ends, and is started again. */
-    static void reconnect(RunContext run) {
-        int client = run.random.nextInt(ModelSessionId.CLIENTS);
+    static void reconnect(TrialContext trial) {
+        int client = trial.random.nextInt(ModelSessionId.CLIENTS);
         releaseAll(
-                run,
-                run.sessions().stream()
+                trial,
+                trial.sessions().stream()
                         .filter(session -> session.client() == client)
                         .toList());
-        run.note("close client " + client);
-        run.clients.reconnect(client);
-        run.model.replaceClient(client);
+        trial.note("close client " + client);
+        trial.clients.reconnect(client);
+        trial.model.replaceClient(client);
     }
 }

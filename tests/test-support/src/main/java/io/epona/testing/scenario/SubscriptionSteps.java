@@ -21,52 +21,52 @@ final class SubscriptionSteps {
     }
 
     /** Mostly one that has messages; null if there is none. */
-    private static ModelQueue pick(RunContext run) {
-        boolean mayBeEmpty = run.oneIn(4);
-        return ConsumerSteps.durableSubscription(run, source -> mayBeEmpty || source.size() > 0);
+    private static ModelQueue pick(TrialContext trial) {
+        boolean mayBeEmpty = trial.oneIn(4);
+        return ConsumerSteps.durableSubscription(trial, source -> mayBeEmpty || source.size() > 0);
     }
 
-    static void browse(RunContext run) {
-        ModelQueue subscription = pick(run);
-        ModelSelector selector = run.selector();
+    static void browse(TrialContext trial) {
+        ModelQueue subscription = pick(trial);
+        ModelSelector selector = trial.selector();
         if (subscription != null) {
-            run.note("browse " + subscription + " " + selector);
+            trial.note("browse " + subscription + " " + selector);
             List<ObservedDelivery> browsed =
-                    run.admin.browseSubscription(clientId(subscription), name(subscription), selector);
-            run.model.sweeps().checkBrowsed(subscription, selector, browsed);
+                    trial.admin.browseSubscription(clientId(subscription), name(subscription), selector);
+            trial.model.sweeps().checkBrowsed(subscription, selector, browsed);
         }
     }
 
-    static void purge(RunContext run) {
-        ModelQueue subscription = pick(run);
-        ModelSelector selector = run.selector();
-        int limit = AdminSteps.limit(run);
+    static void purge(TrialContext trial) {
+        ModelQueue subscription = pick(trial);
+        ModelSelector selector = trial.selector();
+        int limit = AdminSteps.limit(trial);
         if (subscription != null) {
-            run.note("purge " + subscription + " " + selector + " limit=" + limit);
+            trial.note("purge " + subscription + " " + selector + " limit=" + limit);
             BrokerResponse response = AdminSteps.sweep(
-                    run,
-                    limit == Integer.MAX_VALUE && AdminSteps.isQuiet(run),
-                    () -> run.admin.purgeSubscription(clientId(subscription), name(subscription), selector, limit));
-            run.expectCount(run.model.sweeps().purge(subscription, selector, limit), response);
+                    trial,
+                    limit == Integer.MAX_VALUE && AdminSteps.isQuiet(trial),
+                    () -> trial.admin.purgeSubscription(clientId(subscription), name(subscription), selector, limit));
+            trial.expectCount(trial.model.sweeps().purge(subscription, selector, limit), response);
         }
     }
 
-    static void delete(RunContext run) {
-        ModelQueue subscription = ConsumerSteps.durableSubscription(run, source -> true);
+    static void delete(TrialContext trial) {
+        ModelQueue subscription = ConsumerSteps.durableSubscription(trial, source -> true);
         if (subscription == null) {
             return;
         }
         // Whether a prepared send counts depends on when the broker has routed it, so such a deletion is forced.
-        boolean isForced = !run.oneIn(3) || run.model.transactions().isPreparedFor(subscription);
-        run.note("delete " + subscription + (isForced ? " by force" : ""));
+        boolean isForced = !trial.oneIn(3) || trial.model.transactions().isPreparedFor(subscription);
+        trial.note("delete " + subscription + (isForced ? " by force" : ""));
         Supplier<BrokerResponse> call =
-                () -> run.admin.deleteSubscription(clientId(subscription), name(subscription), isForced);
+                () -> trial.admin.deleteSubscription(clientId(subscription), name(subscription), isForced);
         if (subscription.isIdle() && (isForced || subscription.size() == 0)) {
-            BrokerResponse response = run.crashable(false, call);
-            run.expectCount(subscription.size(), run.hasCrashed() ? BrokerResponse.ACCEPTED : response);
-            run.topology.remove(subscription);
+            BrokerResponse response = trial.crashable(false, call);
+            trial.expectCount(subscription.size(), trial.hasCrashed() ? BrokerResponse.ACCEPTED : response);
+            trial.topology.remove(subscription);
         } else {
-            run.expect(false, call.get());
+            trial.expect(false, call.get());
         }
     }
 }

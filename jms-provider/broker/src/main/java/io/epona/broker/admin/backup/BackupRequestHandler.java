@@ -8,7 +8,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.site.PrimaryCuts;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
-import io.epona.broker.transaction.xa.BackupFence;
+import io.epona.broker.transaction.xa.BackupGuard;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.protocol.ErrorCode;
@@ -32,7 +32,7 @@ public final class BackupRequestHandler {
     private final Journal journal;
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
-    private final BackupFence fence;
+    private final BackupGuard guard;
     private final boolean isDurable;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -46,24 +46,24 @@ public final class BackupRequestHandler {
             IndexedJournal indexedJournal,
             ShardMembership shards,
             JournalEffectWriter effects,
-            BackupFence fence,
+            BackupGuard guard,
             Optional<PrimaryCuts> site,
             boolean isDurable,
             BrokerEventLoop loop,
             EpochClock clock) {
         this.shards = shards;
         this.effects = effects;
-        this.fence = fence;
+        this.guard = guard;
         this.indexedJournal = indexedJournal;
         this.journal = indexedJournal.journal();
         this.isDurable = isDurable;
         this.loop = loop;
         this.clock = clock;
         this.leases = new SnapshotLeases(indexedJournal.pins(), loop);
-        this.cuts = new CutRequestHandler(site, fence, loop, clock);
+        this.cuts = new CutRequestHandler(site, guard, loop, clock);
     }
 
-    /** The cuts for standby sites, which share the fence. */
+    /** The cuts for standby sites, which share the guard. */
     public CutRequestHandler cuts() {
         return cuts;
     }
@@ -83,7 +83,7 @@ public final class BackupRequestHandler {
                     + " broker's release: shard=" + shards.shard());
         }
         if (isHeld) {
-            fence.beforeSnapshot(clock.time());
+            guard.beforeSnapshot(clock.time());
         }
         SnapshotLeases.Lease lease = leases.add(journal.oldestPosition(), journal.appendPosition());
         if (isHeld) {

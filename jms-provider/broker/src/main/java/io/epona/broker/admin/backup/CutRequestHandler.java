@@ -5,7 +5,7 @@ import io.epona.broker.admin.AdminResponseEncoder;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.site.PrimaryCuts;
-import io.epona.broker.transaction.xa.BackupFence;
+import io.epona.broker.transaction.xa.BackupGuard;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
@@ -27,12 +27,12 @@ public final class CutRequestHandler {
 
     /**
      * The time from the broker's start to its first cut. It lets clients replay their XA branches, which the
-     * {@link BackupFence} rolls back after that cut.
+     * {@link BackupGuard} rolls back after that cut.
      */
     private static final long FIRST_CUT_DELAY_NS = TimeUnit.SECONDS.toNanos(3);
 
     private final Optional<PrimaryCuts> site;
-    private final BackupFence fence;
+    private final BackupGuard guard;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final long startedNs;
@@ -50,9 +50,9 @@ public final class CutRequestHandler {
 
     private record Marked(long token, ShardCut contribution, BrokerEventLoop.Timer expiry) {}
 
-    CutRequestHandler(Optional<PrimaryCuts> site, BackupFence fence, BrokerEventLoop loop, EpochClock clock) {
+    CutRequestHandler(Optional<PrimaryCuts> site, BackupGuard guard, BrokerEventLoop loop, EpochClock clock) {
         this.site = site;
-        this.fence = fence;
+        this.guard = guard;
         this.loop = loop;
         this.clock = clock;
         startedNs = site.isPresent() ? loop.nanoTime() : 0;
@@ -111,7 +111,7 @@ public final class CutRequestHandler {
         armed = null;
         PrimaryCuts cuts = site.orElseThrow();
         if (isInTime && progress(cuts, ShardCut.NONE).isReady()) {
-            fence.beforeSnapshot(clock.time());
+            guard.beforeSnapshot(clock.time());
             if (cuts.tryMark()) {
                 marked = new Marked(token, cuts.contribution(), loop.schedule(LIMIT_MS, this::forget));
                 loop.setCutToken(token);

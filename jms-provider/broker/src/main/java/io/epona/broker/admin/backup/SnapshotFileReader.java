@@ -54,7 +54,7 @@ final class SnapshotFileReader {
                 digest.update(block.flip());
             }
             known = new Digest(position, length, digest.digest());
-            // A digest of damaged bytes is not kept, so that the damage is reported by each run that it fails.
+            // A digest of damaged bytes is not kept, so that the damage is reported by each backup that it fails.
             if (records.verify()) {
                 digests.put(base, known);
             }

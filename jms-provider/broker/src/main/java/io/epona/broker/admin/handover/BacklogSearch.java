@@ -45,7 +45,7 @@ final class BacklogSearch {
      *
      * @param blocker empty for none
      */
-    record Result(MessageQueue queue, int target, List<TakenMessage> batch, String blocker) {}
+    record Result(MessageQueue queue, int target, List<TakenMessage> transfer, String blocker) {}
 
     /** @param onInFlight gets each queue at which a move waits for a message in flight, and that message's number */
     BacklogSearch(
@@ -124,10 +124,10 @@ final class BacklogSearch {
             Refusal refusal = refusals.get(sweep);
             QueueSweep.Step step = sweep.next(
                     budget, refusal != null ? refusal.reason() : vetoes.apply(sweep.queue(), sweep.target()));
-            if (!step.batch().isEmpty()) {
+            if (!step.transfer().isEmpty()) {
                 waitingCount = 0;
                 current = sweep;
-                return new Result(sweep.queue(), sweep.target(), step.batch(), "");
+                return new Result(sweep.queue(), sweep.target(), step.transfer(), "");
             } else if (step.isComplete()) {
                 waitingCount = 0;
                 refusals.remove(sweeps.removeFirst());

@@ -9,12 +9,12 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
-import io.epona.broker.storage.handover.OutgoingHandover.Batch;
+import io.epona.broker.storage.handover.OutgoingHandover.Transfer;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.broker.transaction.UndecidedIds;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogReceipt;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -130,11 +130,11 @@ final class DuplicateIdHandover {
     }
 
     /** @param refusal null if the target has stored the transfer */
-    void onSettled(Batch batch, Refusal refusal) {
-        Copy copy = new Copy(batch.destination(), batch.target());
-        if (batch.mapVersion() == mapVersion && refusal == null) {
+    void onSettled(Transfer transfer, Refusal refusal) {
+        Copy copy = new Copy(transfer.destination(), transfer.target());
+        if (transfer.mapVersion() == mapVersion && refusal == null) {
             pending.remove(copy);
-        } else if (batch.mapVersion() == mapVersion) {
+        } else if (transfer.mapVersion() == mapVersion) {
             refusals.put(copy, refusal);
         }
     }
@@ -218,21 +218,21 @@ final class DuplicateIdHandover {
     }
 
     /** Returns a destination's ids as the content of a transfer; null if the destination has been deleted. */
-    LockedBatch lock(Copy copy) {
+    LockedTransfer lock(Copy copy) {
         QueueName name = nameOf(copy.destination());
         return name == null ? null : new Window(copy, name, this);
     }
 
-    private record Window(Copy copy, QueueName queue, DuplicateIdHandover source) implements LockedBatch {
+    private record Window(Copy copy, QueueName queue, DuplicateIdHandover source) implements LockedTransfer {
         @Override
         public boolean isGone() {
             return source.nameOf(copy.destination()) == null;
         }
 
         @Override
-        public BacklogBatch read() {
+        public BacklogTransfer read() {
             List<UUID> latest = source.ids.latest(copy.destination(), MAX_IDS);
-            return new BacklogBatch(
+            return new BacklogTransfer(
                     HandoverScope.DUPLICATE_IDS, queue, List.of(), null, latest, source.undecidedOf(copy));
         }
 
@@ -243,8 +243,8 @@ final class DuplicateIdHandover {
     }
 
     /** Adds ids in one record group with the transfer's outcome, or changes nothing and throws. */
-    void store(BatchFragment fragment, BacklogBatch batch) throws RequestRejectedException {
-        QueueName name = batch.queue();
+    void store(TransferFragment fragment, BacklogTransfer transfer) throws RequestRejectedException {
+        QueueName name = transfer.queue();
         ShardRule rule = shards.arriving();
         MessageQueue queue = name.isTopic() ? null : destinations.findQueue(name.destination());
         Topic topic = name.isTopic() ? destinations.findTopic(name.destination()) : null;
@@ -263,21 +263,21 @@ final class DuplicateIdHandover {
                 Integer.bitCount(rule.sources()),
                 ShardSets.contains(rule.initialShards(), shards.shard()));
         List<UUID> shared = rule.phase() == MovePhase.CLOSED
-                ? share.ofFirstCopy(batch.duplicateIds())
-                : share.ofSecondCopy(batch.duplicateIds(), id -> ids.contains(destination, id));
+                ? share.ofFirstCopy(transfer.duplicateIds())
+                : share.ofSecondCopy(transfer.duplicateIds(), id -> ids.contains(destination, id));
         // A repeat may be waiting for one of the ids that have been committed, whatever the source's share is.
         Set<UUID> added = new LinkedHashSet<>(shared);
-        batch.duplicateIds().stream()
+        transfer.duplicateIds().stream()
                 .filter(id -> ids.isUndecided(destination, id))
                 .forEach(added::add);
-        int count = added.size() + batch.undecidedIds().size();
+        int count = added.size() + transfer.undecidedIds().size();
         if (!effects.reserve().hasRoomForDuplicateIds(RECORDED_ID_LENGTH * count)) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, HandoverTarget.DISK_FULL);
         }
         try (RecordGroup group = effects.openGroup()) {
             added.forEach(id -> ids.add(destination, id, true, detection.window(), effects));
             ids.record(destination, effects);
-            ids.setUndecided(destination, fragment.source(), batch.undecidedIds(), effects);
+            ids.setUndecided(destination, fragment.source(), transfer.undecidedIds(), effects);
             shards.incoming().decide(fragment, true, 0, effects);
             group.end();
         }

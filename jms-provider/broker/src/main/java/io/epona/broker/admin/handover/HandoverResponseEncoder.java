@@ -43,7 +43,7 @@ final class HandoverResponseEncoder {
         BacklogPutEncoder frame = new BacklogPutEncoder()
                 .wrapAndApplyHeader(buffer, socket.offset(), new MessageHeaderEncoder())
                 .request(request)
-                .batch(receipt.batch())
+                .transfer(receipt.transfer())
                 .outcome(receipt.outcome())
                 .received(receipt.received())
                 .putReason(reason, 0, reason.length);

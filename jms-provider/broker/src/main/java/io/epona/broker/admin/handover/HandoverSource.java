@@ -18,7 +18,7 @@ import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
-import io.epona.broker.storage.handover.OutgoingHandover.Batch;
+import io.epona.broker.storage.handover.OutgoingHandover.Transfer;
 import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.UndecidedIds;
@@ -29,12 +29,12 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.TransferOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +48,7 @@ import java.util.stream.Collectors;
  * locked, also through a restart, until a client brings the target's decision. Every client is offered that transfer,
  * so it does not matter how many there are, or when one stops.
  */
-public final class HandoverSource implements CrossShardMover.BatchSource {
+public final class HandoverSource implements CrossShardMover.TransferSource {
     /** The maximum size of a transfer's fragment, which must fit into one frame. */
     private static final int FRAGMENT_LENGTH = 192 * 1024;
 
@@ -69,9 +69,9 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
     private final HoldSurvey survey;
     private final int fragmentLength;
     /** The content of the open transfer; null if none is open, or if its content was gone after a restart. */
-    private LockedBatch locked;
+    private LockedTransfer locked;
     /** Null until the open transfer is first read. */
-    private BatchReader reader;
+    private TransferReader reader;
 
     private BacklogSearch search;
     private Refusal scheduleRefusal;
@@ -123,15 +123,15 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
                 shards.outgoing().open() == null ? null : lock(shards.outgoing().open());
     }
 
-    private LockedBatch lock(Batch batch) {
-        shards.supervised().setHasMovedMessages(batch.scope() == HandoverScope.OTHER_QUEUE);
-        if (batch.scope() == HandoverScope.SCHEDULES) {
-            return schedules.lock(batch.messages().get(0).number());
-        } else if (batch.scope() == HandoverScope.DUPLICATE_IDS) {
-            return duplicateIds.lock(new DuplicateIdHandover.Copy(batch.destination(), batch.target()));
+    private LockedTransfer lock(Transfer transfer) {
+        shards.supervised().setHasMovedMessages(transfer.scope() == HandoverScope.OTHER_QUEUE);
+        if (transfer.scope() == HandoverScope.SCHEDULES) {
+            return schedules.lock(transfer.messages().get(0).number());
+        } else if (transfer.scope() == HandoverScope.DUPLICATE_IDS) {
+            return duplicateIds.lock(new DuplicateIdHandover.Copy(transfer.destination(), transfer.target()));
         }
-        MessageQueue queue = destinations.queueByNumber(batch.destination());
-        return queue == null ? null : new LockedMessages(batch, queue, deliveries, effects);
+        MessageQueue queue = destinations.queueByNumber(transfer.destination());
+        return queue == null ? null : new LockedMessages(transfer, queue, deliveries, effects);
     }
 
     /**
@@ -158,7 +158,7 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
             isSwept = isSwept.or(queue -> !left.contains(queue));
         }
         byte[] content = survey.report(isSwept, fragmentLength);
-        return BacklogOffer.of(new BatchFragment(0, version, shards.shard(), 0, 0, 0, 0, content));
+        return BacklogOffer.of(new TransferFragment(0, version, shards.shard(), 0, 0, 0, 0, content));
     }
 
     private BacklogOffer nextFragment(AdminRequest request, BacklogSelection selection, BacklogReceipt receipt)
@@ -174,24 +174,24 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
         if (!authorizer.mayAdminister(locked.queue())) {
             return blocked("batch destination=" + locked.queue().uri(), NOT_ALLOWED);
         }
-        Batch batch = shards.outgoing().open();
-        reader = reader == null ? new BatchReader(batch, contentOf(batch), bodies) : reader;
+        Transfer transfer = shards.outgoing().open();
+        reader = reader == null ? new TransferReader(transfer, contentOf(transfer), bodies) : reader;
         return BacklogOffer.of(reader.read(
-                shards.shard(), receipt.batch() == batch.number() ? receipt.received() : 0, fragmentLength));
+                shards.shard(), receipt.transfer() == transfer.number() ? receipt.received() : 0, fragmentLength));
     }
 
     /**
      * Reads the open transfer. A transfer to another queue is empty after a restart, because that queue's name is not
      * journaled. The target then repeats its decision if it has made one, and otherwise refuses the transfer.
      */
-    private BacklogBatch contentOf(Batch batch) {
-        if (batch.scope() != HandoverScope.OTHER_QUEUE) {
+    private BacklogTransfer contentOf(Transfer transfer) {
+        if (transfer.scope() != HandoverScope.OTHER_QUEUE) {
             return locked.read();
         }
         return otherQueue == null
-                ? BacklogBatch.ofMessages(batch.scope(), locked.queue(), List.of())
-                : BacklogBatch.ofMessages(
-                        batch.scope(), otherQueue.name(), locked.read().entries());
+                ? BacklogTransfer.ofMessages(transfer.scope(), locked.queue(), List.of())
+                : BacklogTransfer.ofMessages(
+                        transfer.scope(), otherQueue.name(), locked.read().entries());
     }
 
     private static BacklogOffer blocked(String subject, String reason) {
@@ -199,14 +199,14 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
     }
 
     private void settle(ConnectionAuthorizer authorizer, BacklogReceipt receipt) {
-        Batch batch = shards.outgoing().open();
+        Transfer transfer = shards.outgoing().open();
         if (locked == null || locked.isGone()) {
             shards.outgoing().set(null, effects);
             search = null;
-        } else if (receipt.batch() == batch.number()
-                && receipt.outcome() != BatchOutcome.PENDING
+        } else if (receipt.transfer() == transfer.number()
+                && receipt.outcome() != TransferOutcome.PENDING
                 && authorizer.mayAdminister(locked.queue())) {
-            boolean isStored = receipt.outcome() == BatchOutcome.STORED;
+            boolean isStored = receipt.outcome() == TransferOutcome.STORED;
             try (RecordGroup group = effects.openGroup()) {
                 shards.outgoing().set(null, effects);
                 locked.settle(isStored);
@@ -216,10 +216,10 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
                     ? null
                     : Refusal.of(
                             receipt.reason(),
-                            batch.messages().size(),
+                            transfer.messages().size(),
                             effects.reserve().isInUse(),
                             loop.nanoTime());
-            onSettled(authorizer, batch, refusal);
+            onSettled(authorizer, transfer, refusal);
         } else {
             return;
         }
@@ -230,26 +230,26 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
     }
 
     /** @param refusal null if the transfer is stored */
-    private void onSettled(ConnectionAuthorizer authorizer, Batch batch, Refusal refusal) {
-        if (batch.scope() == HandoverScope.SCHEDULES) {
+    private void onSettled(ConnectionAuthorizer authorizer, Transfer transfer, Refusal refusal) {
+        if (transfer.scope() == HandoverScope.SCHEDULES) {
             scheduleRefusal = refusal;
-        } else if (batch.scope() == HandoverScope.DUPLICATE_IDS) {
-            duplicateIds.onSettled(batch, refusal);
+        } else if (transfer.scope() == HandoverScope.DUPLICATE_IDS) {
+            duplicateIds.onSettled(transfer, refusal);
         } else if (otherQueue != null) {
             otherQueue.onSettled().accept(refusal == null ? null : refusal.reason());
         } else if (search != null) {
             search.onSettled(refusal);
         }
-        if (refusal == null && batch.scope() != HandoverScope.DUPLICATE_IDS) {
-            String kind = batch.scope() == HandoverScope.SCHEDULES ? "schedules" : "messages";
-            int count = batch.messages().size();
-            authorizer.audit("handed over", "destination", locked.queue().uri(), "shard", batch.target(), kind, count);
+        if (refusal == null && transfer.scope() != HandoverScope.DUPLICATE_IDS) {
+            String kind = transfer.scope() == HandoverScope.SCHEDULES ? "schedules" : "messages";
+            int count = transfer.messages().size();
+            authorizer.audit("handed over", "destination", locked.queue().uri(), "shard", transfer.target(), kind, count);
         }
     }
 
     /** Opens the next transfer if possible. The returned offer applies only if none was opened. */
     private BacklogOffer openNext(AdminRequest request, BacklogSelection selection) throws RequestRejectedException {
-        if (selection.scope() == HandoverScope.OPEN_BATCH) {
+        if (selection.scope() == HandoverScope.OPEN_TRANSFER) {
             return BacklogOffer.COMPLETE;
         }
         checkIsSource(selection);
@@ -261,10 +261,10 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
     }
 
     private void open(BacklogSelection selection, int destination, int target, List<TakenMessage> messages) {
-        Batch batch =
-                new Batch(numbers.take(), selection.mapVersion(), destination, target, selection.scope(), messages);
-        effects.require(Durability.FSYNC).run(() -> shards.outgoing().set(batch, effects));
-        locked = lock(batch);
+        Transfer transfer =
+                new Transfer(numbers.take(), selection.mapVersion(), destination, target, selection.scope(), messages);
+        effects.require(Durability.FSYNC).run(() -> shards.outgoing().set(transfer, effects));
+        locked = lock(transfer);
     }
 
     @Override
@@ -285,8 +285,8 @@ public final class HandoverSource implements CrossShardMover.BatchSource {
         }
         BacklogSearch.Result found = request.get(() ->
                 search.next((queue, target) -> veto(request.authorizer(), queue, target, selection), loop.nanoTime()));
-        if (!found.batch().isEmpty()) {
-            open(selection, found.queue().number(), found.target(), found.batch());
+        if (!found.transfer().isEmpty()) {
+            open(selection, found.queue().number(), found.target(), found.transfer());
         } else if (search.isComplete()) {
             sweptVersion = search.mapVersion();
             recall.clear();

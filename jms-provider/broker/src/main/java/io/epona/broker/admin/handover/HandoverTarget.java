@@ -16,9 +16,9 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogReceipt;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.ShardMap;
-import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.TransferOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import java.util.HashMap;
 import java.util.List;
@@ -41,18 +41,18 @@ public final class HandoverTarget {
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
     private final ProducerThrottle throttle;
-    private final BatchStore store;
+    private final TransferStore store;
     private final HoldRelease release;
     private final ScheduleHandover schedules;
     private final DuplicateIdHandover duplicateIds;
-    private final Map<Integer, BatchAssembler> bySource = new HashMap<>();
+    private final Map<Integer, TransferAssembler> bySource = new HashMap<>();
 
     public HandoverTarget(
             DestinationRegistry destinations,
             JournalEffectWriter effects,
             ExternalBodyStore bodies,
             ProducerThrottle throttle,
-            BatchStore store,
+            TransferStore store,
             HoldRelease release,
             ScheduleHandover schedules) {
         this.shards = destinations.shards();
@@ -71,15 +71,15 @@ public final class HandoverTarget {
      *
      * @param expected how many messages the next move may bring; 0 if that is not known
      */
-    public void put(AdminRequest request, long expected, BatchFragment fragment) throws RequestRejectedException {
+    public void put(AdminRequest request, long expected, TransferFragment fragment) throws RequestRejectedException {
         request.check(() -> request.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER));
-        if (fragment.batch() == 0 && fragment.content().length > 0) {
+        if (fragment.transfer() == 0 && fragment.content().length > 0) {
             request.check(() -> release.apply(fragment));
         }
         BacklogReceipt receipt;
         WriteDurabilityScope scope = effects.require(Durability.FSYNC);
         try {
-            receipt = fragment.batch() == 0 ? prepare(Math.min(expected, MAX_EXPECTED)) : receive(request, fragment);
+            receipt = fragment.transfer() == 0 ? prepare(Math.min(expected, MAX_EXPECTED)) : receive(request, fragment);
         } finally {
             scope.close();
         }
@@ -93,16 +93,16 @@ public final class HandoverTarget {
 
     private BacklogReceipt prepare(long expected) {
         if (!isSupported()) {
-            return new BacklogReceipt(0, BatchOutcome.REFUSED, 0, "broker is no shard, or a node is too old");
+            return new BacklogReceipt(0, TransferOutcome.REFUSED, 0, "broker is no shard, or a node is too old");
         } else if (expected > shards.incoming().expected() && shards.arriving() == null) {
             shards.incoming().expect(expected, effects);
         }
         return throttle.isDiskFull()
-                ? new BacklogReceipt(0, BatchOutcome.REFUSED, 0, BacklogReceipt.DISK_FULL)
+                ? new BacklogReceipt(0, TransferOutcome.REFUSED, 0, BacklogReceipt.DISK_FULL)
                 : BacklogReceipt.NONE;
     }
 
-    private BacklogReceipt receive(AdminRequest request, BatchFragment fragment) throws RequestRejectedException {
+    private BacklogReceipt receive(AdminRequest request, TransferFragment fragment) throws RequestRejectedException {
         if (!isSupported()
                 || fragment.target() != shards.shard()
                 || fragment.source() == shards.shard()
@@ -113,38 +113,38 @@ public final class HandoverTarget {
                     "batch is for another shard or a later map: source=" + fragment.source() + " target="
                             + fragment.target() + " mapVersion=" + fragment.mapVersion());
         }
-        BatchOutcome known = shards.incoming().outcomeOf(fragment);
-        if (known != BatchOutcome.PENDING) {
+        TransferOutcome known = shards.incoming().outcomeOf(fragment);
+        if (known != TransferOutcome.PENDING) {
             return new BacklogReceipt(
-                    fragment.batch(), known, 0, known == BatchOutcome.STORED ? "" : "target has refused a batch");
+                    fragment.transfer(), known, 0, known == TransferOutcome.STORED ? "" : "target has refused a batch");
         }
-        BatchAssembler assembler = bySource.get(fragment.source());
+        TransferAssembler assembler = bySource.get(fragment.source());
         if (assembler == null || !assembler.isFor(fragment)) {
             forget(fragment.source());
-            assembler = new BatchAssembler(fragment);
+            assembler = new TransferAssembler(fragment);
             bySource.put(fragment.source(), assembler);
         }
         try {
             if (fragment.start() != assembler.received() || !add(request.authorizer(), fragment, assembler)) {
-                return new BacklogReceipt(fragment.batch(), BatchOutcome.PENDING, assembler.received(), "");
+                return new BacklogReceipt(fragment.transfer(), TransferOutcome.PENDING, assembler.received(), "");
             }
             forget(fragment.source());
-            return new BacklogReceipt(fragment.batch(), BatchOutcome.STORED, 0, "");
+            return new BacklogReceipt(fragment.transfer(), TransferOutcome.STORED, 0, "");
         } catch (RequestRejectedException e) {
             forget(fragment.source());
             shards.incoming().decide(fragment, false, 0, effects);
-            return new BacklogReceipt(fragment.batch(), BatchOutcome.REFUSED, 0, e.getMessage());
+            return new BacklogReceipt(fragment.transfer(), TransferOutcome.REFUSED, 0, e.getMessage());
         }
     }
 
     /** Returns whether the transfer is now stored, and throws to refuse it. */
-    private boolean add(ConnectionAuthorizer authorizer, BatchFragment fragment, BatchAssembler assembler)
+    private boolean add(ConnectionAuthorizer authorizer, TransferFragment fragment, TransferAssembler assembler)
             throws RequestRejectedException {
         assembler.add(fragment.content(), bodies);
         if (assembler.content() == null) {
             return false;
         }
-        // A batch is checked before its external body takes disk space, and again when it is complete.
+        // A transfer is checked before its external body takes disk space, and again when it is complete.
         boolean hasJustHead = assembler.received() == fragment.headLength();
         boolean mayUseReserve = assembler.content().scope() == HandoverScope.DUPLICATE_IDS;
         if (!mayUseReserve && (throttle.isDiskFull() || hasJustHead && !throttle.hasRoomFor(assembler.length()))) {
@@ -155,18 +155,18 @@ public final class HandoverTarget {
             throw new RequestRejectedException(
                     ErrorCode.NOT_AUTHORIZED, "user may not administer the destination on the target");
         }
-        BacklogBatch batch = assembler.content();
-        if (batch.scope() == HandoverScope.SCHEDULES) {
-            schedules.store(fragment, batch);
-        } else if (batch.scope() == HandoverScope.DUPLICATE_IDS) {
-            duplicateIds.store(fragment, batch);
-        } else if (batch.scope() == HandoverScope.OTHER_QUEUE) {
-            MessageQueue queue = store.admitMoved(batch);
+        BacklogTransfer transfer = assembler.content();
+        if (transfer.scope() == HandoverScope.SCHEDULES) {
+            schedules.store(fragment, transfer);
+        } else if (transfer.scope() == HandoverScope.DUPLICATE_IDS) {
+            duplicateIds.store(fragment, transfer);
+        } else if (transfer.scope() == HandoverScope.OTHER_QUEUE) {
+            MessageQueue queue = store.admitMoved(transfer);
             if (assembler.isComplete()) {
                 store.publishMoved(fragment, assembler.finish(), queue);
             }
         } else {
-            MessageQueue queue = store.admit(authorizer, batch, fragment.mapVersion());
+            MessageQueue queue = store.admit(authorizer, transfer, fragment.mapVersion());
             if (assembler.isComplete()) {
                 store.store(fragment, assembler.finish(), queue);
                 release.onStored(queue);
@@ -176,7 +176,7 @@ public final class HandoverTarget {
     }
 
     private void forget(int source) {
-        BatchAssembler assembler = bySource.remove(source);
+        TransferAssembler assembler = bySource.remove(source);
         if (assembler != null) {
             assembler.close();
         }

@@ -5,7 +5,7 @@ import io.epona.broker.destination.delivery.RemainingKeys;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -39,7 +39,7 @@ public final class HoldRelease {
      * Releases held keys according to a source's reports of its remaining keys. Reports for another map version are
      * ignored.
      */
-    void apply(BatchFragment reports) throws RequestRejectedException {
+    void apply(TransferFragment reports) throws RequestRejectedException {
         ShardRule rule = shards.arriving();
         if (rule == null
                 || rule.phase() != MovePhase.ASSIGNED

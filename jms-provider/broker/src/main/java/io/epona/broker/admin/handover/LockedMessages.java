@@ -10,7 +10,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
-import io.epona.broker.storage.handover.OutgoingHandover.Batch;
+import io.epona.broker.storage.handover.OutgoingHandover.Transfer;
 import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.buffer.NioBuffer;
@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The messages of a source's open transfer. They are in flight, so nothing delivers, expires or purges them. */
-final class LockedMessages implements LockedBatch {
-    private final Batch batch;
+final class LockedMessages implements LockedTransfer {
+    private final Transfer transfer;
     private final MessageQueue queue;
     private final DeliveryScheduler deliveries;
     private final JournalEffectWriter effects;
@@ -36,16 +36,16 @@ final class LockedMessages implements LockedBatch {
     }
 
     /** Locks the messages. */
-    LockedMessages(Batch batch, MessageQueue queue, DeliveryScheduler deliveries, JournalEffectWriter effects) {
+    LockedMessages(Transfer transfer, MessageQueue queue, DeliveryScheduler deliveries, JournalEffectWriter effects) {
         this.effects = effects;
-        this.batch = batch;
+        this.transfer = transfer;
         this.queue = queue;
         this.deliveries = deliveries;
-        queue.setLockedEarly(batch.messages().stream()
+        queue.setLockedEarly(transfer.messages().stream()
                 .filter(message -> message.dueMs() != 0)
                 .map(TakenMessage::number)
                 .collect(Collectors.toSet()));
-        for (TakenMessage message : batch.messages()) {
+        for (TakenMessage message : transfer.messages()) {
             ReclaimedMessageLocks.lockNumber(
                     queue,
                     message.number(),
@@ -64,12 +64,12 @@ final class LockedMessages implements LockedBatch {
     }
 
     @Override
-    public BacklogBatch read() {
-        return BacklogBatch.ofMessages(batch.scope(), queue(), readEntries());
+    public BacklogTransfer read() {
+        return BacklogTransfer.ofMessages(transfer.scope(), queue(), readEntries());
     }
 
-    private List<BacklogBatch.Entry> readEntries() {
-        List<BacklogBatch.Entry> entries = new ArrayList<>();
+    private List<BacklogTransfer.Entry> readEntries() {
+        List<BacklogTransfer.Entry> entries = new ArrayList<>();
         for (Locked locked : messages) {
             QueueEntryChunk chunk = locked.chunk();
             int index = locked.index();
@@ -79,12 +79,12 @@ final class LockedMessages implements LockedBatch {
             }
             NioBuffer copy = new NioBuffer();
             copy.wrap(message.bytes());
-            // The queue's redelivery mark stays behind.
-            boolean isMarked = chunk.number(index) <= queue.markedUpTo() && locked.dueMs() == 0;
-            entries.add(new BacklogBatch.Entry(
+            // The queue's redelivery flag stays behind.
+            boolean isFlagged = chunk.number(index) <= queue.flaggedUpTo() && locked.dueMs() == 0;
+            entries.add(new BacklogTransfer.Entry(
                     new StoredMessage(copy, 0, message.length(), message.checksumToKeep()),
                     locked.dueMs(),
-                    isMarked ? DeliveryHistory.withMark(chunk.history(index)) : chunk.history(index)));
+                    isFlagged ? DeliveryHistory.withFlag(chunk.history(index)) : chunk.history(index)));
         }
         return entries;
     }

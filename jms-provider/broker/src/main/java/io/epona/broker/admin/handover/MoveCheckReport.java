@@ -99,10 +99,10 @@ public final class MoveCheckReport implements Report<ShardBacklogRow> {
             budget.chargeMessage(length, 0);
             if (target == MovingKeys.UNKNOWN) {
                 return QueueSweep.UNKNOWN_KEY;
-            } else if (target != MovingKeys.STAYS && length > BacklogBatch.MAX_INLINE_LENGTH) {
+            } else if (target != MovingKeys.STAYS && length > BacklogTransfer.MAX_INLINE_LENGTH) {
                 // The length of an entry includes an external body, which can move.
                 StoredMessage message = reader.intact(iterator.chunk(), iterator.index());
-                if (message != null && message.length() > BacklogBatch.MAX_INLINE_LENGTH) {
+                if (message != null && message.length() > BacklogTransfer.MAX_INLINE_LENGTH) {
                     return QueueSweep.TOO_LONG;
                 }
             }

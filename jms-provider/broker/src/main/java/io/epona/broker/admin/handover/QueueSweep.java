@@ -23,7 +23,7 @@ final class QueueSweep {
     static final String TOO_LONG = "a message is too long, and must be consumed";
 
     /** No message is added to a transfer that has this many bytes. */
-    private static final int BATCH_LENGTH = 512 * 1024;
+    private static final int TRANSFER_LENGTH = 512 * 1024;
 
     private final MessageQueue queue;
     private final int target;
@@ -38,7 +38,7 @@ final class QueueSweep {
 
     private ReverseQueueIterator position;
     /** Where the sweep continues once the target has stored the last transfer. */
-    private ReverseQueueIterator afterBatch;
+    private ReverseQueueIterator afterTransfer;
 
     private final List<TakenMessage> found = new ArrayList<>();
     private long foundLength;
@@ -52,7 +52,7 @@ final class QueueSweep {
      *
      * @param obstacle why the next message cannot be taken; null if it can
      */
-    record Step(List<TakenMessage> batch, String obstacle, boolean isComplete) {}
+    record Step(List<TakenMessage> transfer, String obstacle, boolean isComplete) {}
 
     QueueSweep(
             MessageQueue queue,
@@ -106,7 +106,7 @@ final class QueueSweep {
         while (iterator.next(budget)) {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
-            budget.chargeMessage(Math.min(chunk.length(index), BATCH_LENGTH), 0);
+            budget.chargeMessage(Math.min(chunk.length(index), TRANSFER_LENGTH), 0);
             int wanted = keys.targetOf(chunk, index);
             boolean isUnknown = wanted == MovingKeys.UNKNOWN;
             String problem = isUnknown ? UNKNOWN_KEY : veto;
@@ -117,9 +117,9 @@ final class QueueSweep {
             }
         }
         Collections.reverse(found);
-        afterBatch = iterator.copy();
+        afterTransfer = iterator.copy();
         if (found.isEmpty()) {
-            position = afterBatch;
+            position = afterTransfer;
         }
         return iterator.isAtEnd();
     }
@@ -148,7 +148,7 @@ final class QueueSweep {
             return false;
         }
         StoredMessage message = reader.intact(chunk, index);
-        if (message == null || message.length() > BacklogBatch.MAX_INLINE_LENGTH) {
+        if (message == null || message.length() > BacklogTransfer.MAX_INLINE_LENGTH) {
             obstacle = message == null ? "a message is damaged" : TOO_LONG;
             return false;
         }
@@ -156,20 +156,20 @@ final class QueueSweep {
         if (!found.isEmpty()
                 && (isAlone
                         || priority != foundPriority
-                        || foundLength >= BATCH_LENGTH
-                        || found.size() == BacklogBatch.MAX_MESSAGES)) {
+                        || foundLength >= TRANSFER_LENGTH
+                        || found.size() == BacklogTransfer.MAX_MESSAGES)) {
             return false;
         }
         found.add(new TakenMessage(chunk.number(index), chunk.dueMs(index)));
         foundPriority = priority;
-        foundLength += isAlone ? BATCH_LENGTH : message.length();
+        foundLength += isAlone ? TRANSFER_LENGTH : message.length();
         return true;
     }
 
     /** Called when the target has stored the last transfer. */
     void onStored() {
         if (keys != null) {
-            position = afterBatch;
+            position = afterTransfer;
         }
     }
 }

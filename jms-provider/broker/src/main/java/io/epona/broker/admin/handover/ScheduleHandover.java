@@ -13,7 +13,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.wire.HandoverScope;
@@ -60,7 +60,7 @@ public final class ScheduleHandover {
     }
 
     /** Returns the schedule with this number as the content of a transfer; null if there is none. */
-    LockedBatch lock(long number) {
+    LockedTransfer lock(long number) {
         return scheduler.schedules().all().stream()
                 .filter(schedule -> schedule.number() == number)
                 .findFirst()
@@ -68,7 +68,7 @@ public final class ScheduleHandover {
                 .orElse(null);
     }
 
-    private final class SuspendedSchedule implements LockedBatch {
+    private final class SuspendedSchedule implements LockedTransfer {
         private final CronSchedule schedule;
 
         SuspendedSchedule(CronSchedule schedule) {
@@ -86,15 +86,15 @@ public final class ScheduleHandover {
         }
 
         @Override
-        public BacklogBatch read() {
-            BacklogBatch.Schedule copy = new BacklogBatch.Schedule(
+        public BacklogTransfer read() {
+            BacklogTransfer.Schedule copy = new BacklogTransfer.Schedule(
                     schedule.name(),
                     schedule.cron().toString(),
                     schedule.cron().zone().getId(),
                     schedule.properties(),
                     schedule.body(),
                     scheduler.lastDueMs(schedule));
-            return new BacklogBatch(HandoverScope.SCHEDULES, queue(), List.of(), copy, List.of(), List.of());
+            return new BacklogTransfer(HandoverScope.SCHEDULES, queue(), List.of(), copy, List.of(), List.of());
         }
 
         @Override
@@ -105,9 +105,9 @@ public final class ScheduleHandover {
         }
     }
 
-    private static boolean isSame(CronSchedule known, BacklogBatch batch) {
-        BacklogBatch.Schedule copy = batch.schedule();
-        return destinationOf(known).equals(batch.queue())
+    private static boolean isSame(CronSchedule known, BacklogTransfer transfer) {
+        BacklogTransfer.Schedule copy = transfer.schedule();
+        return destinationOf(known).equals(transfer.queue())
                 && known.cron().toString().equals(copy.cron())
                 && known.cron().zone().getId().equals(copy.zone())
                 && known.properties().equals(copy.properties())
@@ -118,13 +118,13 @@ public final class ScheduleHandover {
      * Adds the schedule, unless it is here already, in one record group with the transfer's outcome; or changes nothing
      * and throws.
      */
-    void store(BatchFragment fragment, BacklogBatch batch) throws RequestRejectedException {
-        BacklogBatch.Schedule copy = batch.schedule();
+    void store(TransferFragment fragment, BacklogTransfer transfer) throws RequestRejectedException {
+        BacklogTransfer.Schedule copy = transfer.schedule();
         if (copy == null || copy.lastDueMs() <= 0) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "batch has no valid schedule");
         }
         CronSchedule known = scheduler.schedules().find(copy.name());
-        if (known != null && isSame(known, batch)) {
+        if (known != null && isSame(known, transfer)) {
             // The source was restored from a backup that precedes an earlier handover, so its due times are stale.
             shards.incoming().decide(fragment, true, 0, effects);
             return;
@@ -133,14 +133,14 @@ public final class ScheduleHandover {
                     ErrorCode.ILLEGAL_STATE, "target has another schedule of this name, delete one of them");
         }
         DestinationNameValidator.check(copy.name());
-        DestinationNameValidator.check(batch.queue().destination());
+        DestinationNameValidator.check(transfer.queue().destination());
         ScheduleSizeValidator.check(copy.properties(), copy.body());
         CronSchedule schedule = new CronSchedule(
                 numbers.take(),
                 copy.name(),
                 ScheduleRequestHandler.parse(copy.cron(), copy.zone()),
-                !batch.queue().isTopic(),
-                batch.queue().destination(),
+                !transfer.queue().isTopic(),
+                transfer.queue().destination(),
                 copy.properties(),
                 copy.body());
         heap.charge(HeapBudget.Use.STORAGE, schedule.heapBytes());

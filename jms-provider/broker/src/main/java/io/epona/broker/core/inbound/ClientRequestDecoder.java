@@ -172,8 +172,8 @@ public final class ClientRequestDecoder {
 
     private void openSession(BrokerConnection connection, OpenSessionDecoder frame, int blockLength) {
         long sendTimeoutMs = frame.sendTimeoutMs();
-        long earlierRunTo = blockLength < OpenSessionDecoder.earlyEncodingOffset() ? 0 : frame.earlierRunTo();
-        if (earlierRunTo > 0) {
+        long lastSequenceBeforeRestart = blockLength < OpenSessionDecoder.earlyEncodingOffset() ? 0 : frame.lastSequenceBeforeRestart();
+        if (lastSequenceBeforeRestart > 0) {
             connection.checkMayResumeWork();
         }
         try {
@@ -182,7 +182,7 @@ public final class ClientRequestDecoder {
                     (int) frame.session(),
                     nonZero(frame.producerId()),
                     sendTimeoutMs == OpenSessionDecoder.sendTimeoutMsNullValue() ? -1 : sendTimeoutMs,
-                    earlierRunTo,
+                    lastSequenceBeforeRestart,
                     blockLength > OpenSessionDecoder.earlyEncodingOffset() && frame.early() == 1);
         } catch (RequestRejectedException e) {
             responses.reject(connection, frame.request(), e);

@@ -341,7 +341,7 @@ public final class ClientSocketHandler {
                 new BrokerFrameEncoder.WelcomeFields(
                         version,
                         isResumed,
-                        acceptor.runId(),
+                        acceptor.incarnation(),
                         heartbeatMs,
                         settings.resumeGraceMs(),
                         checksSends,

@@ -48,7 +48,7 @@ public final class ConnectionAcceptor {
     private final Set<ClientSocketHandler> halfOpenOfGateways = new LinkedHashSet<>();
 
     private final DestinationCpuPrefetcher destinationCpuPrefetcher;
-    private final long runId = new SecureRandom().nextLong();
+    private final long incarnation = new SecureRandom().nextLong();
     private long wrongShardLoggedMs = -WRONG_SHARD_LOG_INTERVAL_MS;
 
     public ConnectionAcceptor(
@@ -98,9 +98,9 @@ public final class ConnectionAcceptor {
         return destinationCpuPrefetcher.isUseful() ? destinationCpuPrefetcher : null;
     }
 
-    /** Returns a random id that distinguishes this run of the broker from others. */
-    long runId() {
-        return runId;
+    /** Returns a random id that distinguishes this incarnation of the broker from others. */
+    long incarnation() {
+        return incarnation;
     }
 
     /**

@@ -8,9 +8,9 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.HoldResolution;
-import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.wire.TransferOutcome;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.PutBacklogDecoder;
 import io.epona.protocol.wire.ResolveHoldDecoder;
@@ -20,11 +20,11 @@ import io.epona.protocol.wire.TakeBacklogDecoder;
 public record HandoverRequestDecoder(HandoverSource source, HandoverTarget target, HoldDeadline deadline) {
     void take(AdminRequest request, TakeBacklogDecoder frame) throws RequestRejectedException {
         HandoverScope scope = EnumFieldDecoder.of(frame::scope, HandoverScope.NULL_VAL);
-        BatchOutcome outcome = EnumFieldDecoder.of(frame::outcome, BatchOutcome.NULL_VAL);
+        TransferOutcome outcome = EnumFieldDecoder.of(frame::outcome, TransferOutcome.NULL_VAL);
         source.take(
                 request,
                 new BacklogSelection(scope, frame.targets(), frame.mapVersion(), frame.lastMessage()),
-                new BacklogReceipt(frame.batch(), outcome, frame.received(), frame.reason()));
+                new BacklogReceipt(frame.transfer(), outcome, frame.received(), frame.reason()));
     }
 
     void put(AdminRequest request, PutBacklogDecoder frame) throws RequestRejectedException {
@@ -32,7 +32,7 @@ public record HandoverRequestDecoder(HandoverSource source, HandoverTarget targe
         target.put(
                 request,
                 frame.expected(),
-                BatchFragment.decode(frame.fragment(), frame.buffer(), offset, frame.contentLength()));
+                TransferFragment.decode(frame.fragment(), frame.buffer(), offset, frame.contentLength()));
     }
 
     void resolve(BrokerConnection connection, ResolveHoldDecoder frame) {

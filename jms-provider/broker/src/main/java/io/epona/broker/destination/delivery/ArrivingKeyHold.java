@@ -40,7 +40,7 @@ public final class ArrivingKeyHold {
     /** The current move, and the earlier ones whose consumers may still be catching up; oldest first. */
     private final List<Move> moves = new ArrayList<>();
 
-    /** Null unless this shard may get the sends that wait at a fence, or is a target. */
+    /** Null unless this shard may get the sends that wait during a pause, or is a target. */
     private Move current;
 
     private ShardMap followed;
@@ -149,7 +149,7 @@ public final class ArrivingKeyHold {
         follow();
     }
 
-    /** A move counts from its fence, since a message's time to live runs while its sender waits there. */
+    /** A move counts from its pause, since a message's time to live runs while its sender waits there. */
     private void follow() {
         if (shards.map() == followed) {
             return;

@@ -26,11 +26,11 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     /** How often a postponed rebuild is reconsidered, which may take a census. */
     private static final int RETRY_MS = 100;
 
-    /** How many older entries one run scans, over all queues. */
+    /** How many older entries one pass scans, over all queues. */
     private static final int SCAN_LIMIT = 1_000;
 
     /**
-     * A run also scans up to this many new entries per queue, so that producers cannot outrun it and starve consumers.
+     * A pass also scans up to this many new entries per queue, so that producers cannot outrun it and starve consumers.
      */
     private static final int NEW_ENTRY_LIMIT = 50_000;
 

@@ -82,7 +82,7 @@ public final class ConsumerProgress {
         if (!isOfGateway || settledCount == 0 || highestSettledId > deliveryId) {
             return RedeliveryCause.FAILED;
         }
-        // A worker that takes one job per run always leaves the next one behind.
+        // A worker that takes one job per incarnation always leaves the next one behind.
         return settledCount == 1 ? RedeliveryCause.INTERRUPTED : RedeliveryCause.SUSPECTED;
     }
 }

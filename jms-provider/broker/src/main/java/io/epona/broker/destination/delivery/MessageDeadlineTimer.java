@@ -13,7 +13,7 @@ import org.agrona.concurrent.EpochClock;
  */
 public final class MessageDeadlineTimer {
     /** How many chunks one duty cycle processes. On a full disk it is one, since the reserve is checked only in between. */
-    private static final int RUN_LIMIT = 16;
+    private static final int PASS_LIMIT = 16;
 
     /** Deadlines are wall-clock times and the clock may be adjusted, so it is checked at this interval. */
     private static final long CLOCK_CHECK_MS = 1_000;
@@ -58,7 +58,7 @@ public final class MessageDeadlineTimer {
         }
         long nowMs = clock.time();
         QueueEntryChunk chunk = deadlines.pollDue(nowMs);
-        for (int left = RUN_LIMIT; chunk != null; left--) {
+        for (int left = PASS_LIMIT; chunk != null; left--) {
             MessageQueue queue = MessageQueue.of(chunk);
             if (!queue.awaitedHolders().isEmpty()) {
                 QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);

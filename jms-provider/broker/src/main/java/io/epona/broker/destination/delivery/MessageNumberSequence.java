@@ -21,7 +21,7 @@ import org.agrona.concurrent.EpochClock;
  */
 public final class MessageNumberSequence {
     /** The numbers of messages in memory exceed the last journaled one by less than this. */
-    private static final long MARK_INTERVAL_US = TimeUnit.SECONDS.toMicros(1);
+    private static final long WATERMARK_INTERVAL_US = TimeUnit.SECONDS.toMicros(1);
 
     /** Longer than an operating system keeps a write in its page cache. */
     private static final long MAX_SKIP_US = TimeUnit.MINUTES.toMicros(1);
@@ -35,7 +35,7 @@ public final class MessageNumberSequence {
     private long lastCoarse;
 
     private long lastUnjournaled;
-    private long lastMarked;
+    private long watermark;
 
     /** Whether no number has been assigned since the last duty cycle ended. */
     private boolean isNewCycle;
@@ -61,9 +61,9 @@ public final class MessageNumberSequence {
     }
 
     /** Takes a number that recovery cannot find in the records that use it, and journals it. Call it outside any record group. */
-    public long takeAndMark() {
+    public long takeWithWatermark() {
         long number = take();
-        writeMark();
+        writeWatermark();
         return number;
     }
 
@@ -114,29 +114,29 @@ public final class MessageNumberSequence {
     }
 
     /** Journals the last number, at most once a second, if messages in memory have taken it further. */
-    public void mark() {
-        if (MessageNumbers.timeUs(lastUnjournaled) - MessageNumbers.timeUs(lastMarked) >= MARK_INTERVAL_US) {
-            writeMark();
+    public void advanceWatermark() {
+        if (MessageNumbers.timeUs(lastUnjournaled) - MessageNumbers.timeUs(watermark) >= WATERMARK_INTERVAL_US) {
+            writeWatermark();
         }
     }
 
-    private void writeMark() {
+    private void writeWatermark() {
         // In earlier versions, this effect means that segments were dropped.
         if (isJournalDurable && !effects.isGroupOpen() && effects.versions().allows(EffectType.SEGMENTS_DROPPED)) {
-            lastMarked = last;
+            watermark = last;
             effects.require(Durability.OS).run(() -> effects.numbersGiven(last, 0));
         }
     }
 
     /**
      * Called after recovery. A clock behind the recovered numbers is also behind those that were lost: of messages in memory
-     * since the last {@link #mark}, and of a tail that was not synced. The skip grows with the step, so that a small one
+     * since the last {@link #advanceWatermark}, and of a tail that was not synced. The skip grows with the step, so that a small one
      * does not take the numbers far ahead of the clock.
      */
     public void skipIfClockWentBack() {
         long aheadUs = MessageNumbers.timeUs(last) - TimeUnit.MILLISECONDS.toMicros(clock.time());
         if (aheadUs > TimeUnit.MILLISECONDS.toMicros(MessageAges.BURST_MS)) {
-            resumeAfter(ages.rescale(MessageNumbers.timeUs(last) + Math.min(MARK_INTERVAL_US + aheadUs, MAX_SKIP_US)));
+            resumeAfter(ages.rescale(MessageNumbers.timeUs(last) + Math.min(WATERMARK_INTERVAL_US + aheadUs, MAX_SKIP_US)));
         }
     }
 }

@@ -34,7 +34,7 @@ public final class MessageRelocator {
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
     private final RelocationOrigins origins;
-    private final RedeliveryMarks marks;
+    private final RedeliveryFlags flags;
     private final EpochClock clock;
     private final EncodedMessage encoded = new EncodedMessage();
 
@@ -64,14 +64,14 @@ public final class MessageRelocator {
             JournalEffectWriter effects,
             JournalReferenceCounts references,
             RelocationOrigins origins,
-            RedeliveryMarks marks,
+            RedeliveryFlags flags,
             EpochClock clock) {
         this.clock = clock;
         this.lookup = lookup;
         this.effects = effects;
         this.references = references;
         this.origins = origins;
-        this.marks = marks;
+        this.flags = flags;
     }
 
     /** Finds the queue entries that refer to a message at a position, and returns whether there are any. */
@@ -142,7 +142,7 @@ public final class MessageRelocator {
     public long lengthToCopy(StoredMessage message) {
         long length = message.length() + (long) (Integer.BYTES + QUEUE_LENGTH) * targets.size() + runLength();
         for (int i = 0; i < redelivering.size(); i++) {
-            length += marks.lengthToMark(redelivering.get(i), foundNumber);
+            length += flags.lengthToFlag(redelivering.get(i), foundNumber);
         }
         return length;
     }
@@ -194,7 +194,7 @@ public final class MessageRelocator {
     /**
      * Whether the copy can do without the delivery counts and due times of the found entries. On a full disk, copies must
      * not be larger than their originals, so counts and redelivery delays are given up if the reserve has no room for them.
-     * This method then journals the {@link RedeliveryMarks} that replace them.
+     * This method then journals the {@link RedeliveryFlags} that replace them.
      *
      * @param extraLength by how much a copy with them exceeds the original, besides their own size
      */
@@ -216,7 +216,7 @@ public final class MessageRelocator {
         } else if (growth <= 0 || effects.reserve().admitDeliveryCounts(growth)) {
             return false;
         }
-        redelivering.forEach(queue -> marks.onCountOmitted(queue, foundNumber));
+        redelivering.forEach(queue -> flags.onCountOmitted(queue, foundNumber));
         return true;
     }
 

@@ -19,7 +19,7 @@ final class QueueHold {
     /** A consumer that is busy for nine tenths of its time makes up for a lag in ten times as long. */
     private static final int CATCH_UP_FACTOR = 10;
 
-    /** Covers the sends that have waited at the fence, and are still in transit at the release. */
+    /** Covers the sends that have waited during the pause, and are still in transit at the release. */
     static final long MIN_CATCH_UP_MS = 1_000;
 
     private static final long MAX_CATCH_UP_MS = 60_000;
@@ -134,7 +134,7 @@ final class QueueHold {
         return nowMs < caughtUpMs ? lagMs : 0;
     }
 
-    /** A new filter makes the consumers start again at the head, where they find a batch that was inserted behind them. */
+    /** A new filter makes the consumers start again at the head, where they find a transfer that was inserted behind them. */
     void onInserted() {
         filter = holdsAllKeys() ? filter : null;
     }

@@ -45,12 +45,12 @@ public enum RedeliveryCause {
 
     static final int ALLOWANCE = 5;
 
-    private final boolean isMarked;
+    private final boolean isFlagged;
     private final Count count;
     private final Delay delay;
 
-    RedeliveryCause(boolean isMarked, Count count, Delay delay) {
-        this.isMarked = isMarked;
+    RedeliveryCause(boolean isFlagged, Count count, Delay delay) {
+        this.isFlagged = isFlagged;
         this.count = count;
         this.delay = delay;
     }
@@ -61,8 +61,8 @@ public enum RedeliveryCause {
     }
 
     /** Whether the next delivery has {@code JMSRedelivered}. */
-    public boolean isMarked() {
-        return isMarked;
+    public boolean isFlagged() {
+        return isFlagged;
     }
 
     Count count() {
@@ -78,7 +78,7 @@ public enum RedeliveryCause {
         if (count != Count.NO) {
             return DeliveryHistory.withFailure(history);
         }
-        return isMarked ? DeliveryHistory.withMark(history) : history;
+        return isFlagged ? DeliveryHistory.withFlag(history) : history;
     }
 
     /** @param failures their number after this redelivery */

@@ -33,7 +33,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private final DestinationPolicyResolver policies;
     private final ExpiredMessageHandler expiry;
     private final MessageRemover removal;
-    private final RedeliveryMarks marks;
+    private final RedeliveryFlags flags;
     private final RequeueRecordEncoder encoder;
     private final EpochClock clock;
     private final RedeliveryDelays delays;
@@ -52,7 +52,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             DestinationPolicyResolver policies,
             ExpiredMessageHandler expiry,
             MessageRemover removal,
-            RedeliveryMarks marks,
+            RedeliveryFlags flags,
             JournalEffectWriter effects,
             EpochClock clock,
             BrokerEventLoop loop) {
@@ -61,7 +61,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         this.policies = policies;
         this.expiry = expiry;
         this.removal = removal;
-        this.marks = marks;
+        this.flags = flags;
         this.encoder = new RequeueRecordEncoder(effects);
         this.clock = clock;
     }
@@ -180,7 +180,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         expiry.end(queue);
         removal.record(queue, dropped);
         if (!encoder.messagesReturned(queue.number(), requeued)) {
-            marks.onCountOmitted(queue, requeued.highestNumber());
+            flags.onCountOmitted(queue, requeued.highestNumber());
         }
     }
 
@@ -193,8 +193,8 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         batchCount++;
         int history = cause.applyTo(chunk.history(index));
         long delayMs = delays.delayMs(cause, chunk.number(index), DeliveryHistory.failures(history));
-        if (delayMs > 0 && needsMarkForDelay(chunk, index)) {
-            history = DeliveryHistory.withMark(history);
+        if (delayMs > 0 && needsFlagForDelay(chunk, index)) {
+            history = DeliveryHistory.withFlag(history);
         }
         boolean isChanged = history != chunk.history(index);
         if (isChanged) {
@@ -209,8 +209,8 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         }
     }
 
-    /** An unmarked message would pass for one that its sender has delayed. Its group would not wait, and it would replace newer values. */
-    private boolean needsMarkForDelay(QueueEntryChunk chunk, int index) {
+    /** An unflagged message would pass for one that its sender has delayed. Its group would not wait, and it would replace newer values. */
+    private boolean needsFlagForDelay(QueueEntryChunk chunk, int index) {
         return chunk.group(index) != MessageGroupKey.NONE || queue.mayEvict();
     }
 

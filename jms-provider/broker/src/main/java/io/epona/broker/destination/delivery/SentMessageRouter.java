@@ -104,8 +104,8 @@ public final class SentMessageRouter {
      * Publishes a run of a client's confirmed sends that no route takes.
      *
      * @param origin that of the first message
-     * @param isResent whether an earlier run of the broker may have received them. If only non-durable subscriptions
-     *     accept one, that run may have delivered it and left no record. They may miss a message in a crash, but must not
+     * @param isResent whether an earlier incarnation of the broker may have received them. If only non-durable subscriptions
+     *     accept one, that incarnation may have delivered it and left no record. They may miss a message in a crash, but must not
      *     get one twice, so it is dropped.
      * @return whether all were journaled as persistent
      */

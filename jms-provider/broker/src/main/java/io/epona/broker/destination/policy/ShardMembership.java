@@ -41,7 +41,7 @@ public final class ShardMembership implements JournaledState {
     private long recordedAt;
     private long addressesSince;
     private long restoredFromMs;
-    private long backupEpoch = 1;
+    private long backupGeneration = 1;
     private boolean isRequired;
     private int expectedShard = -1;
 
@@ -89,13 +89,13 @@ public final class ShardMembership implements JournaledState {
     }
 
     /** The backup generation, which starts at 1 and rises with the first backup in each incarnation of the broker. */
-    public long backupEpoch() {
-        return backupEpoch;
+    public long backupGeneration() {
+        return backupGeneration;
     }
 
     /** Changes the backup generation and journals it. The broker must be a shard. */
-    public void setBackupEpoch(long epoch, JournalEffectWriter effects) {
-        backupEpoch = epoch;
+    public void setBackupGeneration(long generation, JournalEffectWriter effects) {
+        backupGeneration = generation;
         set(shard, map, effects);
     }
 
@@ -173,13 +173,13 @@ public final class ShardMembership implements JournaledState {
     }
 
     private void write(JournalEffectWriter effects) {
-        ShardMapRecordEncoder.write(effects, shard, map, restoredFromMs, backupEpoch);
+        ShardMapRecordEncoder.write(effects, shard, map, restoredFromMs, backupGeneration);
     }
 
     /** Sets the map during recovery. */
     public void restore(ShardMapSetDecoder effect, long position) {
         // These fields are negative in an older record.
-        backupEpoch = Math.max(1, effect.backupEpoch());
+        backupGeneration = Math.max(1, effect.backupEpoch());
         setRestoredFrom(Math.max(0, effect.restoredFromMs()));
         adopt(effect.shard(), ShardMap.parse(effect.text()));
         onDurable(map);

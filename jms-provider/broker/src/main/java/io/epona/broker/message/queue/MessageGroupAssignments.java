@@ -24,7 +24,7 @@ import java.util.function.IntPredicate;
 final class MessageGroupAssignments implements MessageGroupEntryListener {
     private static final int WIDTH = 3;
     private static final int KEY = 0;
-    /** Column: the owner's number in the high half, {@link #assignedEpoch} in the low half. */
+    /** Column: the owner's number in the high half, {@link #assignedGeneration} in the low half. */
     private static final int OWNER = 1;
     /** Column: the count of in-flight messages in the high half, of blocking messages in the low half. */
     private static final int COUNTS = 2;
@@ -35,7 +35,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     /** The table keeps this capacity even if no group is active. */
     private static final int SPARE_CAPACITY = 4096;
 
-    private static final int STICKY_DELIVERIES_PER_EPOCH = 256;
+    private static final int STICKY_DELIVERIES_PER_GENERATION = 256;
 
     private static final int NOBODY = 0;
     /** The next message starts the group again, whichever consumer receives it. */
@@ -53,10 +53,10 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     private int lastOwner = NOBODY;
     /**
-     * Advances whenever a consumer attaches. Groups assigned in an earlier epoch are rebalanced, unless they are sticky.
-     * In that case it also advances with deliveries, and a group has the epoch of its last delivery.
+     * Advances whenever a consumer attaches. Groups assigned in an earlier generation are rebalanced, unless they are sticky.
+     * In that case it also advances with deliveries, and a group has the generation of its last delivery.
      */
-    private int epoch = 1;
+    private int generation = 1;
 
     private int stickyDeliveryCount;
     private int activeCount;
@@ -123,8 +123,8 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         return (int) (table.get(row, OWNER) >>> Integer.SIZE);
     }
 
-    /** The epoch in which the group was assigned, negated if messages were requeued since; or {@link #CLOSED}. */
-    private int assignedEpoch(int row) {
+    /** The generation in which the group was assigned, negated if messages were requeued since; or {@link #CLOSED}. */
+    private int assignedGeneration(int row) {
         return (int) table.get(row, OWNER);
     }
 
@@ -158,7 +158,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         LongArrayList agesAndRows = new LongArrayList();
         table.forEachRow(row -> {
             if (pinnedOwner(row) != null && table.get(row, COUNTS) == 0) {
-                long age = (epoch - Math.abs(assignedEpoch(row))) & Integer.MAX_VALUE;
+                long age = (generation - Math.abs(assignedGeneration(row))) & Integer.MAX_VALUE;
                 agesAndRows.addLong(age << Integer.SIZE | row);
             }
         });
@@ -178,7 +178,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         QueueConsumer owner =
                 (isSticky() || hasKeptGroups) && row != LongRowHashTable.NOT_FOUND ? owners.get(owner(row)) : null;
         boolean isKept = owner != null && owner.keptGroup().key() == table.get(row, KEY);
-        return isKept || owner != null && isSticky() && assignedEpoch(row) != CLOSED ? owner : null;
+        return isKept || owner != null && isSticky() && assignedGeneration(row) != CLOSED ? owner : null;
     }
 
     /** Called when a consumer begins or ceases to {@linkplain QueueConsumer#keptGroup keep} a group. */
@@ -204,13 +204,13 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     /** Undoes the closing of a sticky group, because its last message was not consumed. */
     private void reopen(int row) {
         QueueConsumer owner = owners.get(owner(row));
-        if (assignedEpoch(row) == CLOSED && owner != null && !owner.isSuspended()) {
-            setOwner(row, owner(row), -epoch);
+        if (assignedGeneration(row) == CLOSED && owner != null && !owner.isSuspended()) {
+            setOwner(row, owner(row), -generation);
         }
     }
 
-    private void advanceEpoch() {
-        epoch = epoch % Integer.MAX_VALUE + 1;
+    private void advanceGeneration() {
+        generation = generation % Integer.MAX_VALUE + 1;
     }
 
     private int numberOf(QueueConsumer consumer) {
@@ -244,7 +244,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         if (table.get(row, COUNTS) == 0 && pinnedOwner(row) != null) {
             return isReady ? owner : null;
         } else if (table.get(row, COUNTS) == 0) {
-            boolean isStill = isReady && Math.abs(assignedEpoch(row)) == epoch && owner.priority() >= next.priority();
+            boolean isStill = isReady && Math.abs(assignedGeneration(row)) == generation && owner.priority() >= next.priority();
             return isStill ? owner : next;
         }
         return isReady && mayContinue(row, owner) ? owner : null;
@@ -270,7 +270,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
                 && owner(row) == consumer.groupOwner()
                 && owner(row) != NOBODY
                 && !consumer.takesGroupsSingly();
-        boolean isCurrent = isSticky() || assignedEpoch(row) == CLOSED || Math.abs(assignedEpoch(row)) == epoch;
+        boolean isCurrent = isSticky() || assignedGeneration(row) == CLOSED || Math.abs(assignedGeneration(row)) == generation;
         return isIts && (isCurrent || !consumer.maySettleFirst() || !dispatcher.hasCompetingConsumers());
     }
 
@@ -283,12 +283,12 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         long key = MessageGroupKey.key(group);
         int row = findOrAdd(key);
         int number = numberOf(consumer);
-        boolean isFree = table.get(row, COUNTS) == 0 || assignedEpoch(row) == CLOSED;
-        boolean isFirst = owner(row) != number || assignedEpoch(row) <= 0;
-        if (isSticky() && ++stickyDeliveryCount % STICKY_DELIVERIES_PER_EPOCH == 0) {
-            advanceEpoch();
+        boolean isFree = table.get(row, COUNTS) == 0 || assignedGeneration(row) == CLOSED;
+        boolean isFirst = owner(row) != number || assignedGeneration(row) <= 0;
+        if (isSticky() && ++stickyDeliveryCount % STICKY_DELIVERIES_PER_GENERATION == 0) {
+            advanceGeneration();
         }
-        int since = isFree || isSticky() ? epoch : Math.abs(assignedEpoch(row));
+        int since = isFree || isSticky() ? generation : Math.abs(assignedGeneration(row));
         setOwner(row, number, MessageGroupKey.isClosing(group) ? CLOSED : since);
         chunk.setGroup(index, MessageGroupKey.withFirst(group, isFirst));
         chunk.lane().removeSkipped(key, chunk.number(index));
@@ -311,7 +311,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
             // Two consumers may claim a group: one has acknowledged its messages, and the other has the next ones.
             // Neither receives more until that is resolved.
             int number = numberOf(consumer);
-            setOwner(row, isAlone || owner(row) == number ? number : NOBODY, epoch);
+            setOwner(row, isAlone || owner(row) == number ? number : NOBODY, generation);
         }
     }
 
@@ -350,7 +350,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
             countActive(chunk, counts == 0 ? 1 : 0);
             table.set(row, COUNTS, counts + load);
         } else if (isRequeued && (counts == 0 || MessageGroupKey.isFirst(chunk.group(index)))) {
-            setOwner(row, owner(row), -Math.abs(assignedEpoch(row)));
+            setOwner(row, owner(row), -Math.abs(assignedGeneration(row)));
         }
         if (isRequeued && isSticky() && MessageGroupKey.isClosing(chunk.group(index))) {
             reopen(row);
@@ -510,7 +510,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     /** A new consumer inherits the groups of closed consumers of its session, because they share one transaction. */
     void attach(QueueConsumer consumer) {
-        advanceEpoch();
+        advanceGeneration();
         closedOwners.removeIf(former -> former.inFlightCount() == 0);
         for (QueueConsumer former : closedOwners) {
             if (former.session() == consumer.session()) {
@@ -523,7 +523,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         long key = MessageGroupKey.key(group);
         int row = key == MessageGroupKey.NONE ? LongRowHashTable.NOT_FOUND : table.find(key);
         if (row != LongRowHashTable.NOT_FOUND && owner(row) == former.groupOwner()) {
-            setOwner(row, numberOf(heir), epoch);
+            setOwner(row, numberOf(heir), generation);
             offer(key);
         }
     }

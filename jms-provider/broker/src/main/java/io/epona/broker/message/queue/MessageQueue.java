@@ -34,7 +34,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     private boolean isCaughtUp;
     private long triggerPosition = -1;
     private boolean isDiscarded;
-    private long markedUpTo;
+    private long flaggedUpTo;
     long messageCount;
     long byteCount;
     private int consumerCount;
@@ -175,12 +175,12 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     }
 
     /** Messages up to this number may have been delivered before a restart without being counted; 0 for none. */
-    public long markedUpTo() {
-        return markedUpTo;
+    public long flaggedUpTo() {
+        return flaggedUpTo;
     }
 
-    public void markUpTo(long messageNumber) {
-        markedUpTo = messageNumber;
+    public void flagUpTo(long messageNumber) {
+        flaggedUpTo = messageNumber;
     }
 
     /** Names the delayed messages that are about to be locked for a handover, and so must not count as having become due. */

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  *
  * @param chunkCapacity how many entries a chunk holds: from 4 to {@link QueueEntryChunk#CAPACITY}
  * @param cacheBytes the heap for entries, beyond which they are paged out
- * @param pageFiles gives each run of a broker its page file; null if all entries stay in the heap
+ * @param pageFiles gives each incarnation of a broker its page file; null if all entries stay in the heap
  */
 public record QueueMemorySettings(int chunkCapacity, long cacheBytes, Supplier<ScratchFile> pageFiles) {
     /** Chunks of the full capacity, and no paging. */

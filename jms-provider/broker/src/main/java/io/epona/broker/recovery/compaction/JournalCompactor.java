@@ -158,7 +158,7 @@ public final class JournalCompactor {
         reserve = effects.reserve();
         pass = new FullDiskPass(journal, reserve, retention);
         relocator = new MessageRelocator(
-                router.lookup(), effects, state.references(), state.origins(), state.marks(), clock);
+                router.lookup(), effects, state.references(), state.origins(), state.flags(), clock);
         bodies = state.bodies();
         bodyCompactor = new ExternalBodyCompactor(journal, state, retention, clock);
         seenAppended = journal.appendPosition();

@@ -81,7 +81,7 @@ public final class DamagedMessageQuarantine {
         this.reports = state.corruption();
         this.ranges = new DamagedJournalRanges(journal, reports, requestCheckpoint);
         this.relocator = new MessageRelocator(
-                router.lookup(), effects, state.references(), state.origins(), state.marks(), clock);
+                router.lookup(), effects, state.references(), state.origins(), state.flags(), clock);
         indexedJournal.onDamage(reports::report);
     }
 

@@ -26,7 +26,7 @@ final class QuotaAccount {
     private Map<Quota, QuotaLimit> limits = Map.of();
     private User user;
 
-    /** @param isStarting whether the clients of the broker's previous run, or of the previous leader, are still expected */
+    /** @param isStarting whether the clients of the broker's previous incarnation, or of the previous leader, are still expected */
     QuotaAccount(
             long number,
             String name,

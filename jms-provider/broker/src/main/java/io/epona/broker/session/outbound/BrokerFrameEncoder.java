@@ -74,7 +74,7 @@ public final class BrokerFrameEncoder {
     public record WelcomeFields(
             int protocolVersion,
             boolean isResumed,
-            long brokerRunId,
+            long brokerIncarnation,
             int heartbeatMs,
             int resumeGraceMs,
             boolean checksSends,
@@ -98,7 +98,7 @@ public final class BrokerFrameEncoder {
         welcome.wrapAndApplyHeader(buffer, socket.offset(), header)
                 .protocolVersion(fields.protocolVersion())
                 .resumed((short) (fields.isResumed() ? 1 : 0))
-                .brokerRunId(fields.brokerRunId())
+                .brokerIncarnation(fields.brokerIncarnation())
                 .maxFrameLength(maxFrameLength)
                 .maxMessageLength(fields.messageLimit())
                 .heartbeatMs(fields.heartbeatMs())
@@ -446,7 +446,7 @@ public final class BrokerFrameEncoder {
     }
 
     public void branchResponse(
-            ClientSocket socket, long request, long session, XaBranchResult result, long backupEpoch) {
+            ClientSocket socket, long request, long session, XaBranchResult result, long backupGeneration) {
         byte[] text = text(result.text());
         MutableDirectBuffer buffer = socket.begin(
                 HEADER + BranchResponseEncoder.BLOCK_LENGTH + BranchResponseEncoder.textHeaderLength() + text.length);
@@ -455,7 +455,7 @@ public final class BrokerFrameEncoder {
                 .request(request)
                 .session(session)
                 .code(result.code())
-                .backupEpoch(backupEpoch)
+                .backupGeneration(backupGeneration)
                 .putText(text, 0, text.length);
         socket.end(HEADER + branchResponse.encodedLength());
     }

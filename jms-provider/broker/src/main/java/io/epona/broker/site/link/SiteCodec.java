@@ -189,7 +189,7 @@ final class SiteCodec {
     }
 
     private static BlockWriter encode(MarkId mark) {
-        return new BlockWriter().number(mark.sequence()).number(mark.runId());
+        return new BlockWriter().number(mark.sequence()).number(mark.incarnation());
     }
 
     private static MarkId mark(BlockReader in) throws ProtocolException {
@@ -218,7 +218,7 @@ final class SiteCodec {
     private static BlockWriter encode(SiteRequest.Fetch fetch) {
         return new BlockWriter()
                 .block(encode(fetch.after()))
-                .number(fetch.received().runId())
+                .number(fetch.received().incarnation())
                 .number(fetch.received().position());
     }
 
@@ -229,9 +229,9 @@ final class SiteCodec {
     private static BlockWriter encode(LogChunk chunk) {
         return new BlockWriter()
                 .block(encode(chunk.start()))
-                .number(chunk.end().runId())
+                .number(chunk.end().incarnation())
                 .number(chunk.end().position())
-                .number(chunk.seedSequence())
+                .number(chunk.bootstrapSequence())
                 .bytes(chunk.records())
                 .number(chunk.checksum())
                 .flag(chunk.hasMore());

@@ -234,7 +234,7 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
     public boolean copyNext(StoredBody body, long position) {
         for (int index = 0; index < body.chunkCount(); index++) {
             if (body.position(index) != StoredBody.MISSING && body.position(index) < position) {
-                // Read first: the copy of a corrupt chunk has a valid checksum, so it must carry the mark.
+                // Read first: the copy of a corrupt chunk has a valid checksum, so it must carry the flag.
                 byte[] content = chunks.read(body, index);
                 append(body.fields(), index, content, body.length(index));
                 return true;

@@ -6,15 +6,15 @@ package io.epona.broker.storage.effect;
  */
 public record ConnectionId(long high, long low) {
     private static final long GATEWAY = -1;
-    private static final long REDELIVERY_MARK = -2;
+    private static final long REDELIVERY_FLAG = -2;
 
     /** Stands for unknown clients that may have seen a queue's messages up to this number, which is the low half. */
-    public static ConnectionId ofRedeliveryMark(long messageNumber) {
-        return new ConnectionId(REDELIVERY_MARK, messageNumber);
+    public static ConnectionId ofRedeliveryFlag(long messageNumber) {
+        return new ConnectionId(REDELIVERY_FLAG, messageNumber);
     }
 
-    public boolean isRedeliveryMark() {
-        return high == REDELIVERY_MARK;
+    public boolean isRedeliveryFlag() {
+        return high == REDELIVERY_FLAG;
     }
 
     /** The id under which a gateway's connection is journaled, so that no restart waits for it to resume. */

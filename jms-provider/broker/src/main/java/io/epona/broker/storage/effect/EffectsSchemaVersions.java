@@ -52,7 +52,7 @@ public final class EffectsSchemaVersions implements JournaledState {
     public static final int CONSUMER_LIMITS = 20;
 
     /** The first version in which a shard records that it was backed up. */
-    public static final int BACKUP_EPOCHS = 20;
+    public static final int BACKUP_GENERATIONS = 20;
 
     /** The first version with the creator of a destination or durable subscription. */
     public static final int CREATORS = 20;

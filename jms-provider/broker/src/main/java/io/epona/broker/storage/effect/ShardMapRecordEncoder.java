@@ -21,7 +21,7 @@ public final class ShardMapRecordEncoder {
      * @param restoredFromMs 0 unless the shard was restored alone, and has yet to be reconciled
      */
     public static void write(
-            JournalEffectWriter effects, int shard, ShardMap map, long restoredFromMs, long backupEpoch) {
+            JournalEffectWriter effects, int shard, ShardMap map, long restoredFromMs, long backupGeneration) {
         byte[] text = map.toString().getBytes(StandardCharsets.UTF_8);
         MutableDirectBuffer buffer = effects.claim(
                 EffectType.SHARD_MAP_SET,
@@ -33,7 +33,7 @@ public final class ShardMapRecordEncoder {
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), new MessageHeaderEncoder())
                 .shard((short) shard)
                 .restoredFromMs(restoredFromMs)
-                .backupEpoch(backupEpoch)
+                .backupEpoch(backupGeneration)
                 .putText(text, 0, text.length);
         effects.commit();
     }

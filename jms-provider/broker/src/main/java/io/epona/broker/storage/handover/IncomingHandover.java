@@ -6,8 +6,8 @@ import io.epona.broker.storage.effect.HandoverRecordEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
-import io.epona.protocol.shard.BatchFragment;
-import io.epona.protocol.wire.BatchOutcome;
+import io.epona.protocol.shard.TransferFragment;
+import io.epona.protocol.wire.TransferOutcome;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ public final class IncomingHandover implements JournaledState {
     private static final long UNRECORDED = Long.MAX_VALUE;
     private static final int MAX_SPARED_MOVES = 16;
 
-    private final Map<Integer, LastBatch> bySource = new TreeMap<>();
+    private final Map<Integer, LastTransfer> bySource = new TreeMap<>();
     private long expected;
     private long mapVersion;
     /** The reserved range of message numbers is {@code (after, last]}. Its numbers are used from the top down. */
@@ -34,9 +34,9 @@ public final class IncomingHandover implements JournaledState {
     private List<SparedMove> sparedMoves = List.of();
     private long recordedAt = UNRECORDED;
 
-    private record LastBatch(long mapVersion, long number, boolean isStored) {}
+    private record LastTransfer(long mapVersion, long number, boolean isStored) {}
 
-    /** A move whose delay counts neither for expiry nor for eviction, with the time of its fence. */
+    /** A move whose delay counts neither for expiry nor for eviction, with the time of its pause. */
     public record SparedMove(long startedMs, String destinations) {}
 
     /** Oldest first. */
@@ -98,14 +98,14 @@ public final class IncomingHandover implements JournaledState {
      * The outcome of a fragment's transfer. One that is older than the source's last has been settled, and counts as
      * refused.
      */
-    public BatchOutcome outcomeOf(BatchFragment fragment) {
-        LastBatch known = bySource.get(fragment.source());
+    public TransferOutcome outcomeOf(TransferFragment fragment) {
+        LastTransfer known = bySource.get(fragment.source());
         if (known == null
                 || known.mapVersion() < fragment.mapVersion()
-                || known.mapVersion() == fragment.mapVersion() && known.number() < fragment.batch()) {
-            return BatchOutcome.PENDING;
+                || known.mapVersion() == fragment.mapVersion() && known.number() < fragment.transfer()) {
+            return TransferOutcome.PENDING;
         }
-        return known.number() == fragment.batch() && known.isStored() ? BatchOutcome.STORED : BatchOutcome.REFUSED;
+        return known.number() == fragment.transfer() && known.isStored() ? TransferOutcome.STORED : TransferOutcome.REFUSED;
     }
 
     /**
@@ -113,8 +113,8 @@ public final class IncomingHandover implements JournaledState {
      *
      * @param usedCount how many numbers of the range they have taken
      */
-    public void decide(BatchFragment fragment, boolean isStored, int usedCount, JournalEffectWriter effects) {
-        bySource.put(fragment.source(), new LastBatch(fragment.mapVersion(), fragment.batch(), isStored));
+    public void decide(TransferFragment fragment, boolean isStored, int usedCount, JournalEffectWriter effects) {
+        bySource.put(fragment.source(), new LastTransfer(fragment.mapVersion(), fragment.transfer(), isStored));
         lastFree -= usedCount;
         recordedAt = write(effects);
     }
@@ -131,11 +131,11 @@ public final class IncomingHandover implements JournaledState {
                     .lastFree(lastFree)
                     .last(last)
                     .sourcesCount(bySource.size());
-            bySource.forEach((shard, batch) -> group.next()
-                    .mapVersion(batch.mapVersion())
-                    .batch(batch.number())
+            bySource.forEach((shard, transfer) -> group.next()
+                    .mapVersion(transfer.mapVersion())
+                    .batch(transfer.number())
                     .shard(shard.shortValue())
-                    .stored((short) (batch.isStored() ? 1 : 0)));
+                    .stored((short) (transfer.isStored() ? 1 : 0)));
             effect.putSparedMoves(spared, 0, spared.length);
         });
     }
@@ -148,7 +148,7 @@ public final class IncomingHandover implements JournaledState {
         last = effect.last();
         bySource.clear();
         for (HandoverReceivedDecoder.SourcesDecoder each : effect.sources()) {
-            bySource.put((int) each.shard(), new LastBatch(each.mapVersion(), each.batch(), each.stored() != 0));
+            bySource.put((int) each.shard(), new LastTransfer(each.mapVersion(), each.batch(), each.stored() != 0));
         }
         sparedMoves = effect.sparedMoves()
                 .lines()

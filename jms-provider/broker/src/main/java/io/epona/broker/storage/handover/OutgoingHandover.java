@@ -18,9 +18,9 @@ import java.util.function.Consumer;
  * loop only.
  */
 public final class OutgoingHandover implements JournaledState {
-    private static final Batch NONE = new Batch(0, 0, 0, 0, HandoverScope.OPEN_BATCH, List.of());
+    private static final Transfer NONE = new Transfer(0, 0, 0, 0, HandoverScope.OPEN_TRANSFER, List.of());
 
-    private Batch open = NONE;
+    private Transfer open = NONE;
     private long recordedAt;
     /** By queue, how many purges and similar requests are pending. Not journaled. */
     private final Map<Integer, Integer> pauses = new HashMap<>();
@@ -30,7 +30,7 @@ public final class OutgoingHandover implements JournaledState {
      * @param destination the number of the messages' queue, or of the destination with the duplicate ids
      * @param messages oldest first; for a schedule, one with its number
      */
-    public record Batch(
+    public record Transfer(
             long number,
             long mapVersion,
             int destination,
@@ -42,7 +42,7 @@ public final class OutgoingHandover implements JournaledState {
     public record TakenMessage(long number, long dueMs) {}
 
     /** The open transfer; null if there is none. */
-    public Batch open() {
+    public Transfer open() {
         return open.number() == 0 ? null : open;
     }
 
@@ -52,7 +52,7 @@ public final class OutgoingHandover implements JournaledState {
     }
 
     /** The number of the open transfer if it has messages of this queue; otherwise 0. */
-    public long batchOf(int queue) {
+    public long transferOf(int queue) {
         boolean hasMessages = open.scope() != HandoverScope.SCHEDULES && open.scope() != HandoverScope.DUPLICATE_IDS;
         return hasMessages && open.destination() == queue ? open.number() : 0;
     }
@@ -73,10 +73,10 @@ public final class OutgoingHandover implements JournaledState {
     /**
      * Sets and journals the open transfer.
      *
-     * @param batch null once it is settled
+     * @param transfer null once it is settled
      */
-    public void set(Batch batch, JournalEffectWriter effects) {
-        open = batch == null ? NONE : batch;
+    public void set(Transfer transfer, JournalEffectWriter effects) {
+        open = transfer == null ? NONE : transfer;
         recordedAt = write(effects);
     }
 
@@ -95,7 +95,7 @@ public final class OutgoingHandover implements JournaledState {
     public void restore(HandoverTakenDecoder effect, long position) {
         List<TakenMessage> messages = new ArrayList<>();
         effect.messages().forEach(each -> messages.add(new TakenMessage(each.number(), each.dueMs())));
-        open = new Batch(
+        open = new Transfer(
                 effect.batch(),
                 effect.mapVersion(),
                 (int) effect.destination(),

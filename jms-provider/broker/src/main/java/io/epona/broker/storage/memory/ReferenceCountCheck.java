@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * One run of the reference audit. Every owner of references adds what it holds, queues first, and {@link #finish}
+ * One pass of the reference audit. Every owner of references adds what it holds, queues first, and {@link #finish}
  * compares the recomputed counts with the live ones. Reads no message, but pages in all entries. Event loop only, between two
  * duty cycles.
  */

@@ -70,7 +70,7 @@ public final class LogSpool {
         new LogSpooledEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .sequence(mark.sequence())
-                .runId(mark.runId())
+                .runId(mark.incarnation())
                 .position(position)
                 .shard((byte) shard)
                 .putRecords(records, offset, length);
@@ -129,7 +129,7 @@ public final class LogSpool {
         if (isEmpty()) {
             return List.of();
         }
-        return Stream.of(new MarkId(index.firstKey(), last.runId()), last)
+        return Stream.of(new MarkId(index.firstKey(), last.incarnation()), last)
                 .map(mark -> encode(mark, shard, startPosition(), new byte[0], 0, 0))
                 .toList();
     }

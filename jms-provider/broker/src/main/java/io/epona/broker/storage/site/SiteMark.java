@@ -72,7 +72,7 @@ public record SiteMark(
         new SiteMarkedEncoder()
                 .wrapAndApplyHeader(buffer, 0, new MessageHeaderEncoder())
                 .sequence(id.sequence())
-                .runId(id.runId())
+                .runId(id.incarnation())
                 .timeMs(timeMs)
                 .droppedSequence(droppedSequence)
                 .acknowledgedSequence(acknowledgedSequence)

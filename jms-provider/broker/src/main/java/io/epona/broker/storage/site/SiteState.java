@@ -88,7 +88,7 @@ public record SiteState(long deploymentId, long siteId, SiteRole role, SiteEpoch
                 .startedMs(epoch.startedMs())
                 .forcedMs(epoch.forced().timeMs())
                 .forcedSequence(epoch.forced().mark().sequence())
-                .forcedRunId(epoch.forced().mark().runId())
+                .forcedRunId(epoch.forced().mark().incarnation())
                 .restorableSequence(restorableSequence)
                 .role((short) role.ordinal());
         return buffer;

@@ -55,7 +55,7 @@ public final class XaBranch {
 
     private final Set<Long> producers = new LinkedHashSet<>();
     private final Set<XaParticipantSession> associatedSessions = new LinkedHashSet<>();
-    /** Null unless the branch was started early, in this run of the broker. */
+    /** Null unless the branch was started early, in this incarnation of the broker. */
     private XaBranchPart firstPart;
 
     private XaBranchState state = XaBranchState.ACTIVE;

@@ -39,7 +39,7 @@ public final class XaBranchAssociations {
     private final EarlyXaStarts earlyStarts;
     private final BrokerEventLoop loop;
     private final RedeliveryHandler redelivery;
-    private final BackupFence backupFence;
+    private final BackupGuard backupGuard;
 
     public XaBranchAssociations(
             CoreSettings settings,
@@ -49,8 +49,8 @@ public final class XaBranchAssociations {
             XaReplayWindows windows,
             BrokerEventLoop loop,
             RedeliveryHandler redelivery,
-            BackupFence backupFence) {
-        this.backupFence = backupFence;
+            BackupGuard backupGuard) {
+        this.backupGuard = backupGuard;
         this.settings = settings;
         this.effects = effects;
         this.heap = heap;
@@ -65,7 +65,7 @@ public final class XaBranchAssociations {
      * An XA start request.
      *
      * @param firstPart identifies a branch that was started early; otherwise null
-     * @param backupEpoch the {@linkplain BackupFence#epoch epoch} in which a replayed part was started; 0 if unknown
+     * @param backupGeneration the {@linkplain BackupGuard#generation generation} in which a replayed part was started; 0 if unknown
      */
     public record XaStartRequest(
             BranchXid xid,
@@ -73,7 +73,7 @@ public final class XaBranchAssociations {
             BranchStart kind,
             long timeoutMs,
             XaBranch.XaBranchPart firstPart,
-            long backupEpoch) {}
+            long backupGeneration) {}
 
     /**
      * An XA end request.
@@ -103,8 +103,8 @@ public final class XaBranchAssociations {
         return earlyStarts;
     }
 
-    public BackupFence backupFence() {
-        return backupFence;
+    public BackupGuard backupGuard() {
+        return backupGuard;
     }
 
     public XaBranchResult start(XaParticipantSession session, XaStartRequest start) {
@@ -203,7 +203,7 @@ public final class XaBranchAssociations {
         }
         XaBranch branch = known == null ? create(session, start) : known;
         enter(session, start, branch);
-        if (known == null && backupFence.excludes(session, start.xid(), start.backupEpoch())) {
+        if (known == null && backupGuard.excludes(session, start.xid(), start.backupGeneration())) {
             rollBack(branch, XAException.XA_RBCOMMFAIL, "a restart had lost the branch when the shards were backed up");
         }
         return XaBranchResult.OK;

@@ -21,7 +21,7 @@ public interface XaParticipantSession {
     /** Replaces the association; null for none. */
     void associate(XaAssociation association);
 
-    /** Whether the session has started a branch in this run of the broker, other than by a replay. */
+    /** Whether the session has started a branch in this incarnation of the broker, other than by a replay. */
     boolean hasStartedBranch();
 
     void onBranchStarted();

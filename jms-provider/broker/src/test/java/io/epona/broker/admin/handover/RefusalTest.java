@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RefusalTest {
     @ParameterizedTest
     @CsvSource({"1000, false, 1", "0, true, 1", "1000, true, 31"})
-    void shouldPauseLongerForALargeBatchOnAFullDisk(int messageCount, boolean isDiskFull, long seconds) {
+    void shouldPauseLongerForALargeTransferOnAFullDisk(int messageCount, boolean isDiskFull, long seconds) {
         long startNs = Long.MAX_VALUE - 1;
         long endNs = startNs + TimeUnit.SECONDS.toNanos(seconds);
 

@@ -59,10 +59,10 @@ class BacklogIndexTest {
 
     @TestFactory
     Stream<DynamicTest> shouldCountOrderAndReplaceLikeAPlainList() {
-        return SeedTests.of(Seeds.series(4, 4), seed -> new Run(seed).run());
+        return SeedTests.of(Seeds.series(4, 4), seed -> new Trial(seed).run());
     }
 
-    private static final class Run implements BacklogIndex.BacklogMessageSource {
+    private static final class Trial implements BacklogIndex.BacklogMessageSource {
         private final Random random;
         private final DestinationPolicyResolver policies = new DestinationPolicyResolver(DestinationSettings.DEFAULT);
         private final SendDestinationRegistry sendDestinations = new SendDestinationRegistry(policies, () -> 0);
@@ -73,7 +73,7 @@ class BacklogIndexTest {
         private final MessageQueue queue;
         private long lastNumber;
 
-        Run(long seed) {
+        Trial(long seed) {
             random = new Random(seed);
             DestinationRegistry destinations = new DestinationRegistry(
                     null,

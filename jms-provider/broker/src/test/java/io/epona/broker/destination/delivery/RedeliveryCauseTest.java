@@ -45,13 +45,13 @@ class RedeliveryCauseTest {
                     case AT_LIMIT -> "from `maxDeliveries` on: 1 s to 16 s";
                     case CONFIGURED -> "as configured";
                 };
-        return String.join(" | ", cause.name().toLowerCase(Locale.ROOT), cause.isMarked() ? "yes" : "no", count, delay)
+        return String.join(" | ", cause.name().toLowerCase(Locale.ROOT), cause.isFlagged() ? "yes" : "no", count, delay)
                 + " |";
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 65_534, 65_535})
-    void shouldAllowAsManyFailuresWithAMarkAsWithout(int maxDeliveries) {
+    void shouldAllowAsManyFailuresWithAFlagAsWithout(int maxDeliveries) {
         for (RedeliveryCause first : List.of(RedeliveryCause.UNSEEN, RedeliveryCause.BLOCKED)) {
             int history = first.applyTo(0);
             for (int failures = 1; failures <= maxDeliveries; failures++) {

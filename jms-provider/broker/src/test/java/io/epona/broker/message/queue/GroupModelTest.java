@@ -18,19 +18,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Random work on a queue with groups against what must always hold; {@code -Depona.seed=n} repeats a run. */
+/** Random work on a queue with groups against what must always hold; {@code -Depona.seed=n} repeats a trial. */
 class GroupModelTest {
     private static final int RUNS = 300;
     private static final int STEPS = 3_000;
 
     @TestFactory
     Stream<DynamicTest> shouldKeepEachGroupExclusiveAndInOrder() {
-        return SeedTests.of(Seeds.series(10, RUNS), seed -> new Run(seed, false).run());
+        return SeedTests.of(Seeds.series(10, RUNS), seed -> new Trial(seed, false).run());
     }
 
     @TestFactory
     Stream<DynamicTest> shouldKeepAStickyGroupWithItsConsumer() {
-        return SeedTests.of(Seeds.series(3, RUNS / 3), seed -> new Run(seed, true).run());
+        return SeedTests.of(Seeds.series(3, RUNS / 3), seed -> new Trial(seed, true).run());
     }
 
     /** A message's state: READY, DELAYED after a requeue, or LOCKED by a reader (null for a branch). */
@@ -40,7 +40,7 @@ class GroupModelTest {
         }
     }
 
-    private static final class Run {
+    private static final class Trial {
         private final Random random;
         private final DeadlineHeap<QueueEntryChunk> deadlines = new DeadlineHeap<>();
         private final SparseChunkCompactor compactor;
@@ -55,7 +55,7 @@ class GroupModelTest {
         /** Starts late enough that no due time is {@link QueueEntryDeadlines#DEAD_LETTER_DUE_MS}. */
         private long nowMs = 1_000;
 
-        Run(long seed, boolean isSticky) {
+        Trial(long seed, boolean isSticky) {
             this.isSticky = isSticky;
             random = new Random(seed);
             groupCount = 1 + random.nextInt(20);

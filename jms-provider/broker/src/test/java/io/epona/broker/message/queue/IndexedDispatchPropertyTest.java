@@ -29,17 +29,17 @@ class IndexedDispatchPropertyTest {
     @TestFactory
     @AlsoExtended
     Stream<DynamicTest> shouldDeliverEachMessageToTheSameConsumerInTheSameOrder() {
-        return SeedTests.of(Seeds.series(2, 40), seed -> new Run(seed, false).run());
+        return SeedTests.of(Seeds.series(2, 40), seed -> new Trial(seed, false).run());
     }
 
     /** Long messages exhaust the budgets at different points, so the consumers do not compete here. */
     @TestFactory
     @AlsoExtended
     Stream<DynamicTest> shouldKeepTheOrderOfEachConsumerWhileTheIndexLags() {
-        return SeedTests.of(Seeds.series(2, 40), seed -> new Run(seed, true).run());
+        return SeedTests.of(Seeds.series(2, 40), seed -> new Trial(seed, true).run());
     }
 
-    private static final class Run {
+    private static final class Trial {
         private final SelectorQueueFixture indexed = new SelectorQueueFixture(true, 8);
         private final SelectorQueueFixture plain = new SelectorQueueFixture(false, 8);
         private final Random random;
@@ -51,7 +51,7 @@ class IndexedDispatchPropertyTest {
         private long lastNumber;
         private long nowMs = 100;
 
-        Run(long seed, boolean isLagging) {
+        Trial(long seed, boolean isLagging) {
             this.isLagging = isLagging;
             random = new Random(new SplittableRandom(seed).nextLong());
             draw = new RandomSelectors(random);

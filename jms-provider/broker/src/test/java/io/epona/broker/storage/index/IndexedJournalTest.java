@@ -356,7 +356,7 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
     }
 
     @Test
-    void shouldReuseIndexesOfAnEarlierRunAndDropOrphans() throws Exception {
+    void shouldReuseIndexesOfAnEarlierIncarnationAndDropOrphans() throws Exception {
         append();
         awaitIndexes();
         long modified = Files.getLastModifiedTime(indexes().get(0)).toMillis();

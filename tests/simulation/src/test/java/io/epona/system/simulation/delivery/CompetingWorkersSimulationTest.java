@@ -55,12 +55,12 @@ class CompetingWorkersSimulationTest {
     Stream<DynamicTest> shouldFinishEachJobOnceAndKeepServingEachWorker() {
         return SeedTests.of(Seeds.soakOr(Seeds.series(1, 30)), seed -> {
             try (DeliveryFixture world = new DeliveryFixture(seed)) {
-                world.run(new Run(world)::check);
+                world.run(new Trial(world)::check);
             }
         });
     }
 
-    private static final class Run {
+    private static final class Trial {
         private final DeliveryFixture world;
         private final Random random;
         private final List<Integer> done = new ArrayList<>();
@@ -72,7 +72,7 @@ class CompetingWorkersSimulationTest {
         private final boolean hasPriorities;
         private int branchCount;
 
-        Run(DeliveryFixture world) {
+        Trial(DeliveryFixture world) {
             this.world = world;
             random = world.scheduler().random();
             hasGroups = random.nextBoolean();

@@ -65,7 +65,7 @@ final class Jobs {
     }
 
     /** Describes the first deliveries of these jobs, without the last. */
-    static List<String> unmarked(int from, int to) {
+    static List<String> unflagged(int from, int to) {
         return IntStream.range(from, to).mapToObj(number -> number + "#1").toList();
     }
 

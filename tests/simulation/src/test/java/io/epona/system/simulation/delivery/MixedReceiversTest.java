@@ -36,12 +36,12 @@ class MixedReceiversTest {
     Stream<DynamicTest> shouldReceiveEachMessageOnceAndInOrder() {
         return SeedTests.of(Seeds.series(2, 4), seed -> {
             try (DeliveryFixture world = new DeliveryFixture(seed)) {
-                world.run(() -> new Run(world, seed).run());
+                world.run(() -> new Trial(world, seed).run());
             }
         });
     }
 
-    private static final class Run {
+    private static final class Trial {
         private final DeliveryFixture world;
         private final Random random;
         private final List<Receiver> receivers = new ArrayList<>();
@@ -50,7 +50,7 @@ class MixedReceiversTest {
         private final boolean hasFaults;
         private int socketCount;
 
-        Run(DeliveryFixture world, long seed) throws JMSException {
+        Trial(DeliveryFixture world, long seed) throws JMSException {
             this.world = world;
             random = new Random(new SplittableRandom(seed).nextLong());
             hasGroups = random.nextInt(4) == 0;

@@ -53,12 +53,12 @@ class PoisonMessageSimulationTest {
     Stream<DynamicTest> shouldDeadLetterThePoisonMessagesAndNoOthers() {
         return SeedTests.of(Seeds.soakOr(Seeds.series(Style.values().length, 60)), seed -> {
             try (DeliveryFixture world = new DeliveryFixture(seed)) {
-                world.run(new Run(world, Style.values()[Math.floorMod(seed, Style.values().length)])::check);
+                world.run(new Trial(world, Style.values()[Math.floorMod(seed, Style.values().length)])::check);
             }
         });
     }
 
-    private static final class Run {
+    private static final class Trial {
         private final DeliveryFixture world;
         private final Random random;
         private final Style style;
@@ -67,7 +67,7 @@ class PoisonMessageSimulationTest {
         private final Set<Integer> poison = new TreeSet<>();
         private SimulatedProcess worker;
 
-        Run(DeliveryFixture world, Style style) {
+        Trial(DeliveryFixture world, Style style) {
             this.world = world;
             this.random = world.scheduler().random();
             this.style = style;
@@ -101,19 +101,19 @@ class PoisonMessageSimulationTest {
                 pass(100 + random.nextInt(1_000));
             }
 
-            String run =
+            String trial =
                     "style=" + style + " threads=" + threadCount + " crashing=" + crashing + " sharded=" + isSharded;
             assertEquals(
                     List.copyOf(poison),
                     Jobs.takeAll(world, Jobs.DEAD).stream().sorted().toList(),
-                    run);
+                    trial);
             List<Integer> forwarded = Jobs.takeAll(world, "out");
             assertEquals(
                     JOB_COUNT - poison.size(),
                     style.mode == Session.SESSION_TRANSACTED
                             ? forwarded.size()
                             : Set.copyOf(forwarded).size(),
-                    run);
+                    trial);
         }
 
         private void startThreads() throws JMSException {

@@ -63,7 +63,7 @@ class PrefetchRecallTest {
 
             long utilization = 100 * workMs[0] / (10 * (world.scheduler().nowMs() - startMs));
             assertTrue(utilization >= 75, "utilization=" + utilization);
-            assertEquals(Set.copyOf(Jobs.unmarked(0, 200)), Set.copyOf(done));
+            assertEquals(Set.copyOf(Jobs.unflagged(0, 200)), Set.copyOf(done));
         });
     }
 
@@ -81,12 +81,12 @@ class PrefetchRecallTest {
             pass(100);
             MessageConsumer polling = Jobs.open(world, "");
 
-            for (String expected : Jobs.unmarked(1, 10)) {
+            for (String expected : Jobs.unflagged(1, 10)) {
                 assertEquals(expected, describe(polling.receiveNoWait()));
             }
             polling.close();
             connection.start();
-            assertEquals(Jobs.unmarked(10, 20), drain(idle));
+            assertEquals(Jobs.unflagged(10, 20), drain(idle));
         });
     }
 
@@ -116,7 +116,7 @@ class PrefetchRecallTest {
             session.getXAResource().start(xid, XAResource.TMNOFLAGS);
             Jobs.open(session).receive();
 
-            assertEquals(Jobs.unmarked(1, 10), drain(Jobs.open(world.session(Session.SESSION_TRANSACTED, ""))));
+            assertEquals(Jobs.unflagged(1, 10), drain(Jobs.open(world.session(Session.SESSION_TRANSACTED, ""))));
             session.getXAResource().end(xid, XAResource.TMSUCCESS);
             session.getXAResource().commit(xid, true);
             assertEquals(9, world.admin().queue(Jobs.NAME).messages());
@@ -170,7 +170,7 @@ class PrefetchRecallTest {
                             other.createQueue(Jobs.NAME), obstacle.equals("selector") ? "number > 99" : null)
                     .receive(10_000));
             assertEquals(0, world.recallCount());
-            assertEquals(Jobs.unmarked(1, 10), drain(holder));
+            assertEquals(Jobs.unflagged(1, 10), drain(holder));
         });
     }
 
@@ -182,8 +182,8 @@ class PrefetchRecallTest {
             holder.receive();
             Session other = world.session(Session.AUTO_ACKNOWLEDGE, "");
 
-            assertEquals(Jobs.unmarked(9, 10), drain(other.createConsumer(other.createQueue(Jobs.NAME), "number = 9")));
-            assertEquals(Jobs.unmarked(1, 9), drain(holder));
+            assertEquals(Jobs.unflagged(9, 10), drain(other.createConsumer(other.createQueue(Jobs.NAME), "number = 9")));
+            assertEquals(Jobs.unflagged(1, 9), drain(holder));
         });
     }
 
@@ -226,7 +226,7 @@ class PrefetchRecallTest {
             pass(10_000);
             session.commit();
 
-            assertEquals(Jobs.unmarked(1, 10), drain(other));
+            assertEquals(Jobs.unflagged(1, 10), drain(other));
         });
     }
 

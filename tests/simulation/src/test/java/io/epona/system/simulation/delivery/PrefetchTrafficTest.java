@@ -274,7 +274,7 @@ class PrefetchTrafficTest {
 
             connection.start();
 
-            assertEquals(Jobs.unmarked(10, BACKLOG), drain(consumer));
+            assertEquals(Jobs.unflagged(10, BACKLOG), drain(consumer));
             assertTrafficAtMost(BACKLOG + 30);
         });
     }

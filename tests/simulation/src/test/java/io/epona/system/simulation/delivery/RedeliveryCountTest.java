@@ -205,7 +205,7 @@ class RedeliveryCountTest {
 
     @ParameterizedTest
     @CsvSource({"false, false", "false, true", "true, true"})
-    void shouldLeaveAMarkedMessageAllItsAttempts(boolean isMoved, boolean isRestarted) {
+    void shouldLeaveAFlaggedMessageAllItsAttempts(boolean isMoved, boolean isRestarted) {
         world.run(() -> {
             fillTarget();
             world.fill("out", 1);

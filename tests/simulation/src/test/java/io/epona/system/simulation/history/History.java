@@ -49,9 +49,9 @@ public final class History {
         messages.get(id).group = group;
     }
 
-    /** @param isMarked whether the delivery says that it may be a redelivery */
-    public void receive(Work work, Reader reader, int id, boolean isMarked) {
-        Receipt receipt = new Receipt(messages.get(id), reader, work, ++step, isMarked);
+    /** @param isFlagged whether the delivery says that it may be a redelivery */
+    public void receive(Work work, Reader reader, int id, boolean isFlagged) {
+        Receipt receipt = new Receipt(messages.get(id), reader, work, ++step, isFlagged);
         receipts.add(receipt);
         receipt.message().receipts.add(receipt);
         work.receipts.add(receipt);

@@ -37,7 +37,7 @@ final class HistoryChecker {
         for (SentMessage message : messages) {
             checkOrigin(message);
             message.sources.forEach(source -> checkConsumption(message, source));
-            message.sources.forEach(source -> checkMarks(message, source));
+            message.sources.forEach(source -> checkFlags(message, source));
         }
         checkOrder();
         checkCommitOrder();
@@ -111,14 +111,14 @@ final class HistoryChecker {
     }
 
     /** Which delivery was the first is unknown, since an application may take a prefetched message at any later time. */
-    private void checkMarks(SentMessage message, String source) {
-        List<Receipt> unmarked = message.receiptsFrom(source).stream()
-                .filter(receipt -> !receipt.isMarked())
+    private void checkFlags(SentMessage message, String source) {
+        List<Receipt> unflagged = message.receiptsFrom(source).stream()
+                .filter(receipt -> !receipt.isFlagged())
                 .toList();
-        for (int i = 1; i < unmarked.size() && !message.isAtRisk; i++) {
-            if (!mayHaveLostCount(unmarked.get(i - 1), unmarked.get(i))) {
-                Work first = unmarked.get(i - 1).work();
-                report("redelivered without a mark, first to " + first, unmarked.get(i));
+        for (int i = 1; i < unflagged.size() && !message.isAtRisk; i++) {
+            if (!mayHaveLostCount(unflagged.get(i - 1), unflagged.get(i))) {
+                Work first = unflagged.get(i - 1).work();
+                report("redelivered without a mark, first to " + first, unflagged.get(i));
             }
         }
     }

@@ -199,7 +199,7 @@ class HistoryCheckerTest {
     }
 
     @Test
-    void shouldFindARedeliveryWithoutAMarkAlsoAfterACrash() {
+    void shouldFindARedeliveryWithoutAFlagAlsoAfterACrash() {
         int id = send(Outcome.CONFIRMED);
         for (Outcome outcome : List.of(Outcome.REJECTED, Outcome.CONFIRMED)) {
             Reader reader = history.newGatewayReader(QUEUE, history.newSession(), false);

@@ -166,7 +166,7 @@ class CrossShardRetrySimulationTest {
     @Extended
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldFinishTheBatchOfACommandThatHasDied(boolean hasSupervisors) {
+    void shouldFinishTheTransferOfACommandThatHasDied(boolean hasSupervisors) {
         try (SimulatedShards shards = new SimulatedShards(hasSupervisors)) {
             shards.run(admin -> {
                 failAndMove(shards, admin, 1);

@@ -149,7 +149,7 @@ class FullTargetSimulationTest {
         return rows.size();
     }
 
-    /** The second client finds a batch of the first open, in the step that is for duplicate ids. */
+    /** The second client finds a transfer of the first open, in the step that is for duplicate ids. */
     @Test
     void shouldCountDownAndClaimNoDuplicateIdsWhileATargetIsSlow() {
         shards.run(admin -> {
@@ -165,7 +165,7 @@ class FullTargetSimulationTest {
             MoveOptions options = new MoveOptions(bounded.timeout(), false, line -> {
                 progress.add(line);
                 if (line.endsWith("assigned")) {
-                    // The step for schedules must then carry messages, as if another client had opened their batch.
+                    // The step for schedules must then carry messages, as if another client had opened their transfer.
                     assertDoesNotThrow(() -> HandoverSteps.takeMoving(admin, 0, BacklogReceipt.NONE));
                 }
             });

@@ -58,8 +58,8 @@ class ForcedPromotionSimulationTest {
             trace.accept(kind + " " + details);
         };
         try (SimulationLog log = new SimulationLog(Level.WARN, trace);
-                PromotionRun run = new PromotionRun(seed, events)) {
-            run.run();
+                PromotionTrial trial = new PromotionTrial(seed, events)) {
+            trial.run();
             assertEquals(List.of(), log.takeErrors(), "logged");
         }
     }

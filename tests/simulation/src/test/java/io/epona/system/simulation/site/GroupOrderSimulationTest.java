@@ -46,7 +46,7 @@ class GroupOrderSimulationTest {
             Consumer<String> trace = Seeds.isReplay() ? LoggerFactory.getLogger("simulation")::warn : line -> {};
             try (SimulationLog log = new SimulationLog(Level.WARN, trace);
                     SiteWorld world = new SiteWorld(seed)) {
-                new Run(world, trace).check();
+                new Trial(world, trace).check();
                 assertEquals(List.of(), log.takeErrors(), "logged");
             }
         });
@@ -55,7 +55,7 @@ class GroupOrderSimulationTest {
     /** @param order counts the deliveries of all consumers */
     private record Delivery(int number, int order) {}
 
-    private static final class Run {
+    private static final class Trial {
         private static final int PORT = 7667;
         private static final int FAULT_COUNT = 12;
         private static final List<Integer> MODES =
@@ -84,7 +84,7 @@ class GroupOrderSimulationTest {
         private int settlementCount;
         private boolean isOver;
 
-        Run(SiteWorld world, Consumer<String> trace) {
+        Trial(SiteWorld world, Consumer<String> trace) {
             this.world = world;
             this.trace = line -> trace.accept(world.scheduler.nowMs() + " " + line);
             random = world.random;

@@ -78,7 +78,7 @@ final class OldClient {
                                 .producerId(id)
                                 .sendTimeoutMs(0)
                                 .early((short) 0)
-                                .earlierRunTo(sentTo)
+                                .lastSequenceBeforeRestart(sentTo)
                                 .encodedLength());
                 outcome = read(socket);
                 write(

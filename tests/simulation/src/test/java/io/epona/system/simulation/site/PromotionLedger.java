@@ -47,7 +47,7 @@ final class PromotionLedger {
     private final Set<Unit> forwarding = new HashSet<>();
     private final Set<Integer> consumedForGood = new HashSet<>();
     private final Set<Integer> seenAtOldSite = new HashSet<>();
-    private final Set<Integer> mayBeUnmarked = new HashSet<>();
+    private final Set<Integer> mayBeUnflagged = new HashSet<>();
     private boolean isPromoted;
 
     /** @param events takes the kind of each event, and its details */
@@ -78,14 +78,14 @@ final class PromotionLedger {
         for (Unit unit : units) {
             // The standby may have it as prepared, and then publishes its sends as new messages.
             if (unit.isDecided || hasShards && unit.sent.size() > 1) {
-                mayBeUnmarked.addAll(unit.sent);
+                mayBeUnflagged.addAll(unit.sent);
             }
         }
     }
 
     /** A crash may take back the delivery count of a rollback. */
     void onRestart() {
-        mayBeUnmarked.addAll(without(seen, seenAtOldSite));
+        mayBeUnflagged.addAll(without(seen, seenAtOldSite));
     }
 
     Unit begin(String worker) {
@@ -110,7 +110,7 @@ final class PromotionLedger {
     private int checkDelivery(Message message) throws JMSException {
         int id = message.getIntProperty(ID);
         assertTrue(
-                seen.add(id) || message.getJMSRedelivered() || mayBeUnmarked.contains(id),
+                seen.add(id) || message.getJMSRedelivered() || mayBeUnflagged.contains(id),
                 "redelivery is not marked: id=" + id);
         assertFalse(consumedForGood.contains(id), "delivered after its acknowledgement: id=" + id);
         return id;

@@ -40,7 +40,7 @@ final class ShardCommands {
                 .toList();
     }
 
-    /** A rejection names the port, and must read the same in each run of a seed. */
+    /** A rejection names the port, and must read the same in each trial of a seed. */
     private ShardPort port(SimulatedSitePair pair, int site, String name) {
         return new ShardPort() {
             @Override

@@ -26,7 +26,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Starts the standbys of a run, disturbs their links and switches over, and checks that replication recovers by itself. */
+/** Starts the standbys of a trial, disturbs their links and switches over, and checks that replication recovers by itself. */
 public final class SiteOperator {
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(3);
     private static final long STEP_NS = VirtualScheduler.ms(200);
@@ -90,7 +90,7 @@ public final class SiteOperator {
                         + " epoch=" + status.state().epoch().number();
         events.accept("site " + phase, details);
         if (phase == SitePhase.WAITING) {
-            // The standby may start much later, so that it is seeded under load.
+            // The standby may start much later, so that it is bootstrapped under load.
             site.command(SiteAgent::promote, reason -> events.accept("first start not forced", reason));
         } else if (phase == SitePhase.STOPPING) {
             beforeCoreStops.accept(site.broker());
@@ -103,7 +103,7 @@ public final class SiteOperator {
         }
     }
 
-    /** Starts the seeds. */
+    /** Starts the bootstraps. */
     public void startStandbys() {
         pairs.forEach(pair -> pair.sites().get(1).broker().start());
     }

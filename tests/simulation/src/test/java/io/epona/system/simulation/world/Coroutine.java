@@ -25,12 +25,12 @@ public final class Coroutine extends Thread {
     private boolean isDone;
     private boolean isAborted;
 
-    /** What a coroutine does. An exception fails the run. */
+    /** What a coroutine does. An exception fails the trial. */
     public interface Body {
         void run() throws Exception;
     }
 
-    /** Unwinds a coroutine that is still blocked when the run ends. */
+    /** Unwinds a coroutine that is still blocked when the trial ends. */
     private static final class Aborted extends Error {
         private static final long serialVersionUID = 1;
     }

@@ -147,7 +147,7 @@ public final class SimulatedBroker {
     }
 
     /** Makes the stopped broker a single one with an empty disk, which is all that can be seeded. */
-    void emptyForSeed() {
+    void emptyForBootstrap() {
         newDisks(false);
         node = 0;
         if (diskSize != 0) {

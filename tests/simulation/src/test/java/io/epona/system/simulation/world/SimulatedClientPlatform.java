@@ -72,7 +72,7 @@ public final class SimulatedClientPlatform implements ClientPlatform {
     }
 
     @Override
-    public long epochMs() {
+    public long unixTimeMs() {
         return scheduler.nowMs();
     }
 

@@ -217,7 +217,7 @@ final class SimulatedEventLoop extends AbstractScheduledEventExecutor implements
         isShutdown = true;
     }
 
-    /** Frees the pooled buffers of a loop that has not ended. The run is over, so no state matters any more. */
+    /** Frees the pooled buffers of a loop that has not ended. The trial is over, so no state matters any more. */
     private void discard() {
         process.kill();
         if (!isShutdown) {

@@ -82,7 +82,7 @@ public final class SimulatedGateways implements GatewayPlatform {
         freeAtDiscard((SimulatedEventLoop) core.loop(), links, loops, host);
     }
 
-    /** Closes the links and gateways of a killed process when the run ends, which frees their pooled buffers. */
+    /** Closes the links and gateways of a killed process when the trial ends, which frees their pooled buffers. */
     private static void freeAtDiscard(
             SimulatedEventLoop core, List<FrameLink> links, List<SimulatedEventLoop> loops, SimulatedGatewayHost host) {
         core.beforeDiscard(() -> {

@@ -170,12 +170,12 @@ public final class SimulatedSite {
         broker.stop(SimulatedBroker.Stop.GRACEFUL);
         if (isEmptied) {
             startsAsStandby = true;
-            broker.emptyForSeed();
+            broker.emptyForBootstrap();
         }
         broker.start();
     }
 
-    /** Seeds a running site again. A cluster is replaced by a single broker, as the manual says. */
+    /** Bootstraps a running site again. A cluster is replaced by a single broker, as the manual says. */
     public void reseed(Consumer<String> onRejected) {
         if (broker.isCluster()) {
             process.after(0, () -> reopen(true));

@@ -20,7 +20,7 @@ public final class SimulatedSitePair {
     private static final long TIMEOUT_NS = VirtualScheduler.ms(2_000);
     private static final long MIN_POLL_NS = VirtualScheduler.ms(5);
 
-    /** Most of a run's virtual time is idle, and frequent polls would take most of its real time. */
+    /** Most of a trial's virtual time is idle, and frequent polls would take most of its real time. */
     private static final long MAX_POLL_NS = VirtualScheduler.ms(500);
 
     private static final int MAX_CHUNKS = 4;
@@ -100,7 +100,7 @@ public final class SimulatedSitePair {
                 Optional.of(new LogChunk(
                         chunk.start(),
                         chunk.end(),
-                        chunk.seedSequence(),
+                        chunk.bootstrapSequence(),
                         ByteBuffer.wrap(records),
                         chunk.checksum(),
                         chunk.hasMore())),

@@ -74,7 +74,7 @@ public final class VirtualScheduler {
         events.add(new Event(nowNs + Math.max(0, delayNs), eventCount++, task));
     }
 
-    /** Ends the run after the current event, for code whose caller would swallow an exception. */
+    /** Ends the trial after the current event, for code whose caller would swallow an exception. */
     public void fail(Throwable cause) {
         failure = failure == null ? cause : failure;
     }

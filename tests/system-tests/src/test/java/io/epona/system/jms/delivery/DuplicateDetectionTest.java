@@ -15,7 +15,7 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Durability;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.system.jms.JmsTest;
 import io.epona.testing.Extended;
@@ -330,8 +330,8 @@ class DuplicateDetectionTest extends JmsTest {
     void shouldShowTheEffectiveWindowInJsonOnly() throws Exception {
         commitIds("busy", ID_LIMIT + 1);
 
-        CliRun json = CliRun.run("", "destinations", "stats", "topic://busy", "--json", "--url", uri());
-        CliRun text = CliRun.run("", "destinations", "stats", "topic://busy", "--url", uri());
+        CliResult json = CliResult.run("", "destinations", "stats", "topic://busy", "--json", "--url", uri());
+        CliResult text = CliResult.run("", "destinations", "stats", "topic://busy", "--url", uri());
 
         int kept = ID_LIMIT - ID_LIMIT / 64;
         String fields = "\"duplicateIds\":" + kept + ",\"duplicateWindow\":20000,\"effectiveDuplicateWindow\":" + kept;

@@ -14,7 +14,7 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Durability;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.system.jms.JmsTest;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
@@ -56,23 +56,23 @@ class RouteTest extends JmsTest {
                 .limits(Limits.defaults().withTransaction(64 * 1024));
     }
 
-    private CliRun epona(String... arguments) {
-        return CliRun.run(
+    private CliResult epona(String... arguments) {
+        return CliResult.run(
                 "",
                 Stream.concat(Stream.of(arguments), Stream.of("--url", uri())).toArray(String[]::new));
     }
 
-    private CliRun trySet(String name, String source, String... more) {
+    private CliResult trySet(String name, String source, String... more) {
         return epona(Stream.concat(Stream.of("routes", "set", name, "--from", source), Stream.of(more))
                 .toArray(String[]::new));
     }
 
     private void set(String name, String source, String... more) {
-        CliRun run = trySet(name, source, more);
+        CliResult run = trySet(name, source, more);
         assertEquals(0, run.exitCode(), run::toString);
     }
 
-    private static void assertRejected(int exitCode, String text, CliRun run) {
+    private static void assertRejected(int exitCode, String text, CliResult run) {
         assertEquals(exitCode, run.exitCode(), run::toString);
         assertTrue(run.err().toString().contains(text), run::toString);
     }
@@ -466,18 +466,18 @@ class RouteTest extends JmsTest {
         set("audit", "queue://orders", "--to", "queue://audit");
         send(ORDERS, 1);
         stopBroker();
-        CliRun export = CliRun.run("", "journal", "export", directory.toString());
+        CliResult export = CliResult.run("", "journal", "export", directory.toString());
         assertEquals(0, export.exitCode(), export::toString);
         String lines = String.join("\n", export.out()) + "\n";
         directory = other.resolve("data");
         startBroker();
 
-        CliRun imported = CliRun.run(lines, "journal", "import", "--url", uri());
+        CliResult imported = CliResult.run(lines, "journal", "import", "--url", uri());
         send(ORDERS, 2);
 
         assertEquals(0, imported.exitCode(), imported::toString);
         assertQueued("audit", 1, 2);
         assertRejected(
-                1, "routes apply to the imported messages", CliRun.run(lines, "journal", "import", "--url", uri()));
+                1, "routes apply to the imported messages", CliResult.run(lines, "journal", "import", "--url", uri()));
     }
 }

@@ -103,7 +103,7 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
-    void shouldNotPassTheMarkOnToACopyOrAForwardedMessage() throws Exception {
+    void shouldNotPassTheFlagOnToACopyOrAForwardedMessage() throws Exception {
         send(0, 1);
         drain("orders");
         replay(Replay.ofQueue("orders", start));

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.EponaJms;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -94,7 +94,7 @@ class RetentionTest extends HistoryFixture {
     }
 
     private List<String> journalTool(String... arguments) {
-        CliRun run = CliRun.run(
+        CliResult run = CliResult.run(
                 "", Stream.concat(Stream.of("journal"), Stream.of(arguments)).toArray(String[]::new));
         assertEquals(0, run.exitCode(), run.toString());
         return run.out();

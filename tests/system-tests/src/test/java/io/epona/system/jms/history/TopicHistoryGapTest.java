@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaJms;
 import io.epona.jms.admin.Replay;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import jakarta.jms.JMSException;
 import jakarta.jms.Topic;
 import java.time.Instant;
@@ -65,8 +65,8 @@ class TopicHistoryGapTest extends HistoryFixture {
         send(prices, 0, 5);
         String afterGap = later().toString();
 
-        CliRun all = CliRun.run("", "messages", "find", destination, "--url", uri());
-        CliRun recent = CliRun.run("", "messages", "find", destination, "--from", afterGap, "--url", uri());
+        CliResult all = CliResult.run("", "messages", "find", destination, "--url", uri());
+        CliResult recent = CliResult.run("", "messages", "find", destination, "--from", afterGap, "--url", uri());
 
         assertEquals(0, all.exitCode());
         assertTrue(all.err().toString().contains("history is incomplete"), all::toString);

@@ -3,7 +3,7 @@ package io.epona.system.jms.integrity;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.epona.broker.BrokerBuilder;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +21,7 @@ class BackgroundReaderDamageTest extends DamagedJournalTest {
     }
 
     private int backUp() {
-        return CliRun.exitCodeOf("backup", backup.toString(), "--url", uri());
+        return CliResult.exitCodeOf("backup", backup.toString(), "--url", uri());
     }
 
     private void assertRepaired() throws Exception {

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Extended;
 import jakarta.jms.Connection;
 import jakarta.jms.Destination;
@@ -62,7 +62,7 @@ class DamagedBatchTest extends DamagedJournalTest {
     void shouldDumpEachMessageAtThePositionOfItsRecord() throws Exception {
         sendBatch(context.createQueue("q"));
 
-        List<String> lines = CliRun.run("", "journal", "dump", directory.toString(), "--type", "MessageAdded")
+        List<String> lines = CliResult.run("", "journal", "dump", directory.toString(), "--type", "MessageAdded")
                 .out();
 
         assertEquals(3, lines.size(), lines::toString);

@@ -14,7 +14,7 @@ import io.epona.jms.admin.Replay;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.system.proxy.SlowLink;
 import io.epona.testing.Extended;
 import jakarta.jms.Connection;
@@ -80,7 +80,7 @@ class ExternalBodyTest extends DamagedJournalTest {
     }
 
     private List<String> dump(String type) {
-        return CliRun.run("", "journal", "dump", directory.toString(), "--type", type)
+        return CliResult.run("", "journal", "dump", directory.toString(), "--type", type)
                 .out();
     }
 
@@ -159,7 +159,7 @@ class ExternalBodyTest extends DamagedJournalTest {
         byte[] bytes = Files.readAllBytes(segment);
         bytes[(int) (position % SEGMENT_LENGTH)] ^= 1;
         Files.write(segment, bytes);
-        CliRun repair = CliRun.run(
+        CliResult repair = CliResult.run(
                 "",
                 "journal",
                 "repair",

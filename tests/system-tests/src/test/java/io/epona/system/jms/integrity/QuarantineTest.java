@@ -15,7 +15,7 @@ import io.epona.broker.settings.Retention;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -89,13 +89,13 @@ class QuarantineTest extends DamagedJournalTest {
 
         assertEquals(SURVIVORS, bodies("q"));
         assertTrue(bodyText(awaitQuarantined()).endsWith("Xhe-victim"));
-        CliRun status = CliRun.run("", "status", "--url", uri());
+        CliResult status = CliResult.run("", "status", "--url", uri());
         assertEquals(4, status.exitCode());
         assertTrue(status.out().stream().anyMatch(line -> line.contains("has damaged messages: count=1")));
-        CliRun export = CliRun.run("", "journal", "export", directory.toString(), "--queue", QUARANTINE);
+        CliResult export = CliResult.run("", "journal", "export", directory.toString(), "--queue", QUARANTINE);
         assertTrue(export.out().stream().anyMatch(line -> line.contains(id)), export::toString);
-        assertEquals(0, CliRun.exitCodeOf("messages", "purge", "queue://" + QUARANTINE, "--url", uri()));
-        assertEquals(0, CliRun.exitCodeOf("status", "--url", uri()));
+        assertEquals(0, CliResult.exitCodeOf("messages", "purge", "queue://" + QUARANTINE, "--url", uri()));
+        assertEquals(0, CliResult.exitCodeOf("status", "--url", uri()));
     }
 
     @Test
@@ -103,8 +103,8 @@ class QuarantineTest extends DamagedJournalTest {
         sendAll(context, queue());
         damage(DiskDamage.MESSAGE);
 
-        CliRun verify = CliRun.run("", "journal", "verify", directory.toString());
-        CliRun export = CliRun.run("", "journal", "export", directory.toString(), "--queue", "q", "--messages-only");
+        CliResult verify = CliResult.run("", "journal", "verify", directory.toString());
+        CliResult export = CliResult.run("", "journal", "export", directory.toString(), "--queue", "q", "--messages-only");
 
         assertEquals(1, verify.exitCode());
         assertTrue(verify.out().get(0).startsWith("message fails its checksum"), verify::toString);

@@ -19,7 +19,7 @@ class ConsumerPerMessageTest extends ShardedJmsTest {
     private static final Queue ORDERS = new EponaQueue("orders");
     private static final int MESSAGES_PER_GROUP = 30;
     private static final int RECEIVE_COUNT = 90;
-    /** A fair choice gives a shard fewer in one run of about a hundred million. */
+    /** A fair choice gives a shard fewer in one trial of about a hundred million. */
     private static final int MIN_SHARE = 6;
 
     @Test

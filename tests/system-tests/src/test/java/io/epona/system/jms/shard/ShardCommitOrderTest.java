@@ -16,7 +16,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.protocol.wire.CompleteBranchDecoder;
 import io.epona.protocol.wire.ListBranchesDecoder;
-import io.epona.server.cli.CliRun;
+import io.epona.server.cli.CliResult;
 import io.epona.server.transaction.XaAdminClient;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
@@ -273,10 +273,10 @@ class ShardCommitOrderTest extends ShardedJmsTest {
     /** Restarts a shard from the import of its export, and returns that. */
     private String exportAndImport(int shard) throws Exception {
         stop(shard);
-        CliRun export = CliRun.run(
+        CliResult export = CliResult.run(
                 "", "journal", "export", directory.resolve("shard" + shard).toString());
         String text = String.join("\n", export.out());
-        CliRun imported = CliRun.run(
+        CliResult imported = CliResult.run(
                 text, "journal", "import", directory.resolve("imported" + shard).toString());
         assertEquals(0, imported.exitCode(), imported::toString);
         start(shard, "imported" + shard);

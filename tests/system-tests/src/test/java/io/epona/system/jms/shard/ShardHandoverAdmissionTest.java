@@ -11,8 +11,8 @@ import io.epona.jms.destination.EponaQueue;
 import io.epona.jms.destination.EponaTopic;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogReceipt;
-import io.epona.protocol.wire.BatchOutcome;
-import io.epona.server.cli.CliRun;
+import io.epona.protocol.wire.TransferOutcome;
+import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.JMSException;
@@ -30,7 +30,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The batches that a target takes or refuses, and exports during a handover. */
+/** The transfers that a target takes or refuses, and exports during a handover. */
 @Full
 class ShardHandoverAdmissionTest extends ShardedJmsTest {
     private static final Queue ORDERS = new EponaQueue("orders");
@@ -99,27 +99,27 @@ class ShardHandoverAdmissionTest extends ShardedJmsTest {
     }
 
     @Test
-    void shouldRefuseABatchOfADestinationThatIsElsewhere() throws Exception {
+    void shouldRefuseATransferOfADestinationThatIsElsewhere() throws Exception {
         leaveBehind();
         admin.shards().add(uri(2), BOUNDED);
 
         BacklogReceipt receipt = HandoverSteps.put(admin, 2, HandoverSteps.take(admin, 1));
 
-        assertEquals(BatchOutcome.REFUSED, receipt.outcome());
+        assertEquals(TransferOutcome.REFUSED, receipt.outcome());
         assertEquals("target no longer has the destination", receipt.reason());
         assertEquals(List.of(0L, 1L, 0L), backlogs());
     }
 
     @Test
-    void shouldRejectACompleteExportWhileABatchIsOpen() throws Exception {
+    void shouldRejectACompleteExportWhileATransferIsOpen() throws Exception {
         leaveBehind();
         assertEquals(
-                BatchOutcome.STORED,
+                TransferOutcome.STORED,
                 HandoverSteps.put(admin, 0, HandoverSteps.take(admin, 1)).outcome());
         stop(1);
 
         assertIsExportRejected();
-        CliRun partial = CliRun.run("", "journal", "export", dataOfShard1(), "--messages-only");
+        CliResult partial = CliResult.run("", "journal", "export", dataOfShard1(), "--messages-only");
         assertEquals(0, partial.exitCode(), partial::toString);
         assertTrue(partial.err().toString().contains("in a handover"), partial::toString);
 
@@ -127,7 +127,7 @@ class ShardHandoverAdmissionTest extends ShardedJmsTest {
         admin.shards().resume(BOUNDED);
         assertEquals(List.of(1L, 0L), backlogs());
         stop(1);
-        assertEquals(0, CliRun.exitCodeOf("journal", "export", dataOfShard1()));
+        assertEquals(0, CliResult.exitCodeOf("journal", "export", dataOfShard1()));
     }
 
     @Test
@@ -152,7 +152,7 @@ class ShardHandoverAdmissionTest extends ShardedJmsTest {
     }
 
     private void assertIsExportRejected() {
-        CliRun export = CliRun.run("", "journal", "export", dataOfShard1());
+        CliResult export = CliResult.run("", "journal", "export", dataOfShard1());
         assertEquals(1, export.exitCode(), export::toString);
         assertEquals(List.of(), export.out());
         assertTrue(export.err().toString().contains("epona shards resume"), export::toString);
@@ -175,7 +175,7 @@ class ShardHandoverAdmissionTest extends ShardedJmsTest {
     }
 
     @Test
-    void shouldHandOverALargeTransactionThatCommitsAfterTheFence() throws Exception {
+    void shouldHandOverALargeTransactionThatCommitsAfterThePause() throws Exception {
         int count = 101_000;
         Session open = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
         MessageProducer producer = open.createProducer(ORDERS);

@@ -72,7 +72,7 @@ class ShardHandoverBrowseTest extends ShardedJmsTest {
     }
 
     @Test
-    void shouldShowABatchOnceThatBothShardsHave() throws Exception {
+    void shouldShowATransferOnceThatBothShardsHave() throws Exception {
         fill(ORDERS);
         HandoverSteps.assign(admin, "queue://orders", 1);
         HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE);
@@ -104,7 +104,7 @@ class ShardHandoverBrowseTest extends ShardedJmsTest {
     }
 
     @Test
-    void shouldShowASubscriptionsBatchOnceThatBothShardsHave() throws Exception {
+    void shouldShowASubscriptionsTransferOnceThatBothShardsHave() throws Exception {
         Topic prices = new EponaTopic("prices");
         session.createSharedDurableConsumer(prices, "billing").close();
         fill(prices);

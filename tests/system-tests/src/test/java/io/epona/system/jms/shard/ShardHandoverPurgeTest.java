@@ -8,7 +8,7 @@ import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MessagesHandled;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.shard.BacklogReceipt;
-import io.epona.protocol.shard.BatchFragment;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.testing.Extended;
 import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
@@ -56,9 +56,9 @@ class ShardHandoverPurgeTest extends ShardedJmsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldPurgeTheBatchInTransit(boolean isStored) throws Exception {
+    void shouldPurgeTheTransferInTransit(boolean isStored) throws Exception {
         HandoverSteps.assign(admin, RULE, 0);
-        BatchFragment fragment = HandoverSteps.takeMoving(admin, 1, BacklogReceipt.NONE);
+        TransferFragment fragment = HandoverSteps.takeMoving(admin, 1, BacklogReceipt.NONE);
         if (isStored) {
             HandoverSteps.put(admin, 0, fragment);
         }
@@ -120,7 +120,7 @@ class ShardHandoverPurgeTest extends ShardedJmsTest {
     }
 
     @Test
-    void shouldReportABatchThatNobodyCarriesAsInFlight() throws Exception {
+    void shouldReportATransferThatNobodyCarriesAsInFlight() throws Exception {
         HandoverSteps.assign(admin, RULE, 0);
         HandoverSteps.takeMoving(admin, 1, BacklogReceipt.NONE);
 

@@ -68,7 +68,7 @@ class UncountedRollbackTest extends ShardedJmsTest {
         failToForward(worker, style, () -> {});
 
         restart(1);
-        assertOnlyMarked();
+        assertOnlyFlagged();
     }
 
     @ParameterizedTest
@@ -80,7 +80,7 @@ class UncountedRollbackTest extends ShardedJmsTest {
         failToForward(worker, style, () -> {});
 
         proxy.rule(FrameProxy.ALL);
-        assertOnlyMarked();
+        assertOnlyFlagged();
     }
 
     @Test
@@ -93,7 +93,7 @@ class UncountedRollbackTest extends ShardedJmsTest {
         failToForward(worker, Style.LOCAL, () -> {});
 
         restart(0);
-        assertOnlyMarked();
+        assertOnlyFlagged();
     }
 
     @ParameterizedTest
@@ -107,7 +107,7 @@ class UncountedRollbackTest extends ShardedJmsTest {
         failToForward(worker, style, () -> {});
 
         restart(0);
-        assertOnlyMarked();
+        assertOnlyFlagged();
     }
 
     @Test
@@ -118,7 +118,7 @@ class UncountedRollbackTest extends ShardedJmsTest {
 
         failToForward(worker, Style.LOCAL, () -> send(filler, OUTPUT, null, "fills the queue"));
 
-        assertOnlyMarked();
+        assertOnlyFlagged();
     }
 
     /** The hook runs after the worker has received and sent. */
@@ -193,7 +193,7 @@ class UncountedRollbackTest extends ShardedJmsTest {
     }
 
     /** The input is marked as redelivered, and the application's own rollback still counts. */
-    private void assertOnlyMarked() throws Exception {
+    private void assertOnlyFlagged() throws Exception {
         Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
         Message message = session.createConsumer(INPUT).receive(TIMEOUT_MS);
         assertNotNull(message, "input is dead-lettered");
