@@ -47,6 +47,10 @@
         <property name="format" value="\b(TODO|FIXME|XXX)\b" />
         <property name="message" value="finish it or file an issue" />
     </module>
+    <module name="RegexpSingleline">
+        <property name="format" value="^(?=.{121}) *(/\*|\*|//)" />
+        <property name="message" value="wrap comments at 120 columns" />
+    </module>
     <module name="TreeWalker">
         <module name="MethodLength">
             <property name="max" value="60" />

@@ -42,8 +42,8 @@ import org.cyclonedx.util.LicenseResolver;
  * Writes the CycloneDX SBOM of an unpacked archive. Maven's dependency graph cannot be the source, because it lacks the
  * relocated libraries and the contents of the resource adapters.
  *
- * <p>Every jar and rar is a component, and so is every library whose {@code pom.properties} is inside a jar. A file that
- * cannot be identified fails the build. The output depends only on the arguments and the files.
+ * <p>Every jar and rar is a component, and so is every library whose {@code pom.properties} is inside a jar. A file
+ * that cannot be identified fails the build. The output depends only on the arguments and the files.
  */
 final class SbomWriter {
     private static final Version SCHEMA = Version.VERSION_16;

@@ -17,9 +17,9 @@ import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
 /**
- * A build step that prepares Aeron Cluster's classes for the corrections, without changing any logic. It relocates them, so that
- * no other Aeron on an application's class path can take their place. It opens a few for inheritance, and makes Aeron create
- * Epona's subclasses of them.
+ * A build step that prepares Aeron Cluster's classes for the corrections, without changing any logic. It relocates
+ * them, so that no other Aeron on an application's class path can take their place. It opens a few for inheritance, and
+ * makes Aeron create Epona's subclasses of them.
  */
 final class AeronInstrumenter extends ClassVisitor {
     private static final String AERON = "io/aeron/cluster/";
@@ -121,7 +121,10 @@ final class AeronInstrumenter extends ClassVisitor {
         return new Substitution(super.visitMethod(memberAccess(access), name, descriptor, signature, thrown));
     }
 
-    /** Replaces each {@code new} of a corrected class with one of its subclass, and lets the publisher's commit the messages. */
+    /**
+     * Replaces each {@code new} of a corrected class with one of its subclass, and lets the publisher's commit the
+     * messages.
+     */
     private final class Substitution extends MethodVisitor {
         Substitution(MethodVisitor next) {
             super(Opcodes.ASM9, next);

@@ -18,11 +18,11 @@ import io.epona.cluster.clock.PeerClockPoller;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.health.FitnessRule;
 import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.membership.BootstrapNetworkCheck;
+import io.epona.cluster.membership.BootstrapProgress;
 import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.membership.LifecycleRunner;
 import io.epona.cluster.membership.MemberChangeAgent;
-import io.epona.cluster.membership.BootstrapNetworkCheck;
-import io.epona.cluster.membership.BootstrapProgress;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.node.ClusterNode;
@@ -141,9 +141,9 @@ public final class AeronAgreement implements Agreement {
     }
 
     /**
-     * Lets the other nodes, which are empty, copy the journal of a single broker while that serves, and closes this instance. Blocks
-     * until they have caught up and UDP passes between all machines, or the thread is interrupted. When the broker then restarts as
-     * this node, they copy only the rest. Changes nothing in the journal.
+     * Lets the other nodes, which are empty, copy the journal of a single broker while that serves, and closes this
+     * instance. Blocks until they have caught up and UDP passes between all machines, or the thread is interrupted.
+     * When the broker then restarts as this node, they copy only the rest. Changes nothing in the journal.
      *
      * @param progress gets a line for each node that is behind, every few seconds
      * @throws IOException if this is no single broker's journal, or another node has data
@@ -254,7 +254,8 @@ public final class AeronAgreement implements Agreement {
     }
 
     /**
-     * Sets the source of the members with which this node would start next. A change waits while stale lists could start a second cluster.
+     * Sets the source of the members with which this node would start next. A change waits while stale lists could
+     * start a second cluster.
      *
      * @param source may block; empty stands for the members of its {@link ClusterSettings}
      */

@@ -12,7 +12,10 @@ public record ClusterMember(String host, int port) {
     /** How many ports a node takes, all for UDP; the first one for TCP as well. */
     public static final int PORTS = MemberEndpoints.PORTS;
 
-    /** Whether a node responds on the TCP port within 1.5 s. A frozen one does not, although its system accepts connections. */
+    /**
+     * Whether a node responds on the TCP port within 1.5 s. A frozen one does not, although its system accepts
+     * connections.
+     */
     public boolean responds() {
         return PeerConnection.format(endpoints()).isPresent();
     }

@@ -74,7 +74,10 @@ public record ClusterSettings(
         }
     }
 
-    /** Reads and validates the target of a change. Its hosts become part of Aeron's channels, so they must have no separators. */
+    /**
+     * Reads and validates the target of a change. Its hosts become part of Aeron's channels, so they must have no
+     * separators.
+     */
     static MemberList target(String text) {
         List<ClusterMember> members = members(text);
         checkCount(members);

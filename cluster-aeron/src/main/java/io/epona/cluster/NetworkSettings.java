@@ -12,7 +12,8 @@ import java.util.List;
  * @param mtu the largest frame of a new Raft log, in bytes; 0 for 1408, or up to 65408 if all members are on loopback
  * @param sourcePorts such as {@code 7680-7711}; empty lets the system choose
  * @param tls the node's certificate and the authorities of the others; null for no encryption
- * @param isTlsRequired with certificates: false also accepts unencrypted traffic, while a cluster is being switched over
+ * @param isTlsRequired with certificates: false also accepts unencrypted traffic, while a cluster is being switched
+ *     over
  */
 public record NetworkSettings(int mtu, String sourcePorts, TlsFiles tls, boolean isTlsRequired) {
     /** No encryption, and whatever suits the network. */

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * @param directory that has the {@code journal} and the {@code cluster} directory
  * @param clusterId 0 if the journal has none
  * @param committed the journal's last batch; a quorum has confirmed it and all before it
- * @param raftLog the later batches that {@link NodeToStandaloneConverter} would apply, which may or may not be committed
+ * @param raftLog the later batches that {@link NodeToStandaloneConverter} would apply, which may or may not be
+ *     committed
  * @param problems damage, or why the Raft log does not continue the journal
  */
 public record NodeInspection(
@@ -32,8 +33,8 @@ public record NodeInspection(
     }
 
     /**
-     * Reads a node's current files, and then each set that it has kept after a divergence. Changes nothing, so the node may run;
-     * the result is then already out of date. Blocks while it reads the journals.
+     * Reads a node's current files, and then each set that it has kept after a divergence. Changes nothing, so the node
+     * may run; the result is then already out of date. Blocks while it reads the journals.
      *
      * @throws IOException if it is no node's directory
      * @throws IllegalStateException if this JVM lacks {@link AeronAgreement#JVM_FLAGS}

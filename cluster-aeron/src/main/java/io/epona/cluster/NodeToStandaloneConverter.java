@@ -25,8 +25,9 @@ public final class NodeToStandaloneConverter {
     public record Result(LastCommittedJournalBatch head, int appliedBatches, String problem, Path raftLog) {}
 
     /**
-     * Applies the rest of the node's Raft log to its journal, committed or not: the node cannot know which entries the others have
-     * confirmed to clients. A log that does not continue the journal is left out. Blocks while it reads the journal.
+     * Applies the rest of the node's Raft log to its journal, committed or not: the node cannot know which entries the
+     * others have confirmed to clients. A log that does not continue the journal is left out. Blocks while it reads the
+     * journal.
      *
      * @throws IOException if it is no node's directory, the node is running, or the journal cannot be opened
      * @throws IllegalStateException if this JVM lacks {@link AeronAgreement#JVM_FLAGS}

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Reads the batches with which a node's Raft log continues its journal, committed or not. For one thread, and one replay. */
+/**
+ * Reads the batches with which a node's Raft log continues its journal, committed or not. For one thread, and one
+ * replay.
+ */
 public final class RaftTailReplay implements RaftEntryDecoder.Handler {
     private final LastCommittedJournalBatch head;
     private final Target target;

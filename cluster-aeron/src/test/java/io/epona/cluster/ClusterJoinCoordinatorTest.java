@@ -11,19 +11,19 @@ import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
-import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.BootstrapFile;
+import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.membership.LifecycleRunner;
 import io.epona.cluster.membership.NodeLifecycle;
 import io.epona.cluster.membership.NodeState;
 import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerStatusPoller;
-import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -158,7 +158,8 @@ class ClusterJoinCoordinatorTest {
         for (; crashesAt(step, data); step++) {
             ClusterJoinCoordinator restarted = assertDoesNotThrow(() -> admit(0, 200), "step=" + step);
 
-            assertEquals(BootstrapStatus.Stage.MEMBER, restarted.bootstrapStatus().stage(), "step=" + step);
+            assertEquals(
+                    BootstrapStatus.Stage.MEMBER, restarted.bootstrapStatus().stage(), "step=" + step);
             assertEquals(journalId, restarted.state(false).journalId(), "step=" + step);
             for (BootstrapFile file : BootstrapFile.list(origin)) {
                 assertEquals(

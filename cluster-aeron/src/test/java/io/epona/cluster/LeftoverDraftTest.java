@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
-import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.BootstrapDirectory;
 import io.epona.cluster.files.BootstrapFile;
+import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.testing.Extended;
 import java.io.IOException;

@@ -86,7 +86,10 @@ final class LocalCluster implements AutoCloseable {
         addresses.set(node, LoopbackMembers.create(1).get(0));
     }
 
-    /** Lets the machine that a member was moved from start again, with its former settings, and waits until it has read its log. */
+    /**
+     * Lets the machine that a member was moved from start again, with its former settings, and waits until it has read
+     * its log.
+     */
     Role roleOfFormerMachine(ClusterSettings former, Path data) {
         AeronAgreement agreement = new AeronAgreement(new ClusterSettings(
                 former.node(),

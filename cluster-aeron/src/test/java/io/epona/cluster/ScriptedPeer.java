@@ -5,6 +5,7 @@ import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.net.ClusterSocketFactory;
+import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.MemberListReport;
 import io.epona.cluster.peer.MembershipReport;
@@ -12,14 +13,16 @@ import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerRequestServer;
-import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.StorageReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
 import org.agrona.concurrent.SystemEpochClock;
 
-/** A node on a real port, with the state that a test gives it. It serves the journal in its data directory, and has no Raft log. */
+/**
+ * A node on a real port, with the state that a test gives it. It serves the journal in its data directory, and has no
+ * Raft log.
+ */
 record ScriptedPeer(NodeSettings settings, NodeJoinState state, Supplier<BootstrapStatus.Stage> stage)
         implements PeerRequestServer.Node {
     private static final long RUN = 1;

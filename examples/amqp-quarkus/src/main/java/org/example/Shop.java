@@ -80,7 +80,9 @@ public class Shop implements QuarkusApplication {
         return received;
     }
 
-    /** Repeats a message until it arrives, since Quarkus does not tell when a subscription is open. Returns the outcome. */
+    /**
+     * Repeats a message until it arrives, since Quarkus does not tell when a subscription is open. Returns the outcome.
+     */
     private static String publish(MutinyEmitter<String> emitter, String text, BlockingQueue<String> received)
             throws InterruptedException {
         for (int attempt = 0; attempt < 10 * TIMEOUT_SECONDS; attempt++) {

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /**
- * Runs a README's command in {@code sh}. There, {@code mvn} is the Maven of this build, with its JDK and settings; it runs the
- * example's tests before the goals that it is given, and fails on compiler warnings. {@code python3} is the system's, if there
- * is one, since no other sees the distribution's packages.
+ * Runs a README's command in {@code sh}. There, {@code mvn} is the Maven of this build, with its JDK and settings; it
+ * runs the example's tests before the goals that it is given, and fails on compiler warnings. {@code python3} is the
+ * system's, if there is one, since no other sees the distribution's packages.
  */
 final class ExampleShell {
     private static final String PYTHON =

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A local Maven repository made of symbolic links: {@code io/epona} leads to the artifacts of this build, everything else to the
- * user's repository. So an example never sees or installs another Epona, and a library is downloaded once. Maven 3.8 cannot chain
- * local repositories itself.
+ * A local Maven repository made of symbolic links: {@code io/epona} leads to the artifacts of this build, everything
+ * else to the user's repository. So an example never sees or installs another Epona, and a library is downloaded once.
+ * Maven 3.8 cannot chain local repositories itself.
  */
 final class RepositoryOverlay implements AutoCloseable {
     private static final Path EPONA = Path.of("io", "epona");

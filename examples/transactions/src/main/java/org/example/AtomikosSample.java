@@ -9,7 +9,9 @@ import jakarta.jms.Message;
 import jakarta.jms.Session;
 import jakarta.transaction.RollbackException;
 
-/** Moves messages from a queue of one broker to a queue of another. Arguments: their URIs, and a directory for the log. */
+/**
+ * Moves messages from a queue of one broker to a queue of another. Arguments: their URIs, and a directory for the log.
+ */
 public final class AtomikosSample {
     public static void main(String[] arguments) throws Exception {
         System.setProperty("com.atomikos.icatch.log_base_dir", arguments[2]);

@@ -22,7 +22,9 @@ import jakarta.transaction.TransactionManager;
 import java.util.List;
 import javax.transaction.xa.XAResource;
 
-/** Moves messages from a queue of one broker to a queue of another. Arguments: their URIs, and a directory for the log. */
+/**
+ * Moves messages from a queue of one broker to a queue of another. Arguments: their URIs, and a directory for the log.
+ */
 public final class NarayanaSample {
     public static void main(String[] arguments) throws Exception {
         configure("bridge-1", arguments[2]);

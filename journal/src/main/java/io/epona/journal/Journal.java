@@ -112,9 +112,10 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     }
 
     /**
-     * Sets the listener that learns of each damaged record that any reader meets: {@link #read}, a cursor, or {@link
-     * #records}. It is called on the reader's thread, before the reader throws, and must not use the journal. For another
-     * thread than the owner a dropped segment looks damaged too, so the owner confirms with a {@link #fileCursor}.
+     * Sets the listener that learns of each damaged record that any reader meets: {@link #read}, a cursor, or
+     * {@link #records}. It is called on the reader's thread, before the reader throws, and must not use the journal.
+     * For another thread than the owner a dropped segment looks damaged too, so the owner confirms with a
+     * {@link #fileCursor}.
      */
     default void onDamage(LongConsumer listener) {
         // A journal without files has no damage.
@@ -172,8 +173,9 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     void dropBefore(long position);
 
     /**
-     * Keeps the files of the segments that are dropped after the record at a position was appended, so that an offline reader can recover
-     * the state at that record. They are removed if the disk is nearly full. After a restart they are part of the log again.
+     * Keeps the files of the segments that are dropped after the record at a position was appended, so that an offline
+     * reader can recover the state at that record. They are removed if the disk is nearly full. After a restart they
+     * are part of the log again.
      *
      * @param position replaces that of the last call; {@link Long#MAX_VALUE} keeps nothing
      */
@@ -189,7 +191,10 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
      */
     JournalCursor cursor(long position, long limit);
 
-    /** Like {@link #cursor}, but only to verify: reads from the files what has been written, even if it is still in memory. */
+    /**
+     * Like {@link #cursor}, but only to verify: reads from the files what has been written, even if it is still in
+     * memory.
+     */
     default JournalCursor fileCursor(long position, long limit) {
         return cursor(position, limit);
     }
@@ -201,14 +206,14 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     boolean isFull();
 
     /**
-     * Whether records of this total size can be appended without using the reserve. Always true for 0, and for what fits
-     * into a segment while the disk is not full; for more, queries the file system.
+     * Whether records of this total size can be appended without using the reserve. Always true for 0, and for what
+     * fits into a segment while the disk is not full; for more, queries the file system.
      */
     boolean hasRoomFor(long length);
 
     /**
-     * Whether compaction should copy nothing for now, because disk space is short and a replica has to catch up first. That ends
-     * without a notification, also if the replica never does.
+     * Whether compaction should copy nothing for now, because disk space is short and a replica has to catch up first.
+     * That ends without a notification, also if the replica never does.
      */
     default boolean shouldDeferCopies() {
         return false;
@@ -224,12 +229,16 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
         return Long.MAX_VALUE;
     }
 
-    /** How much the log can grow before the disk {@linkplain #isFull is full}, once dropped segments have been removed. */
+    /**
+     * How much the log can grow before the disk {@linkplain #isFull is full}, once dropped segments have been removed.
+     */
     default long roomUntilFull() {
         return capacity() - logLength() - reserveLength() - segmentLength();
     }
 
-    /** Enlarges the reserve by this much instead of the former amount, for what compaction may write besides its copies. */
+    /**
+     * Enlarges the reserve by this much instead of the former amount, for what compaction may write besides its copies.
+     */
     default void setAddedReserve(long length) {
         // A journal without files has no reserve.
     }

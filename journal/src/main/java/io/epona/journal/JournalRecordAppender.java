@@ -15,7 +15,8 @@ import org.agrona.MutableDirectBuffer;
  *
  * <p>The first group after a flush is preceded by a batch record, whose content the writer fills in. Each segment
  * reserves space for one more at its end, so that the journal can always be closed cleanly. A record larger than a
- * segment gets a segment that fits it. A segment has oversized records only if it starts with one, which gives it another version.
+ * segment gets a segment that fits it. A segment has oversized records only if it starts with one, which gives it
+ * another version.
  */
 final class JournalRecordAppender {
     /**

@@ -21,12 +21,16 @@ public record JournalSegment(String file, long basePosition, int length, long cr
         return new JournalSegment(header.fileName(), header.basePosition(), header.segmentLength(), header.createdMs());
     }
 
-    /** The segments of a log and their reference counts: the part of a {@link Journal} that an offline audit needs, too. */
+    /**
+     * The segments of a log and their reference counts: the part of a {@link Journal} that an offline audit needs, too.
+     */
     public interface SegmentReferences {
         /** Where the oldest segment starts. */
         long oldestPosition();
 
-        /** End of what has been appended: every record so far lies before this position, every later one at or after it. */
+        /**
+         * End of what has been appended: every record so far lies before this position, every later one at or after it.
+         */
         long appendPosition();
 
         /**
@@ -37,11 +41,12 @@ public record JournalSegment(String file, long basePosition, int length, long cr
         JournalSegment segment(long position);
 
         /**
-         * Adds a reference to a record. The journal counts references per segment, and drops only a segment whose count is 0.
+         * Adds a reference to a record. The journal counts references per segment, and drops only a segment whose count
+         * is 0.
          *
          * @param position of a record in the log
-         * @param length estimate of the bytes that this reference keeps alive, the same when it is released; it only helps the
-         *     owner decide when to compact
+         * @param length estimate of the bytes that this reference keeps alive, the same when it is released; it only
+         *     helps the owner decide when to compact
          * @throws IllegalArgumentException if the position lies in no segment
          */
         default void retain(long position, int length) {
@@ -57,7 +62,10 @@ public record JournalSegment(String file, long basePosition, int length, long cr
             addReferences(position, -1, -length);
         }
 
-        /** Several {@link #retain} calls for records of one segment at once or, with negative values, {@link #release} calls. */
+        /**
+         * Several {@link #retain} calls for records of one segment at once or, with negative values, {@link #release}
+         * calls.
+         */
         void addReferences(long position, int count, long length);
 
         /** The exact number of references to the segment that a position lies in. */
@@ -140,7 +148,9 @@ public record JournalSegment(String file, long basePosition, int length, long cr
             return false;
         }
 
-        /** Reads the remaining records up to any damage, so that the journal learns of it, and closes the file. Blocks. */
+        /**
+         * Reads the remaining records up to any damage, so that the journal learns of it, and closes the file. Blocks.
+         */
         public boolean verify() {
             try (SegmentRecords records = this) {
                 JournalRecordView view = new JournalRecordView();

@@ -454,8 +454,8 @@ final class JournalWriter implements Runnable {
     }
 
     /**
-     * Overwrites the page in which a write will end, if it holds no records yet. A write to part of a page that is not in the
-     * page cache makes the kernel read it first, which can take 50 ms behind the writeback of a segment.
+     * Overwrites the page in which a write will end, if it holds no records yet. A write to part of a page that is not
+     * in the page cache makes the kernel read it first, which can take 50 ms behind the writeback of a segment.
      */
     private void zeroLastPage(long from, long to) throws IOException {
         long page = to & -PAGE_LENGTH;

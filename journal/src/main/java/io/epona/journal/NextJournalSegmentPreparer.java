@@ -21,8 +21,8 @@ import java.util.concurrent.TimeUnit;
  * <p>The header marks the segment as not started. At most one file, the newest, is marked so: the next file is not
  * named until the newest segment's header, which is overwritten when that segment starts, is durable.
  *
- * <p>The writer calls {@link #begin}, any thread may call {@link #awaitedHeader} and {@link #allow}, and the pipeline thread
- * calls the rest.
+ * <p>The writer calls {@link #begin}, any thread may call {@link #awaitedHeader} and {@link #allow}, and the pipeline
+ * thread calls the rest.
  */
 final class NextJournalSegmentPreparer {
     /** The temporary name of a sparse segment file, which is not zero-filled first, while it gets its header. */
@@ -54,7 +54,10 @@ final class NextJournalSegmentPreparer {
     private boolean hasEnded;
     private boolean hasFailedPermanently;
     private IOException failure;
-    /** The consecutive failures that were not for lack of space. A single one may be a shortage that ended before its probe. */
+    /**
+     * The consecutive failures that were not for lack of space. A single one may be a shortage that ended before its
+     * probe.
+     */
     private long errorCount;
 
     /** @param wakePipeline causes {@link #step} to be called soon */

@@ -7,8 +7,8 @@ public interface RecoveredRecordHandler {
     void onRecord(JournalRecordView view);
 
     /**
-     * Whether the group that a record of this type ends is valid only together with the next one. If the log ends there, it is
-     * truncated like an incomplete group. Such groups must be flushed together.
+     * Whether the group that a record of this type ends is valid only together with the next one. If the log ends
+     * there, it is truncated like an incomplete group. Such groups must be flushed together.
      */
     default boolean joinsNextGroup(int type) {
         return false;

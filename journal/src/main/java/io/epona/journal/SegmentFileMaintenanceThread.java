@@ -25,8 +25,8 @@ import java.util.function.BooleanSupplier;
  * prepares the next segment and spare files, syncs finished segments that the writer did not, drops old ones, and
  * writes checkpoints. All steps are short, and those that the writer may wait for come first.
  *
- * <p>The writer calls {@link #begin}, {@link #syncHeaderInBackground}, {@link #syncAndCloseInBackground}, {@link #awaitBackgroundSyncs}, {@link #onSynced} and
- * {@link #onBatch}; any thread may call the others.
+ * <p>The writer calls {@link #begin}, {@link #syncHeaderInBackground}, {@link #syncAndCloseInBackground},
+ * {@link #awaitBackgroundSyncs}, {@link #onSynced} and {@link #onBatch}; any thread may call the others.
  */
 final class SegmentFileMaintenanceThread {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SegmentFileMaintenanceThread.class);

@@ -113,7 +113,9 @@ public final class SegmentJournal implements Journal {
                 JournalThreading.THREADED);
     }
 
-    /** Opens a journal on any {@link StorageDirectory}. Closes the lock when the journal is closed or cannot be opened. */
+    /**
+     * Opens a journal on any {@link StorageDirectory}. Closes the lock when the journal is closed or cannot be opened.
+     */
     static SegmentJournal open(
             JournalConfig config,
             StorageDirectory directory,

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * One trial that rolls, reclaims, recycles and writes checkpoints, with a crash before each change of the disk, which is one
- * after the change before it as well, and at the end.
+ * One trial that rolls, reclaims, recycles and writes checkpoints, with a crash before each change of the disk, which
+ * is one after the change before it as well, and at the end.
  */
 @Extended
 class CrashPointTest {

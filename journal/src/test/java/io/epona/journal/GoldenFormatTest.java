@@ -15,7 +15,10 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 import org.junit.jupiter.api.Test;
 
-/** A journal of any version of the format, from version 3 on, stays readable. The files were written once and never change. */
+/**
+ * A journal of any version of the format, from version 3 on, stays readable. The files were written once and never
+ * change.
+ */
 class GoldenFormatTest {
     static final String VERSION_3 = "/golden/journal-v3/";
     private static final long SEGMENT_LENGTH = TestJournal.SEGMENT_LENGTH;

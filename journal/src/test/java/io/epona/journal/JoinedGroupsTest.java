@@ -7,7 +7,10 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Groups that {@linkplain RecoveredRecordHandler#joinsNextGroup join the next one} are recovered with it, or not at all. */
+/**
+ * Groups that {@linkplain RecoveredRecordHandler#joinsNextGroup join the next one} are recovered with it, or not at
+ * all.
+ */
 class JoinedGroupsTest {
     /** {@link TestJournal} numbers the types from 1. */
     private static final int JOINED = 5;

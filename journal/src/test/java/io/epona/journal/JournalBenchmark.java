@@ -11,9 +11,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
 /**
- * Measures the journal and, in the same measurement and on the same disk, what the disk does by itself. Arguments: directory,
- * rounds. Each round measures everything once, so that what changes on the machine meanwhile changes all figures alike;
- * the first round is thrown away.
+ * Measures the journal and, in the same measurement and on the same disk, what the disk does by itself. Arguments:
+ * directory, rounds. Each round measures everything once, so that what changes on the machine meanwhile changes all
+ * figures alike; the first round is thrown away.
  */
 public final class JournalBenchmark {
     private static final int MIB = 1024 * 1024;

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * A store that reclaims, writes checkpoints and mixes levels, against a model, through crashes. The seed decides every step
- * of the owner and where the disk stops, counted in changes; how the journal's threads take turns it does not.
+ * A store that reclaims, writes checkpoints and mixes levels, against a model, through crashes. The seed decides every
+ * step of the owner and where the disk stops, counted in changes; how the journal's threads take turns it does not.
  *
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.seeds=n} that many, {@code -Depona.minutes=n} as many as fit.
  */

@@ -8,7 +8,9 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A locked directory whose free space does not show its quota, and whose failures all have the same text. Thread-safe. */
+/**
+ * A locked directory whose free space does not show its quota, and whose failures all have the same text. Thread-safe.
+ */
 final class QuotaDisk implements StorageDirectory {
     final SimulatedDisk disk = new SimulatedDisk();
     /** How many more writes to segments and spares fail halfway, for a shortage that has ended before any probe. */

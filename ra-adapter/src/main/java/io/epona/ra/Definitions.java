@@ -13,9 +13,9 @@ import java.util.Set;
  * Creates what {@code @JMSDestinationDefinition} and {@code @JMSConnectionFactoryDefinition} describe, for the WildFly
  * extension, which calls it by reflection.
  *
- * <p>Each method takes the server's configured connection factory and a definition: the annotation's elements by name, with
- * {@code jndiName} for its name, and the names of its {@code application}, {@code module} and {@code component}. Each throws
- * {@link IllegalArgumentException} for a definition that is not valid.
+ * <p>Each method takes the server's configured connection factory and a definition: the annotation's elements by name,
+ * with {@code jndiName} for its name, and the names of its {@code application}, {@code module} and {@code component}.
+ * Each throws {@link IllegalArgumentException} for a definition that is not valid.
  */
 public final class Definitions {
     private static final AsyncLogger LOG = AsyncLogger.of(Definitions.class);

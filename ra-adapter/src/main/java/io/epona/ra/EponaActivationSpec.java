@@ -121,7 +121,9 @@ public final class EponaActivationSpec implements ActivationSpec, Serializable {
         return AdapterPropertyValues.isEmpty(clientId) || isSharedAmongServers() ? null : clientId;
     }
 
-    /** A client id is exclusive, so among servers it can only qualify the subscription's name, as it does in Artemis. */
+    /**
+     * A client id is exclusive, so among servers it can only qualify the subscription's name, as it does in Artemis.
+     */
     String subscriptionNameOr(String beanName) {
         String name = AdapterPropertyValues.isEmpty(subscriptionName) ? beanName : subscriptionName;
         return isSharedAmongServers() && !AdapterPropertyValues.isEmpty(clientId) ? clientId + "." + name : name;

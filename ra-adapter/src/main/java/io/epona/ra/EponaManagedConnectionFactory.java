@@ -93,8 +93,8 @@ public class EponaManagedConnectionFactory
     }
 
     /**
-     * Whether sessions have local transactions and client acknowledgement outside a JTA transaction. Otherwise they send and
-     * acknowledge at once, as Jakarta EE specifies. Null means false.
+     * Whether sessions have local transactions and client acknowledgement outside a JTA transaction. Otherwise they
+     * send and acknowledge at once, as Jakarta EE specifies. Null means false.
      */
     public Boolean getHonorSessionMode() {
         return honorSessionMode;

@@ -26,8 +26,9 @@ import java.io.Serializable;
 import javax.naming.Reference;
 
 /**
- * The connection factory that applications in a server look up or have injected. Its sessions and contexts use connections
- * from the server's pool, and the server enlists them: the XA methods differ from the others only in their types. Thread-safe.
+ * The connection factory that applications in a server look up or have injected. Its sessions and contexts use
+ * connections from the server's pool, and the server enlists them: the XA methods differ from the others only in their
+ * types. Thread-safe.
  */
 public final class ServerConnectionFactory
         implements ConnectionFactory,

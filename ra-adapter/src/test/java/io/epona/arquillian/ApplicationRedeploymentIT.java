@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 class ApplicationRedeploymentIT {
     private static final int ROUNDS = 20;
 
-    /** GlassFish itself keeps each deployment's context among its event listeners, and its loader in a pooled thread. */
+    /**
+     * GlassFish itself keeps each deployment's context among its event listeners, and its loader in a pooled thread.
+     */
     private static final boolean KEEPS_CLASS_LOADERS = InstalledServer.NAME.startsWith("glassfish");
 
     /** Leaves out the pools of GlassFish and Payara that grow with deployments. The adapter uses none of them. */

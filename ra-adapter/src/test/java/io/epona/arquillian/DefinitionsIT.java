@@ -18,7 +18,9 @@ import org.jboss.shrinkwrap.api.spec.WebArchive;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-/** JMS definitions in a WildFly that the installer has set up. The broker has a random port, which no definition names. */
+/**
+ * JMS definitions in a WildFly that the installer has set up. The broker has a random port, which no definition names.
+ */
 @ArquillianTest
 @DisabledIfSystemProperty(
         named = "epona.server",

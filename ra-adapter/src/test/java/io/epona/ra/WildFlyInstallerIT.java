@@ -21,7 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The installer's errors, and the application client container. The Arquillian tests run in a server that it has set up. */
+/**
+ * The installer's errors, and the application client container. The Arquillian tests run in a server that it has set
+ * up.
+ */
 class WildFlyInstallerIT {
     private static final String HOME = System.getProperty("epona.wildfly");
 

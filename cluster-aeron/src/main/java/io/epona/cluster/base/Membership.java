@@ -8,8 +8,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A cluster's members, and the change that is under way. Each version after 0 was committed through the Raft log, so a node may take
- * a later one from any peer.
+ * A cluster's members, and the change that is under way. Each version after 0 was committed through the Raft log, so a
+ * node may take a later one from any peer.
  *
  * @param version 0 while {@code cluster.members} defines the members
  * @param clusterId of the cluster that has committed it; 0 in version 0

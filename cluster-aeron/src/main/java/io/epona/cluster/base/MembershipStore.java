@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The latest {@link Membership} that a node knows. It is part of the Raft state and not of the journal, so no backup carries it into
- * another cluster. A node without files keeps it in memory until its first resync. Thread-safe.
+ * The latest {@link Membership} that a node knows. It is part of the Raft state and not of the journal, so no backup
+ * carries it into another cluster. A node without files keeps it in memory until its first resync. Thread-safe.
  */
 public final class MembershipStore {
     private static final Logger LOGGER = LoggerFactory.getLogger(MembershipStore.class);

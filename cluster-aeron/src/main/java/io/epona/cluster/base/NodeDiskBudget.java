@@ -5,8 +5,8 @@ package io.epona.cluster.base;
  *
  * <ol>
  *   <li>Above twice the {@link #reserve}, the Raft log may grow up to {@code cluster.logLength}. Below, it shrinks.
- *   <li>Below the reserve, the disk is full and the cluster rejects sends. The reserve takes what was under way, the journal's
- *       growth while the backlog is drained, and the shortest Raft log.
+ *   <li>Below the reserve, the disk is full and the cluster rejects sends. The reserve takes what was under way, the
+ *       journal's growth while the backlog is drained, and the shortest Raft log.
  *   <li>Below the {@link #FLOOR}, any write may fail, so the node leaves if the others can do without it.
  * </ol>
  *
@@ -42,7 +42,10 @@ public record NodeDiskBudget(long logLength, int segmentLength) {
         return Math.max(forLog, BURST + (long) DRAIN_SEGMENTS * segmentLength + SHORTEST_LOG + FLOOR);
     }
 
-    /** How many bytes the leader may propose on one report of a node's free space. Each goes to the Raft log and the journal. */
+    /**
+     * How many bytes the leader may propose on one report of a node's free space. Each goes to the Raft log and the
+     * journal.
+     */
     public long sendCredit(long usable) {
         return (usable - reserve()) / 2 + BURST;
     }

@@ -88,7 +88,10 @@ public record NodeSettings(
         return current.isVoter(node, own()) || current.isLearner(node, own());
     }
 
-    /** The learners that this node serves beside its {@link #memberList()}. A member and its successor ignore each other. */
+    /**
+     * The learners that this node serves beside its {@link #memberList()}. A member and its successor ignore each
+     * other.
+     */
     public List<Integer> learners(Membership current) {
         return current.learners().stream()
                 .filter(learner -> learner != node && current.isVoter(node, own()))
@@ -115,7 +118,10 @@ public record NodeSettings(
         return memberList().addresses();
     }
 
-    /** The members at this moment. It always has this node: one that is to join sees the target, and one that has left its setting. */
+    /**
+     * The members at this moment. It always has this node: one that is to join sees the target, and one that has left
+     * its setting.
+     */
     public MemberList memberList() {
         return memberList(membership.current());
     }

@@ -6,8 +6,9 @@ import org.agrona.concurrent.EpochClock;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * The wall clock at its creation, advanced by the monotonic clock. Aeron times heartbeats and elections by the wall clock
- * otherwise, so a step back would suspend them for as long, and a step forward would end every timeout. Thread-safe.
+ * The wall clock at its creation, advanced by the monotonic clock. Aeron times heartbeats and elections by the wall
+ * clock otherwise, so a step back would suspend them for as long, and a step forward would end every timeout.
+ * Thread-safe.
  */
 public final class SteadyClock implements ClusterClock, EpochClock, NanoClock {
     private final NanoClock monotonic;

@@ -42,7 +42,9 @@ public final class BootstrapDirectory implements CopyTarget<BootstrapFile> {
     /** The incarnation of the source broker that this directory was copied from. Empty while the copy is incomplete. */
     public OptionalLong completedIncarnation() throws IOException {
         byte[] incarnation = Files.exists(complete) && Files.exists(files) ? Files.readAllBytes(complete) : new byte[0];
-        return incarnation.length == Long.BYTES ? OptionalLong.of(ByteBuffer.wrap(incarnation).getLong()) : OptionalLong.empty();
+        return incarnation.length == Long.BYTES
+                ? OptionalLong.of(ByteBuffer.wrap(incarnation).getLong())
+                : OptionalLong.empty();
     }
 
     /**
@@ -124,7 +126,8 @@ public final class BootstrapDirectory implements CopyTarget<BootstrapFile> {
      */
     public void complete(long incarnation) throws IOException {
         JournalIntegrityCheck.runOnNewest(files);
-        operations.write(complete, ByteBuffer.allocate(Long.BYTES).putLong(incarnation).array());
+        operations.write(
+                complete, ByteBuffer.allocate(Long.BYTES).putLong(incarnation).array());
     }
 
     /** Makes the complete copy the journal of the node, which has none. */

@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's two directories, {@code cluster} and {@code journal}: whose they are, whether they must be replaced, and the draft that
- * replaces them. A crash at any moment leaves the old files or the new. Thread-safe.
+ * A node's two directories, {@code cluster} and {@code journal}: whose they are, whether they must be replaced, and the
+ * draft that replaces them. A crash at any moment leaves the old files or the new. Thread-safe.
  */
 public final class NodeDataDirectories {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeDataDirectories.class);
@@ -256,8 +256,8 @@ public final class NodeDataDirectories {
     }
 
     /**
-     * Makes the complete {@link #bootstrap} the journal of a new cluster's member. The claim comes first, since a journal without one is
-     * taken for a single broker's. After a crash, {@link #open} does the rest.
+     * Makes the complete {@link #bootstrap} the journal of a new cluster's member. The claim comes first, since a
+     * journal without one is taken for a single broker's. After a crash, {@link #open} does the rest.
      */
     public synchronized void installBootstrap() throws IOException {
         claimAsFirstMember(true);
@@ -274,7 +274,9 @@ public final class NodeDataDirectories {
         claim();
     }
 
-    /** The id of the journal that every node must have to vote in the cluster's first election; 0 if they start empty. */
+    /**
+     * The id of the journal that every node must have to vote in the cluster's first election; 0 if they start empty.
+     */
     public long originJournalId() throws IOException {
         boolean isOrigin = !isMember() || Files.exists(cluster.resolve(BOOTSTRAPPED));
         return isOrigin ? ResyncJournalFile.journalId(journal) : ResyncJournalFile.NO_JOURNAL;
@@ -318,7 +320,10 @@ public final class NodeDataDirectories {
         }
     }
 
-    /** The newest directory with files that had diverged, or the journal until it is moved there; empty if there is none. */
+    /**
+     * The newest directory with files that had diverged, or the journal until it is moved there; empty if there is
+     * none.
+     */
     public String alarm() throws IOException {
         if (reason == NodeResyncReason.DIVERGED) {
             return journal.toString();
@@ -361,7 +366,10 @@ public final class NodeDataDirectories {
         return size(files(journalDraft, ".epj")) + logUsage(clusterDraft);
     }
 
-    /** The log is the first recording. The later ones are snapshots, whose files are as long, but sparse and nearly empty. */
+    /**
+     * The log is the first recording. The later ones are snapshots, whose files are as long, but sparse and nearly
+     * empty.
+     */
     private static long logUsage(Path directory) {
         TreeMap<Long, List<File>> byRecording = files(RaftLogStartupRepair.archive(directory), ".rec").stream()
                 .filter(file -> RECORDING_FILE.matcher(file.getName()).matches())

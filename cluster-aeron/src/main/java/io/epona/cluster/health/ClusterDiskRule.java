@@ -9,12 +9,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * Decides from the members' disks which of them take part, which bound the backlog, and how long the Raft log may be. Every node
- * applies it to the same reports.
+ * Decides from the members' disks which of them take part, which bound the backlog, and how long the Raft log may be.
+ * Every node applies it to the same reports.
  *
- * <p>The smallest disk bounds the backlog: a node that messages have filled stays, and the cluster rejects sends. If it left, the
- * others would store more than it can ever copy, and the next failure would be an outage. A node leaves only if consuming cannot
- * help it, as when another program has filled its disk, and only while the others are a quorum that is better off.
+ * <p>The smallest disk bounds the backlog: a node that messages have filled stays, and the cluster rejects sends. If it
+ * left, the others would store more than it can ever copy, and the next failure would be an outage. A node leaves only
+ * if consuming cannot help it, as when another program has filled its disk, and only while the others are a quorum that
+ * is better off.
  *
  * @param disks of this node and of the others that have responded
  */

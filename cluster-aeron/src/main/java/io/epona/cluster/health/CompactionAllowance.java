@@ -6,11 +6,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How much the leader may propose before the compaction of a full disk waits for the slowest member. Compaction can write far more
- * than the short Raft log of a full cluster holds, and a member that the log has left behind must resync.
+ * How much the leader may propose before the compaction of a full disk waits for the slowest member. Compaction can
+ * write far more than the short Raft log of a full cluster holds, and a member that the log has left behind must
+ * resync.
  *
- * <p>A member that does not respond counts where it was last seen, and one that was never seen as too far behind. Followers keep
- * track too, so this holds across a failover. One thread updates it, and any thread may ask.
+ * <p>A member that does not respond counts where it was last seen, and one that was never seen as too far behind.
+ * Followers keep track too, so this holds across a failover. One thread updates it, and any thread may ask.
  */
 final class CompactionAllowance {
     /** How long a member is waited for that does not respond, or is too far behind and does not advance. */

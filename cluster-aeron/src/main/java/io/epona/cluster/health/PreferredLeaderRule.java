@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides when a leader steps down for a preferred one, which then stands first in the election. Every node counts the terms that
- * other nodes than the preferred ones lead, so that the backoff holds whichever of them is the next leader. For one thread.
+ * Decides when a leader steps down for a preferred one, which then stands first in the election. Every node counts the
+ * terms that other nodes than the preferred ones lead, so that the backoff holds whichever of them is the next leader.
+ * For one thread.
  */
 final class PreferredLeaderRule {
     private static final Logger LOGGER = LoggerFactory.getLogger(PreferredLeaderRule.class);

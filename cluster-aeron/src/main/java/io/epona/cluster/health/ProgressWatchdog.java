@@ -3,7 +3,10 @@ package io.epona.cluster.health;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The last resort for whatever keeps Aeron from following: restart it, and if that does not help, resync once. For one thread. */
+/**
+ * The last resort for whatever keeps Aeron from following: restart it, and if that does not help, resync once. For one
+ * thread.
+ */
 final class ProgressWatchdog {
     private static final int MAX_BACKOFF_FACTOR = 8;
 
@@ -36,15 +39,18 @@ final class ProgressWatchdog {
         lastCheckNs = nowNs;
     }
 
-    /** The winner of an election must wait until a quorum has copied its log, so without a leader a peer's progress counts too. */
+    /**
+     * The winner of an election must wait until a quorum has copied its log, so without a leader a peer's progress
+     * counts too.
+     */
     void onPeerLog(int node, long logEnd) {
         Long before = peerLogEnds.put(node, logEnd);
         hasPeerAdvanced |= before != null && logEnd > before;
     }
 
     /**
-     * A missing quorum pauses the timer, and does not reset it. Otherwise, of two survivors, the one with the shorter limit would
-     * reset the other's timer with each of its own restarts.
+     * A missing quorum pauses the timer, and does not reset it. Otherwise, of two survivors, the one with the shorter
+     * limit would reset the other's timer with each of its own restarts.
      */
     Action check(Condition condition, long position, long nowNs) {
         stalledNs += condition == Condition.NO_QUORUM ? 0 : nowNs - lastCheckNs;

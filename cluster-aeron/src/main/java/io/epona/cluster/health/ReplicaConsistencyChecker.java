@@ -20,7 +20,10 @@ import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Compares a participating node with the reports of the others, and restarts or resyncs it if it cannot follow. For one thread. */
+/**
+ * Compares a participating node with the reports of the others, and restarts or resyncs it if it cannot follow. For one
+ * thread.
+ */
 final class ReplicaConsistencyChecker {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaConsistencyChecker.class);
     private static final long MIN_STALL_MS = 10_000;
@@ -77,8 +80,8 @@ final class ReplicaConsistencyChecker {
     }
 
     /**
-     * Some of Aeron's waits have no deadline. A leader that hangs in one keeps its clients from the next leader. Rounds are counted
-     * instead of time, which also passes while the process is paused.
+     * Some of Aeron's waits have no deadline. A leader that hangs in one keeps its clients from the next leader. Rounds
+     * are counted instead of time, which also passes while the process is paused.
      */
     private void watchRaftThread(ClusterParticipation membership, RaftStatus status) {
         silentRounds = status == lastStatus && !membership.isApplying() ? silentRounds + 1 : 0;

@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How much the leader may store until it hears of the members' disks again. Without it, fast producers would use up a reserve
- * between two reports.
+ * How much the leader may store until it hears of the members' disks again. Without it, fast producers would use up a
+ * reserve between two reports.
  *
  * @param proposedLimit the total of proposed bytes from which sends are rejected
  * @param journalRoom how much all journals can grow before a node is full

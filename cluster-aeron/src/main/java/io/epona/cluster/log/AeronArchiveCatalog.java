@@ -135,7 +135,8 @@ final class AeronArchiveCatalog {
     }
 
     /**
-     * Records where the open recordings end, so that Aeron does not look for that itself, and drops what could not be parsed.
+     * Records where the open recordings end, so that Aeron does not look for that itself, and drops what could not be
+     * parsed.
      *
      * @param stops gives the end of an open recording
      */

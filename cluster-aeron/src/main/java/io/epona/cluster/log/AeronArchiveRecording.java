@@ -48,7 +48,9 @@ record AeronArchiveRecording(Path archive, long id, long start, long stop, Layou
         }
     }
 
-    /** Erases all from a position on, and files before the start that a crash has left. Returns when that is durable. */
+    /**
+     * Erases all from a position on, and files before the start that a crash has left. Returns when that is durable.
+     */
     void cutAt(long end) throws IOException {
         for (long base : segmentBases()) {
             if (base >= end || base < segmentBase(start)) {

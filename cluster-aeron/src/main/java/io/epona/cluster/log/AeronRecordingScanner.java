@@ -14,7 +14,9 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.agrona.BitUtil;
 
-/** Reads the frames of a recording and checks their headers and checksums. Missing bytes read as zeros. For one thread. */
+/**
+ * Reads the frames of a recording and checks their headers and checksums. Missing bytes read as zeros. For one thread.
+ */
 final class AeronRecordingScanner {
     /** The most that Aeron's archive writes between two syncs. */
     private static final int MAX_WRITE_LENGTH = 1 << 20;
@@ -117,8 +119,8 @@ final class AeronRecordingScanner {
     }
 
     /**
-     * Whether a crash explains what follows the last valid frame. It leaves at most one write incomplete, and the sectors that
-     * this write has not reached are still zero. A flipped bit or a shortened file looks different.
+     * Whether a crash explains what follows the last valid frame. It leaves at most one write incomplete, and the
+     * sectors that this write has not reached are still zero. A flipped bit or a shortened file looks different.
      */
     boolean isTornAt(long position) throws IOException {
         if (isEmptyFrom(position)) {

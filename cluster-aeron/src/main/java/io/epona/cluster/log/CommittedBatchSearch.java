@@ -7,7 +7,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.agrona.DirectBuffer;
 
-/** Looks for a journal's last committed batch in another node's Raft log. Its running hash stands for all batches before it. */
+/**
+ * Looks for a journal's last committed batch in another node's Raft log. Its running hash stands for all batches before
+ * it.
+ */
 public final class CommittedBatchSearch implements RaftEntryDecoder.Handler {
     private final OfflineReplicationPreview journal;
     private final BatchId wanted;

@@ -11,8 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps files of the Raft log open while Aeron deletes them on the Raft thread. Deleting an open file only removes its name.
- * Freeing its pages and blocks takes tens of milliseconds, and is left to the last close, which happens on another thread.
+ * Keeps files of the Raft log open while Aeron deletes them on the Raft thread. Deleting an open file only removes its
+ * name. Freeing its pages and blocks takes tens of milliseconds, and is left to the last close, which happens on
+ * another thread.
  */
 public final class PurgedRaftSegments implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PurgedRaftSegments.class);
@@ -22,7 +23,10 @@ public final class PurgedRaftSegments implements AutoCloseable {
 
     private final List<FileChannel> files = new ArrayList<>();
 
-    /** Opens the files of a recording between two segment boundaries. One that cannot be opened is deleted without this help. */
+    /**
+     * Opens the files of a recording between two segment boundaries. One that cannot be opened is deleted without this
+     * help.
+     */
     public PurgedRaftSegments(Path archive, long recording, long start, long end, int segmentLength) {
         for (long base = start; base < end; base += segmentLength) {
             try {

@@ -9,9 +9,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes zeros behind the end of a Raft log that grows in small steps. Aeron's files are sparse, so every fsync that reaches a new
- * block must also write the file system's metadata, which about doubles its duration. With the zeros, one fsync does that for many
- * blocks. Large steps would gain little, and be written twice.
+ * Writes zeros behind the end of a Raft log that grows in small steps. Aeron's files are sparse, so every fsync that
+ * reaches a new block must also write the file system's metadata, which about doubles its duration. With the zeros, one
+ * fsync does that for many blocks. Large steps would gain little, and be written twice.
  *
  * <p>Confined to the thread that appends to the log, which therefore cannot advance meanwhile.
  */

@@ -23,10 +23,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a node's Raft log before Aeron opens it, and cuts a torn write. Aeron cannot be left to find the end: it accepts a torn
- * frame, whose log then wins every election, and it crashes on a last frame that crosses one of its reads.
+ * Checks a node's Raft log before Aeron opens it, and cuts a torn write. Aeron cannot be left to find the end: it
+ * accepts a torn frame, whose log then wins every election, and it crashes on a last frame that crosses one of its
+ * reads.
  *
- * <p>Every method throws {@link NodeResyncRequiredException} for damage to something that may have been committed. For one thread.
+ * <p>Every method throws {@link NodeResyncRequiredException} for damage to something that may have been committed. For
+ * one thread.
  */
 public final class RaftLogStartupRepair {
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftLogStartupRepair.class);
@@ -272,8 +274,8 @@ public final class RaftLogStartupRepair {
     }
 
     /**
-     * Whether the log agrees with the end of a journal. It does not if it was truncated below that, and continued by a later
-     * leader. This reads the entries, since the list of terms may let an empty term begin too early.
+     * Whether the log agrees with the end of a journal. It does not if it was truncated below that, and continued by a
+     * later leader. This reads the entries, since the list of terms may let an empty term begin too early.
      */
     public boolean continues(BatchId lastBatch, long journalEnd) throws IOException {
         if (log == null || lastBatch.term() > lastTermId() || journalEnd < log.start()) {

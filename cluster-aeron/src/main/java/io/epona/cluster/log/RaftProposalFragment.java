@@ -12,7 +12,10 @@ import org.agrona.MutableDirectBuffer;
 public final class RaftProposalFragment {
     public static final int HEADER_LENGTH = 24;
 
-    /** The sequence number of an entry that holds a membership instead of a batch. Readers of batches skip it as out of order. */
+    /**
+     * The sequence number of an entry that holds a membership instead of a batch. Readers of batches skip it as out of
+     * order.
+     */
     public static final long MEMBERSHIP = Long.MAX_VALUE;
 
     private static final int VERSION = 1;

@@ -6,8 +6,8 @@ import java.util.TreeSet;
 
 /**
  * Decides when the leader takes a snapshot, and up to which one a node purges its Raft log. The log then grows to about
- * {@code cluster.logLength} before the next purge, or to what the disks have {@linkplain RaftLogRoom room} for. It always keeps all
- * that the journal has not synced. For one thread.
+ * {@code cluster.logLength} before the next purge, or to what the disks have {@linkplain RaftLogRoom room} for. It
+ * always keeps all that the journal has not synced. For one thread.
  */
 public final class RaftSnapshotPolicy {
     private static final int SNAPSHOTS_PER_LOG = 4;
@@ -34,7 +34,10 @@ public final class RaftSnapshotPolicy {
         lastSnapshot = snapshots.isEmpty() ? 0 : this.snapshots.last();
     }
 
-    /** The earliest position from which a new member may begin to catch up. It leaves one log length before that is purged. */
+    /**
+     * The earliest position from which a new member may begin to catch up. It leaves one log length before that is
+     * purged.
+     */
     public static long catchUpStart(RaftLogExtent log, long logLength) {
         return Math.max(log.start(), log.end() - (CATCH_UP_FACTOR - 1) * logLength);
     }

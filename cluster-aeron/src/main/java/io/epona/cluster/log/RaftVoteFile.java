@@ -36,7 +36,10 @@ public final class RaftVoteFile {
         }
     }
 
-    /** Keeps the node from voting in this term and earlier ones. Creates the file if need be, and returns when it is durable. */
+    /**
+     * Keeps the node from voting in this term and earlier ones. Creates the file if need be, and returns when it is
+     * durable.
+     */
     public static void raise(Path directory, long term) throws IOException {
         Path agreement = RaftLogStartupRepair.agreement(directory);
         DurableFileOperations operations = new DurableFileOperations();

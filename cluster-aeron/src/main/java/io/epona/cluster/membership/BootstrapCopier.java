@@ -6,10 +6,10 @@ import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.files.BootstrapDirectory;
 import io.epona.cluster.files.BootstrapFile;
 import io.epona.cluster.membership.NodeLifecycle.Step;
-import io.epona.cluster.peer.PeerConnection;
-import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.BootstrapStatus.Stage;
+import io.epona.cluster.peer.PeerConnection;
+import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -22,13 +22,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an empty node's {@link BootstrapDirectory} up to date with the origin, the broker from whose journal the cluster
- * will start. It copies the segments while its journal is open, and the rest once it is closed. These are steps of the
- * {@link NodeLifecycle}; {@link #status} is for any thread.
+ * Keeps an empty node's {@link BootstrapDirectory} up to date with the origin, the broker from whose journal the
+ * cluster will start. It copies the segments while its journal is open, and the rest once it is closed. These are steps
+ * of the {@link NodeLifecycle}; {@link #status} is for any thread.
  */
 final class BootstrapCopier {
     /** The log shows this name, which follows the command {@code epona cluster seed}. */
     private static final Logger LOGGER = LoggerFactory.getLogger("io.epona.cluster.membership.SeedCopier");
+
     private static final long OPEN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long FAILURE_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -53,7 +54,8 @@ final class BootstrapCopier {
         this.counters = counters;
         this.isClosed = isClosed;
         OptionalLong incarnation = bootstrap.completedIncarnation();
-        status = new BootstrapStatus(incarnation.isPresent() ? Stage.COPIED : Stage.COPYING, incarnation.orElse(0), 0, "");
+        status = new BootstrapStatus(
+                incarnation.isPresent() ? Stage.COPIED : Stage.COPYING, incarnation.orElse(0), 0, "");
     }
 
     BootstrapStatus status() {
@@ -80,7 +82,8 @@ final class BootstrapCopier {
             counters.resyncs.incrementAndGet();
             LOGGER.info("copy of the journal is complete: remainderBytes={}", counters.copiedBytes.get());
         }
-        status = new BootstrapStatus(isFinal ? Stage.COPIED : Stage.COPYING, status.incarnation(), status.position(), "");
+        status = new BootstrapStatus(
+                isFinal ? Stage.COPIED : Stage.COPYING, status.incarnation(), status.position(), "");
         failureLogger.end();
         counters.copiedBytes.set(0);
         lifecycle.after(isFinal ? 0 : OPEN_PAUSE_NS, onDone);

@@ -4,10 +4,10 @@ import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.BootstrapFile;
+import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerStatusPoller;
-import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -39,7 +39,11 @@ public final class BootstrapProgress {
 
     /** @param incarnation the incarnation of the source broker, which the other nodes report with their copies */
     public BootstrapProgress(
-            NodeSettings settings, Path journal, PeerStatusPoller peers, BootstrapNetworkCheck network, long incarnation) {
+            NodeSettings settings,
+            Path journal,
+            PeerStatusPoller peers,
+            BootstrapNetworkCheck network,
+            long incarnation) {
         this.settings = settings;
         this.journal = journal;
         this.peers = peers;

@@ -31,8 +31,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's participation in its cluster: the steps of the {@link NodeLifecycle} from {@link NodeState#ADMITTED} until the node stops
- * or leaves to resync. They start and stop Aeron as the monitors request. The methods are thread-safe, except where stated.
+ * A node's participation in its cluster: the steps of the {@link NodeLifecycle} from {@link NodeState#ADMITTED} until
+ * the node stops or leaves to resync. They start and stop Aeron as the monitors request. The methods are thread-safe,
+ * except where stated.
  */
 public final class ClusterParticipation {
     private static final Logger LOGGER = LoggerFactory.getLogger(ClusterParticipation.class);
@@ -247,7 +248,9 @@ public final class ClusterParticipation {
         }
     }
 
-    /** Tells the member why the lifecycle {@link #hasEnded}. Called once, when nothing reads the node's files any more. */
+    /**
+     * Tells the member why the lifecycle {@link #hasEnded}. Called once, when nothing reads the node's files any more.
+     */
     public void reportEnd() {
         if (failure != null) {
             member.onFailed(failure);

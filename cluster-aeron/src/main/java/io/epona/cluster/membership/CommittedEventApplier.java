@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the committed events of a running node to its {@link Agreement.Member}, which may block, and takes snapshots and purges
- * the Raft log as the journal advances. Confined to the lifecycle's thread, except where stated.
+ * Applies the committed events of a running node to its {@link Agreement.Member}, which may block, and takes snapshots
+ * and purges the Raft log as the journal advances. Confined to the lifecycle's thread, except where stated.
  */
 final class CommittedEventApplier {
     private static final Logger LOGGER = LoggerFactory.getLogger(CommittedEventApplier.class);

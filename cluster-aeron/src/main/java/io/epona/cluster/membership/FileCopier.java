@@ -11,8 +11,8 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * One pass over another node's files, for a resync or for {@code epona cluster seed}. Each file is a job, which fetches only
- * the blocks that the target lacks. A pass that fails leaves its work in the target, so the next one resumes.
+ * One pass over another node's files, for a resync or for {@code epona cluster seed}. Each file is a job, which fetches
+ * only the blocks that the target lacks. A pass that fails leaves its work in the target, so the next one resumes.
  *
  * @param <F> describes a file of the source
  */

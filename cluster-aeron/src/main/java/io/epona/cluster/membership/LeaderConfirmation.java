@@ -13,9 +13,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds out whether a node really led when it reported its commit position. A leader that is cut off or stalled reports for a
- * while that it still leads, so a quorum must be in its term two heartbeat timeouts later. This runs beside the copy, so that
- * an election during a long copy need not invalidate it.
+ * Finds out whether a node really led when it reported its commit position. A leader that is cut off or stalled reports
+ * for a while that it still leads, so a quorum must be in its term two heartbeat timeouts later. This runs beside the
+ * copy, so that an election during a long copy need not invalidate it.
  */
 final class LeaderConfirmation {
     /** The maximum number of polls. One is not enough, because a busy node may miss it. */

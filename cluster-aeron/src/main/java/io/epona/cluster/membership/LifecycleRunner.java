@@ -6,7 +6,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/** Runs a {@link NodeLifecycle} on the system's clock: its steps on the calling thread, and each job on a thread of its own. */
+/**
+ * Runs a {@link NodeLifecycle} on the system's clock: its steps on the calling thread, and each job on a thread of its
+ * own.
+ */
 public final class LifecycleRunner implements NodeLifecycle.Host {
     private final List<Thread> jobs = new ArrayList<>();
     private volatile Thread thread;

@@ -27,8 +27,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A participating node's part in changes of the members, on a thread of its own. The leader takes the steps of the {@link
- * MemberChangeRule}. A node without a leader asks the others whether it has missed one. Thread-safe.
+ * A participating node's part in changes of the members, on a thread of its own. The leader takes the steps of the
+ * {@link MemberChangeRule}. A node without a leader asks the others whether it has missed one. Thread-safe.
  */
 public final class MemberChangeAgent implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberChangeAgent.class);

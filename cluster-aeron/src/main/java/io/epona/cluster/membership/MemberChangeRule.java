@@ -18,10 +18,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The leader's decisions in a change of the members: which targets it accepts, and the next step towards one. A step adds or
- * removes one voter, so that quorums of consecutive versions overlap. It waits until a quorum is in the current version, which leaves
- * no quorum to the one before. The cluster serves in every version, so a change that waits is no outage. A new machine is a learner
- * until it has caught up.
+ * The leader's decisions in a change of the members: which targets it accepts, and the next step towards one. A step
+ * adds or removes one voter, so that quorums of consecutive versions overlap. It waits until a quorum is in the current
+ * version, which leaves no quorum to the one before. The cluster serves in every version, so a change that waits is no
+ * outage. A new machine is a learner until it has caught up.
  *
  * <p>Immutable, and without effects.
  */

@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node from starting Aeron until its record admits the configured member list, and takes the steps of the {@link
- * MemberListRule} that lead there. For one thread, except where stated.
+ * Keeps a node from starting Aeron until its record admits the configured member list, and takes the steps of the
+ * {@link MemberListRule} that lead there. For one thread, except where stated.
  */
 public final class MemberListGuard {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberListGuard.class);
@@ -120,8 +120,8 @@ public final class MemberListGuard {
     }
 
     /**
-     * Records a change that was completed without this node, if a peer runs with another list; returns whether there was one. A
-     * machine that was replaced would otherwise canvass under the number of its successor.
+     * Records a change that was completed without this node, if a peer runs with another list; returns whether there
+     * was one. A machine that was replaced would otherwise canvass under the number of its successor.
      */
     public boolean learnLaterList(List<NodeStatusReport> others) throws IOException {
         Optional<RecordedMembers> own = directory.members();
@@ -200,8 +200,8 @@ public final class MemberListGuard {
     }
 
     /**
-     * Records the list of a node that has started without a record, once it leads or follows with it, and no node runs with
-     * another. A mistyped list that was recorded at the start could not be corrected. Any thread.
+     * Records the list of a node that has started without a record, once it leads or follows with it, and no node runs
+     * with another. A mistyped list that was recorded at the start could not be corrected. Any thread.
      */
     public static void recordOnceProven(
             NodeDataDirectories directory, NodeStatusReport own, List<NodeStatusReport> others) throws IOException {

@@ -18,20 +18,21 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * The next step of a node whose record does not admit its configured member list. Aeron knows nothing of such changes: it counts
- * votes and acknowledgements by number, against whatever list it was started with. So a change has three steps, each durable:
+ * The next step of a node whose record does not admit its configured member list. Aeron knows nothing of such changes:
+ * it counts votes and acknowledgements by number, against whatever list it was started with. So a change has three
+ * steps, each durable:
  *
  * <ol>
- *   <li><b>Pledge.</b> All members that stay are up with the new list, and those with intact logs are a quorum of both lists.
- *       Until then nothing is written, and the node may return to the recorded list at will.
- *   <li><b>Adopt.</b> All of them have pledged. The former list has no quorum any more, and the most recent of their logs, the
- *       floor, has all that it has committed.
- *   <li><b>Admit.</b> A node may vote if its log is as recent as the floor, or if the nodes that lag and may vote are no quorum.
- *       So every leader has all that was committed. The others wait until those have caught up.
+ *   <li><b>Pledge.</b> All members that stay are up with the new list, and those with intact logs are a quorum of both
+ *       lists. Until then nothing is written, and the node may return to the recorded list at will.
+ *   <li><b>Adopt.</b> All of them have pledged. The former list has no quorum any more, and the most recent of their
+ *       logs, the floor, has all that it has committed.
+ *   <li><b>Admit.</b> A node may vote if its log is as recent as the floor, or if the nodes that lag and may vote are
+ *       no quorum. So every leader has all that was committed. The others wait until those have caught up.
  * </ol>
  *
- * A quorum of the former list alone would not do. If node 4 is cut off while five nodes grow to seven, it returns with its former
- * list, and can lead nodes 0 and 1 while the other four elect a leader of their own.
+ * A quorum of the former list alone would not do. If node 4 is cut off while five nodes grow to seven, it returns with
+ * its former list, and can lead nodes 0 and 1 while the other four elect a leader of their own.
  *
  * <p>Immutable, and without effects.
  */
@@ -222,7 +223,9 @@ final class MemberListRule {
                 .orElseGet(() -> goesFirst || isListRepeated());
     }
 
-    /** Whether the cluster has had this list before, so that an old record may admit a node without a look at the floor. */
+    /**
+     * Whether the cluster has had this list before, so that an old record may admit a node without a look at the floor.
+     */
     private boolean isListRepeated() {
         return recorded.history().indexOf(configured) < recorded.generation() - 1;
     }

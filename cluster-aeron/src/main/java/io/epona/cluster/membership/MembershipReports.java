@@ -43,7 +43,10 @@ record MembershipReports(Membership membership, Map<MemberEndpoints, MembershipR
         return members().filter(report -> report.role() == Role.LEADER);
     }
 
-    /** Whether a Raft log that ends here can be continued from that of each healthy member, any of which may become the leader. */
+    /**
+     * Whether a Raft log that ends here can be continued from that of each healthy member, any of which may become the
+     * leader.
+     */
     boolean canCatchUp(long logEnd) {
         return members()
                 .filter(report -> report.role().isHealthy())

@@ -12,9 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The state machine of a node, from the check of its files until it leaves the cluster. It holds the {@link NodeState}, and
- * the jobs and timers that the node waits for. {@code ClusterJoinCoordinator}, {@code Resync} and {@code ClusterParticipation}
- * supply its steps. A step decides, and may write a marker file; requests to peers and long file operations are jobs.
+ * The state machine of a node, from the check of its files until it leaves the cluster. It holds the {@link NodeState},
+ * and the jobs and timers that the node waits for. {@code ClusterJoinCoordinator}, {@code Resync} and
+ * {@code ClusterParticipation} supply its steps. A step decides, and may write a marker file; requests to peers and
+ * long file operations are jobs.
  *
  * <p>Confined to the thread that calls {@link #doWork}, except where stated.
  */
@@ -129,7 +130,9 @@ public final class NodeLifecycle {
         });
     }
 
-    /** Takes one step for a finished job or a timer. Returns how many nanoseconds the next call may wait for a wake-up. */
+    /**
+     * Takes one step for a finished job or a timer. Returns how many nanoseconds the next call may wait for a wake-up.
+     */
     long doWork() throws IOException {
         Step step = finishedJobs.poll();
         if (step == null) {

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks for latent damage in a participating node's journal and Raft log, on a thread of its own: soon after the start, then daily
- * at a limited rate, and at full speed on request. A leader's broker scrubs its journal itself.
+ * Looks for latent damage in a participating node's journal and Raft log, on a thread of its own: soon after the start,
+ * then daily at a limited rate, and at full speed on request. A leader's broker scrubs its journal itself.
  */
 public final class ReplicaCorruptionScanner implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(ReplicaCorruptionScanner.class);

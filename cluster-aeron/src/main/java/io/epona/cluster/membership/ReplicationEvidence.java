@@ -34,7 +34,10 @@ record ReplicationEvidence(MembershipReports known, Map<MemberEndpoints, Replica
                         .anyMatch(leader -> isRecent(leader.lagsMs().get(id(learner))));
     }
 
-    /** Names two of these nodes of the target between which full-size datagrams do not pass. Either may become the leader. */
+    /**
+     * Names two of these nodes of the target between which full-size datagrams do not pass. Either may become the
+     * leader.
+     */
     Optional<String> brokenLink(List<Integer> nodes) {
         return nodes.stream()
                 .flatMap(from -> nodes.stream()

@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a node's files with a verified copy of another node's. A node that has lost Raft state must not vote before it has all
- * that it may have acknowledged:
+ * Replaces a node's files with a verified copy of another node's. A node that has lost Raft state must not vote before
+ * it has all that it may have acknowledged:
  *
  * <ol>
  *   <li>A message was committed by nodes 0 and 1. Node 2 was behind.
@@ -39,8 +39,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Nodes 1 and 2 are a quorum. They elect one of them, and the message is gone.
  * </ol>
  *
- * So it copies only while the others have a leader, and up to that leader's commit position. A node whose Raft state is intact
- * needs no leader: any log that is as recent as its own will do. These are steps of the {@link NodeLifecycle}.
+ * So it copies only while the others have a leader, and up to that leader's commit position. A node whose Raft state is
+ * intact needs no leader: any log that is as recent as its own will do. These are steps of the {@link NodeLifecycle}.
  */
 final class Resync implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Resync.class);
@@ -127,8 +127,8 @@ final class Resync implements AutoCloseable {
     }
 
     /**
-     * Replaces the outdated copy of a node that waits to be added. If the leader adds it meanwhile, the old copy was still recent enough,
-     * so the node gives the new one up.
+     * Replaces the outdated copy of a node that waits to be added. If the leader adds it meanwhile, the old copy was
+     * still recent enough, so the node gives the new one up.
      *
      * @param log of the old copy; null if that is unfit
      */

@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Chooses among the safe sources of a resync. The journals of two nodes differ byte by byte, so an interrupted copy returns to
- * its source for as long as it comes closer to the end.
+ * Chooses among the safe sources of a resync. The journals of two nodes differ byte by byte, so an interrupted copy
+ * returns to its source for as long as it comes closer to the end.
  */
 final class ResyncSources {
     private static final int RESUME_ATTEMPTS = 3;

@@ -43,8 +43,8 @@ import org.agrona.concurrent.UnsafeBuffer;
 import org.agrona.concurrent.status.AtomicCounter;
 
 /**
- * Registers the UDP sockets of Aeron's driver in one selector, so that its thread can block instead of polling, and passes their
- * datagrams through {@link ClusterDatagramCipher}. Confined to that thread, except for {@link #wake}.
+ * Registers the UDP sockets of Aeron's driver in one selector, so that its thread can block instead of polling, and
+ * passes their datagrams through {@link ClusterDatagramCipher}. Confined to that thread, except for {@link #wake}.
  */
 public final class AeronUdpSocketSelector implements PortManager, AutoCloseable {
     private static final int MAX_RETRANSMIT_LENGTH = 128 * 1024;
@@ -133,7 +133,10 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         selector.wakeup();
     }
 
-    /** Sends a {@link UdpReachabilityProbe} from Aeron's socket for a {@code HOST:PORT}, so that it meets the same firewall rules. */
+    /**
+     * Sends a {@link UdpReachabilityProbe} from Aeron's socket for a {@code HOST:PORT}, so that it meets the same
+     * firewall rules.
+     */
     public void probe(String endpoint, int length) {
         Outbound socket = outbound.get(endpoint);
         if (socket != null) {
@@ -141,7 +144,9 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         }
     }
 
-    /** Probes a peer's {@link MemberEndpoints#failoverPorts} as they are due, at the address that Aeron has resolved. */
+    /**
+     * Probes a peer's {@link MemberEndpoints#failoverPorts} as they are due, at the address that Aeron has resolved.
+     */
     public void probeFailoverPorts(MemberEndpoints peer, int length) {
         Outbound socket = outbound.get(peer.consensus());
         if (socket != null && socket.host() != null) {
@@ -284,8 +289,9 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         }
 
         /**
-         * A receiver repeats its request every 2 ms until the gap is filled. If each repetition were answered with all of a large
-         * gap, they would queue up faster than that. So a retransmission is short, and takes at most half of the time.
+         * A receiver repeats its request every 2 ms until the gap is filled. If each repetition were answered with all
+         * of a large gap, they would queue up faster than that. So a retransmission is short, and takes at most half of
+         * the time.
          */
         @Override
         public void onNakMessage(NakFlyweight request, UnsafeBuffer buffer, int length, InetSocketAddress from) {
@@ -451,7 +457,9 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
             }
         }
 
-        /** The consensus module insists on a UDP ingress, but only this node may propose, and it does so through IPC. */
+        /**
+         * The consensus module insists on a UDP ingress, but only this node may propose, and it does so through IPC.
+         */
         @Override
         public void onSetupMessage(
                 SetupFlyweight header, UnsafeBuffer buffer, int length, InetSocketAddress from, int index) {

@@ -13,8 +13,9 @@ import javax.crypto.Cipher;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Encrypts and authenticates Aeron's datagrams with AES-GCM, by the record rules of DTLS. Each node draws a secret when it starts,
- * and gives it to the others over mutual TLS. A datagram is a header, which is authenticated too, the ciphertext and the tag:
+ * Encrypts and authenticates Aeron's datagrams with AES-GCM, by the record rules of DTLS. Each node draws a secret when
+ * it starts, and gives it to the others over mutual TLS. A datagram is a header, which is authenticated too, the
+ * ciphertext and the tag:
  *
  * <pre>
  * 0 sender   1 receiver, or -1 for any   4 marker, where Aeron has its version   8 sequence number
@@ -118,7 +119,9 @@ public final class ClusterDatagramCipher {
         return droppedCount.get();
     }
 
-    /** Returns the datagram to send, valid until the next call. Leaves the given buffer, which may be the log, as it is. */
+    /**
+     * Returns the datagram to send, valid until the next call. Leaves the given buffer, which may be the log, as it is.
+     */
     public ByteBuffer seal(ByteBuffer plain, int receiver) {
         if (!isSealing) {
             return plain;

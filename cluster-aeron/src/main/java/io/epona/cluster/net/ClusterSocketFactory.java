@@ -60,7 +60,10 @@ public final class ClusterSocketFactory {
         }
     }
 
-    /** False once two machines may call under one number. A node then takes a key only from the member that it has called itself. */
+    /**
+     * False once two machines may call under one number. A node then takes a key only from the member that it has
+     * called itself.
+     */
     public boolean acceptsCallersKeys() {
         return !settings.membership().current().isCommitted();
     }

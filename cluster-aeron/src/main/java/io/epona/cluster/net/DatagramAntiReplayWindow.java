@@ -2,9 +2,14 @@ package io.epona.cluster.net;
 
 import java.util.BitSet;
 
-/** Accepts each sequence number of one sender once, and none that is far behind the highest, as DTLS does. For one thread. */
+/**
+ * Accepts each sequence number of one sender once, and none that is far behind the highest, as DTLS does. For one
+ * thread.
+ */
 final class DatagramAntiReplayWindow {
-    /** A sender counts across all its sockets, so a datagram may be overtaken by all that other sockets have buffered. */
+    /**
+     * A sender counts across all its sockets, so a datagram may be overtaken by all that other sockets have buffered.
+     */
     static final int SIZE = 1 << 16;
 
     private final BitSet seen = new BitSet(SIZE);

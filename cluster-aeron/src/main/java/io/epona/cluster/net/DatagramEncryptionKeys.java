@@ -8,7 +8,10 @@ import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The AES keys of one sender, derived from its secret: a new one for each generation of sequence numbers. For one thread. */
+/**
+ * The AES keys of one sender, derived from its secret: a new one for each generation of sequence numbers. For one
+ * thread.
+ */
 final class DatagramEncryptionKeys {
     /** Fewer records than TLS 1.3 allows for one AES-GCM key, also with the largest MTU. */
     static final int GENERATION_BITS = 22;
@@ -40,7 +43,9 @@ final class DatagramEncryptionKeys {
             Mac mac = Mac.getInstance(DERIVATION);
             mac.init(new SecretKeySpec(secret, DERIVATION));
             key = new SecretKeySpec(
-                    mac.doFinal(ByteBuffer.allocate(Long.BYTES).putLong(generation).array()), "AES");
+                    mac.doFinal(
+                            ByteBuffer.allocate(Long.BYTES).putLong(generation).array()),
+                    "AES");
         }
         return key;
     }

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Probes the four ports of each peer beside the one for consensus. Most of these paths carry nothing until a failover or a catch-up
- * needs them. Confined to the Raft thread.
+ * Probes the four ports of each peer beside the one for consensus. Most of these paths carry nothing until a failover
+ * or a catch-up needs them. Confined to the Raft thread.
  */
 final class FailoverPortProber implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(FailoverPortProber.class);

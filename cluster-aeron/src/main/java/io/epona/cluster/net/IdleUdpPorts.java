@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Echoes probes on those of a running node's ports that Aeron does not hold, since it opens three of them only for a role or a
- * catch-up. The sockets are in no selector, so that a stream that nobody has joined wakes no thread. Confined to the Raft thread.
+ * Echoes probes on those of a running node's ports that Aeron does not hold, since it opens three of them only for a
+ * role or a catch-up. The sockets are in no selector, so that a stream that nobody has joined wakes no thread. Confined
+ * to the Raft thread.
  */
 final class IdleUdpPorts implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(IdleUdpPorts.class);

@@ -43,8 +43,8 @@ public final class InterNodeTls {
     }
 
     /**
-     * Reads a node's files, and checks them now and on each reload as the other nodes will. Only those would notice otherwise,
-     * and only at their next connection.
+     * Reads a node's files, and checks them now and on each reload as the other nodes will. Only those would notice
+     * otherwise, and only at their next connection.
      */
     public static ReloadingSslContext context(TlsFiles files, String host) throws TlsException {
         return new ReloadingSslContext(new ServerTls(files, ServerTls.ClientCertificates.REQUIRED), (former, read) -> {
@@ -111,8 +111,8 @@ public final class InterNodeTls {
     }
 
     /**
-     * Completes the handshake with a caller whose first byte has been read. Its certificate must be for the host of a member,
-     * since the same authority may issue certificates to applications.
+     * Completes the handshake with a caller whose first byte has been read. Its certificate must be for the host of a
+     * member, since the same authority may issue certificates to applications.
      */
     public Socket accept(Socket socket) throws IOException {
         InputStream consumed = new ByteArrayInputStream(new byte[] {HANDSHAKE});

@@ -17,9 +17,9 @@ import org.agrona.BitUtil;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Sends the leader's log to each follower within that follower's receive window. Aeron sends to all at the rate of the fastest,
- * which overflows the sockets of the others. Here a follower whose window is full is skipped, and gets the rest from the log's buffer
- * when it reports progress, so that it delays nobody. Confined to the Raft thread.
+ * Sends the leader's log to each follower within that follower's receive window. Aeron sends to all at the rate of the
+ * fastest, which overflows the sockets of the others. Here a follower whose window is full is skipped, and gets the
+ * rest from the log's buffer when it reports progress, so that it delays nobody. Confined to the Raft thread.
  */
 final class LogFanOut {
     private static final long HEARTBEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -18,7 +18,9 @@ import org.agrona.CloseHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Echoes probes on all UDP ports of a machine that does not run Aeron yet, and probes those of others. For one thread. */
+/**
+ * Echoes probes on all UDP ports of a machine that does not run Aeron yet, and probes those of others. For one thread.
+ */
 public final class UdpEchoPorts implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(UdpEchoPorts.class);
 

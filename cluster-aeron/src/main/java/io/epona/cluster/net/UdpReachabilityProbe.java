@@ -12,8 +12,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Finds out whether datagrams of some length reach a port of another node. A probe is a fixed text and padding. A node answers it
- * with a short echo, and its system rejects it on a closed port.
+ * Finds out whether datagrams of some length reach a port of another node. A probe is a fixed text and padding. A node
+ * answers it with a short echo, and its system rejects it on a closed port.
  */
 public final class UdpReachabilityProbe {
     /** The length of a probe without padding, the only one that earlier releases answer. */
@@ -74,7 +74,10 @@ public final class UdpReachabilityProbe {
         return startsWith(received, ECHO);
     }
 
-    /** Echoes a datagram that was just received if it is a probe. The echo is no probe, so two nodes cannot be made to loop. */
+    /**
+     * Echoes a datagram that was just received if it is a probe. The echo is no probe, so two nodes cannot be made to
+     * loop.
+     */
     static boolean echo(DatagramChannel channel, ByteBuffer received, InetSocketAddress from) {
         boolean isProbe = isProbe(received);
         if (isProbe) {

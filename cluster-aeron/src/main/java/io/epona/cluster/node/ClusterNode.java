@@ -21,6 +21,7 @@ import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.membership.MemberChangeAgent;
 import io.epona.cluster.membership.NodeLifecycle;
+import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.MemberListReport;
 import io.epona.cluster.peer.MembershipReport;
 import io.epona.cluster.peer.NodeFormatVersions;
@@ -29,7 +30,6 @@ import io.epona.cluster.peer.NodeJoinState.Phase;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.cluster.peer.PeerStatusPoller;
-import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.StorageReport;
 import io.epona.cluster.progress.ReplicationStatus;
 import io.epona.cluster.raft.RaftHost;
@@ -40,8 +40,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A node without its threads and its port: its current {@link NodeLifecycle}, its monitors, and the reports that it gives to its
- * peers. The owner runs the duty cycles. Thread-safe.
+ * A node without its threads and its port: its current {@link NodeLifecycle}, its monitors, and the reports that it
+ * gives to its peers. The owner runs the duty cycles. Thread-safe.
  */
 public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMonitor.Node {
     private final NodeSettings settings;

@@ -8,7 +8,8 @@ import java.util.Optional;
 /**
  * A node's progress in bootstrapping a cluster from the journal of one node, the <em>origin</em>.
  *
- * @param incarnation the random id of the origin's incarnation. A copying node reports the one from which it has last copied
+ * @param incarnation the random id of the origin's incarnation. A copying node reports the one from which it has last
+ *     copied
  * @param position of the first record in the newest segment that this node has copied
  * @param problem why its last attempt to copy has failed, or an empty string
  */

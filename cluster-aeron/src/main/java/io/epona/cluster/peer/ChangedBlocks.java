@@ -15,8 +15,9 @@ import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
 /**
- * Updates an earlier copy of a file with only the blocks whose checksums differ. Most of a journal's newest segment is unchanged or
- * zeros, and a JVM that has just started would take seconds to encrypt it. A copy reads as if zeros followed. For one thread.
+ * Updates an earlier copy of a file with only the blocks whose checksums differ. Most of a journal's newest segment is
+ * unchanged or zeros, and a JVM that has just started would take seconds to encrypt it. A copy reads as if zeros
+ * followed. For one thread.
  */
 final class ChangedBlocks {
     private static final int LENGTH = 64 * 1024;

@@ -23,7 +23,10 @@ public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, In
     /** Distinguishes this response from an earlier release's, which starts with a node number. */
     private static final int MAGIC = 0x4845414C;
 
-    /** Earlier releases read no further field, so the error is sent as the key of a setting. They log it as a difference. */
+    /**
+     * Earlier releases read no further field, so the error is sent as the key of a setting. They log it as a
+     * difference.
+     */
     private static final String RELOAD_ERROR = "reloadError: ";
 
     /** The keys of the settings that differ, in order; none if either node has not reported its own. */

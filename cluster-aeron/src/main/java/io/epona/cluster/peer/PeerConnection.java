@@ -5,8 +5,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.clock.PeerClockPoller;
-import io.epona.cluster.files.CopyTarget;
 import io.epona.cluster.files.BootstrapFile;
+import io.epona.cluster.files.CopyTarget;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.journal.disk.PrivateFileModes;
@@ -100,7 +100,9 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return in;
     }
 
-    /** Asks for the replication status in all reports. False from an earlier release, which has closed the connection. */
+    /**
+     * Asks for the replication status in all reports. False from an earlier release, which has closed the connection.
+     */
     boolean requestReplication() throws IOException {
         hasReplication = isReportMagic(request(PeerRequestServer.ASK_REPLICATION));
         return hasReplication;
@@ -146,7 +148,10 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return isKnown ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
     }
 
-    /** Pins the node's files until {@link #release} or the close. Empty from an earlier release, which has closed the connection. */
+    /**
+     * Pins the node's files until {@link #release} or the close. Empty from an earlier release, which has closed the
+     * connection.
+     */
     public Optional<PinnedFiles> pin() throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
         if (request(PeerRequestServer.ASK_PIN).readInt() != PeerRequestServer.PIN_MAGIC) {

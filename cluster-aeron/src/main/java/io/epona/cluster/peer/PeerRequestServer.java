@@ -3,8 +3,8 @@ package io.epona.cluster.peer;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.MemberEndpoints;
-import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.BootstrapFile;
+import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.net.InterNodeTls;
 import java.io.IOException;
@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The TCP port on which a node reports its state to the others and gives them its files. A request is {@link #MAGIC},
- * {@link #VERSION} and its code. Earlier releases respond to a code that they do not know as to {@link #ASK_STATE}. Thread-safe.
+ * {@link #VERSION} and its code. Earlier releases respond to a code that they do not know as to {@link #ASK_STATE}.
+ * Thread-safe.
  */
 public final class PeerRequestServer implements AutoCloseable {
     static final int MAGIC = 0x45504E44;
@@ -41,7 +42,10 @@ public final class PeerRequestServer implements AutoCloseable {
     /** A copy of this node's files has failed its verification. */
     public static final int ASK_SCRUB = 6;
 
-    /** Makes the following reports on this connection include the replication status. The response is a report's magic number. */
+    /**
+     * Makes the following reports on this connection include the replication status. The response is a report's magic
+     * number.
+     */
     static final int ASK_REPLICATION = 7;
 
     /** The response is {@link #CLOCK_MAGIC} and the wall clock in milliseconds. The connection stays open. */
@@ -59,12 +63,15 @@ public final class PeerRequestServer implements AutoCloseable {
     /** The response is a count, and each {@link BootstrapFile} of the journal. */
     static final int ASK_BOOTSTRAP_FILES = 12;
 
-    /** Followed by a {@link BootstrapFile}. The response is its {@link ChangedBlocks}, and whether the journal still has it. */
+    /**
+     * Followed by a {@link BootstrapFile}. The response is its {@link ChangedBlocks}, and whether the journal still has
+     * it.
+     */
     static final int ASK_BOOTSTRAP_FILE = 13;
 
     /**
-     * Pins the node's files while the connection stays open. The response is {@link #PIN_MAGIC}, their count, the end of
-     * the Raft log, and each name and length. Earlier releases know only {@link #ASK_FILES}, which cannot resume.
+     * Pins the node's files while the connection stays open. The response is {@link #PIN_MAGIC}, their count, the end
+     * of the Raft log, and each name and length. Earlier releases know only {@link #ASK_FILES}, which cannot resume.
      */
     static final int ASK_PIN = 14;
 

@@ -1,5 +1,8 @@
 package io.epona.cluster.peer;
 
+import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP;
+import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP_FILE;
+import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP_FILES;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_CLOCK;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_FILES;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_FORMAT;
@@ -12,9 +15,6 @@ import static io.epona.cluster.peer.PeerRequestServer.ASK_RELEASE;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_REPLICATION;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_REPORT;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_SCRUB;
-import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP;
-import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP_FILE;
-import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP_FILES;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_UDP_ECHO;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_UDP_PROBE;
 import static io.epona.cluster.peer.PeerRequestServer.CLOCK_MAGIC;
@@ -24,9 +24,9 @@ import static io.epona.cluster.peer.PeerRequestServer.UDP_MAGIC;
 import static io.epona.cluster.peer.PeerRequestServer.VERSION;
 
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.cluster.files.BootstrapFile;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.ResyncedNodeFile;
-import io.epona.cluster.files.BootstrapFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.net.UdpEchoPorts;
@@ -56,7 +56,10 @@ import org.agrona.CloseHelper;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The server's side of one connection to a {@link PeerRequestServer}. It owns the files that the caller pins. For one thread. */
+/**
+ * The server's side of one connection to a {@link PeerRequestServer}. It owns the files that the caller pins. For one
+ * thread.
+ */
 public final class PeerSession implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerSession.class);
     private static final int CHUNK = 256 * 1024;
@@ -235,7 +238,9 @@ public final class PeerSession implements AutoCloseable {
         }
     }
 
-    /** Nothing is pinned, since the broker may be another process. It renames a dropped segment before it overwrites it. */
+    /**
+     * Nothing is pinned, since the broker may be another process. It renames a dropped segment before it overwrites it.
+     */
     private void giveBootstrapFile(BootstrapFile file, long[] copied) throws IOException {
         Path path = node.journal().resolve(file.name());
         try (FileChannel content = FileChannel.open(path)) {

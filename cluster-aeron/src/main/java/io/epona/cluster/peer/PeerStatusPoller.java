@@ -173,8 +173,8 @@ public final class PeerStatusPoller implements AutoCloseable {
     }
 
     /**
-     * Asks all at once, and returns the reports of the members that respond. Learners are asked for their keys and their {@link
-     * #replication} only. Blocks for about a second if a node does not respond.
+     * Asks all at once, and returns the reports of the members that respond. Learners are asked for their keys and
+     * their {@link #replication} only. Blocks for about a second if a node does not respond.
      */
     public synchronized List<NodeStatusReport> poll(NodeStatusReport.Query query) {
         if (isClosed) {
@@ -210,7 +210,10 @@ public final class PeerStatusPoller implements AutoCloseable {
         return pollAt(addresses, call -> MemberListReport.read(call.request(PeerRequestServer.ASK_MEMBER_LIST)));
     }
 
-    /** Like {@link #pollMemberLists}, at every other address that this node knows. A node of an earlier release does not respond. */
+    /**
+     * Like {@link #pollMemberLists}, at every other address that this node knows. A node of an earlier release does not
+     * respond.
+     */
     public Map<MemberEndpoints, MembershipReport> pollMemberships() {
         Set<MemberEndpoints> addresses =
                 new HashSet<>(settings.membership().configured().addresses());
@@ -321,7 +324,10 @@ public final class PeerStatusPoller implements AutoCloseable {
                 .toList();
     }
 
-    /** @param leader the last that is known. Only it sees acknowledgements, so its lags apply, plus the time that it is silent. */
+    /**
+     * @param leader the last that is known. Only it sees acknowledgements, so its lags apply, plus the time that it is
+     *     silent.
+     */
     private ClusterView.Member member(
             int node, MemberEndpoints member, Contact contact, Optional<Contact> leader, boolean isSealing) {
         String address = member.text();

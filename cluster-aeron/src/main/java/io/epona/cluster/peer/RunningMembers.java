@@ -21,8 +21,8 @@ public final class RunningMembers {
     /**
      * Asks the members that a node's files name. Blocks for up to 1.5 s for each that does not respond.
      *
-     * @return the members that have their journals open, if those are a quorum. None if all members respond: the directory is then
-     *     a copy, or its node is running
+     * @return the members that have their journals open, if those are a quorum. None if all members respond: the
+     *     directory is then a copy, or its node is running
      */
     public static List<String> quorumWithout(Path data) throws IOException {
         MemberList members = members(data.resolve("cluster"));

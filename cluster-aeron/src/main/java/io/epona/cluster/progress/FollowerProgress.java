@@ -1,8 +1,8 @@
 package io.epona.cluster.progress;
 
 /**
- * Compares one follower's acknowledgements with the end of the leader's log. Lag is a time, as for Kafka's in-sync replicas: a
- * busy follower is always some bytes behind, and a dead one of an idle cluster is none. Not thread-safe.
+ * Compares one follower's acknowledgements with the end of the leader's log. Lag is a time, as for Kafka's in-sync
+ * replicas: a busy follower is always some bytes behind, and a dead one of an idle cluster is none. Not thread-safe.
  */
 final class FollowerProgress {
     private long ackTerm = -1;

@@ -21,9 +21,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Collects the {@link PeerProgress} of the other members. Aeron does not expose the acknowledgements by which it commits, so this
- * subscribes to the consensus stream beside the consensus module. Heartbeats and acknowledgements are small, and followers send
- * each other nothing between elections, so it also probes every member with full-size datagrams. Confined to the Raft thread.
+ * Collects the {@link PeerProgress} of the other members. Aeron does not expose the acknowledgements by which it
+ * commits, so this subscribes to the consensus stream beside the consensus module. Heartbeats and acknowledgements are
+ * small, and followers send each other nothing between elections, so it also probes every member with full-size
+ * datagrams. Confined to the Raft thread.
  */
 public final class ReplicationMonitor {
     private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);

@@ -13,7 +13,8 @@ import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
 /**
- * The status that a node derives from its {@link PeerProgress}, and reports to the others. The keys are {@link Membership#id}s.
+ * The status that a node derives from its {@link PeerProgress}, and reports to the others. The keys are
+ * {@link Membership#id}s.
  *
  * @param lagsMs the {@link ClusterView.Member#lagMs} of each member; empty unless the node leads
  * @param echoAgesMs see {@link ClusterView.Member#echoAgesMs}

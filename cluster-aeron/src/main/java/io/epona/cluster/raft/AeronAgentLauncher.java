@@ -48,23 +48,26 @@ final class AeronAgentLauncher {
     private static final int ERROR_COUNTER_TYPE = 1001;
 
     /**
-     * With less free space the archive starts no recording, so the node can neither join a term nor take the snapshot that lets it
-     * purge. Aeron's default is 128 MiB; the {@link NodeDiskBudget} keeps the disk from filling instead.
+     * With less free space the archive starts no recording, so the node can neither join a term nor take the snapshot
+     * that lets it purge. Aeron's default is 128 MiB; the {@link NodeDiskBudget} keeps the disk from filling instead.
      */
     private static final long LOW_STORAGE_THRESHOLD = 1 << 20;
 
     /** For the mark files. They are sparse and mapped, so a write that finds no space is a fault of the JVM. */
     private static final long LAUNCH_SPACE = 4L << 20;
 
-    /** For the driver's control file and the {@link PrivateLogBuffers}. The launch allocates both, and nothing is added later. */
+    /**
+     * For the driver's control file and the {@link PrivateLogBuffers}. The launch allocates both, and nothing is added
+     * later.
+     */
     private static final long SHARED_MEMORY_SPACE = 28L << 20;
 
     /** The minimum time for which the nodes of a new cluster wait for the last one. */
     private static final long FIRST_CANVASS_MS = 5_000;
 
     /**
-     * The agents share a thread, so none can miss another. But they watch each other by the clock, and a paused process must
-     * not look as if they had.
+     * The agents share a thread, so none can miss another. But they watch each other by the clock, and a paused process
+     * must not look as if they had.
      */
     private static final Duration LIVENESS_TIMEOUT = Duration.ofDays(36_500);
 
@@ -81,7 +84,9 @@ final class AeronAgentLauncher {
     private final AeronAgentLoop loop;
     private final AeronErrorLogger errors;
 
-    /** Aeron recreates its directory with the default mode, so only a private parent keeps other users from its buffers. */
+    /**
+     * Aeron recreates its directory with the default mode, so only a private parent keeps other users from its buffers.
+     */
     private final Path memoryParent;
 
     private final String memory;
@@ -162,7 +167,9 @@ final class AeronAgentLauncher {
         return false;
     }
 
-    /** A client whose conductor the caller invokes. Only at the launch, since shared memory may be deleted afterwards. */
+    /**
+     * A client whose conductor the caller invokes. Only at the launch, since shared memory may be deleted afterwards.
+     */
     Aeron connect() {
         // Aeron would wait for the file for as long as the liveness timeout.
         if (!Files.exists(Path.of(memory, CncFileDescriptor.CNC_FILE))) {

@@ -9,11 +9,11 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Runs Aeron's driver, archive, consensus module and service in turn on one thread, which blocks in a selector when none has
- * work. With a polling thread for each, a commit took three times as long.
+ * Runs Aeron's driver, archive, consensus module and service in turn on one thread, which blocks in a selector when
+ * none has work. With a polling thread for each, a commit took three times as long.
  *
- * <p>Some calls of Aeron block until another agent has responded. They are given this as their {@link IdleStrategy}, which runs the
- * other agents meanwhile. Confined to the Raft thread, except for {@link #wake} and {@link #abortAfter}.
+ * <p>Some calls of Aeron block until another agent has responded. They are given this as their {@link IdleStrategy},
+ * which runs the other agents meanwhile. Confined to the Raft thread, except for {@link #wake} and {@link #abortAfter}.
  */
 final class AeronAgentLoop implements IdleStrategy {
     /** The driver moves one datagram a stream in each call. Heartbeats must not wait until a flood of them ends. */
@@ -66,7 +66,8 @@ final class AeronAgentLoop implements IdleStrategy {
     }
 
     /**
-     * One pass along the way of a batch: into the log, to the followers, to the disk, and to the service once it is committed.
+     * One pass along the way of a batch: into the log, to the followers, to the disk, and to the service once it is
+     * committed.
      *
      * @return whether anything has moved
      */

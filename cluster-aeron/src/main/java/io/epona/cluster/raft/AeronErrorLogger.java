@@ -12,7 +12,9 @@ import org.agrona.ErrorHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs Aeron's errors. One that repeats is logged once with its remedy, and then by count once a minute. Thread-safe. */
+/**
+ * Logs Aeron's errors. One that repeats is logged once with its remedy, and then by count once a minute. Thread-safe.
+ */
 public final class AeronErrorLogger implements ErrorHandler {
     private static final Logger LOGGER = LoggerFactory.getLogger(AeronErrorLogger.class);
     private static final long REPEAT_NS = TimeUnit.MINUTES.toNanos(1);
@@ -21,8 +23,8 @@ public final class AeronErrorLogger implements ErrorHandler {
     private static final Pattern UNREADABLE_LOG = Pattern.compile("(?s).*segmentFile=.*|.*segment file.*");
 
     /**
-     * The keys are Aeron's own words, because the system's are translated. Aeron passes errors between its agents as text, in which
-     * it names the JDK method that has failed.
+     * The keys are Aeron's own words, because the system's are translated. Aeron passes errors between its agents as
+     * text, in which it names the JDK method that has failed.
      */
     private static final Map<String, String> REMEDIES = Map.of(
             "Net.bind", "free this node's UDP ports and cluster.sourcePorts, and check its address",

@@ -13,8 +13,8 @@ import org.agrona.UnsafeApi;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * The package-private hooks of Aeron that {@link PrivateLogBuffers} needs. Every launch uses all of them, so a version of Aeron
- * that lacks one fails there, and not in an election.
+ * The package-private hooks of Aeron that {@link PrivateLogBuffers} needs. Every launch uses all of them, so a version
+ * of Aeron that lacks one fails there, and not in an election.
  */
 final class AeronInternals {
     private AeronInternals() {}
@@ -43,7 +43,10 @@ final class AeronInternals {
         }
     }
 
-    /** Bypasses the only constructor, which maps a file. Closing the result empties {@code metaData}, and unmaps nothing. */
+    /**
+     * Bypasses the only constructor, which maps a file. Closing the result empties {@code metaData}, and unmaps
+     * nothing.
+     */
     static LogBuffers newLogBuffers(ByteBuffer[] terms, UnsafeBuffer metaData) {
         try {
             LogBuffers buffers = (LogBuffers) UnsafeApi.allocateInstance(LogBuffers.class);

@@ -35,8 +35,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One incarnation of Aeron, from its launch to its end, and the Raft thread on which all of it happens. Public methods are for any thread;
- * the simulation calls the others in place of the Raft thread.
+ * One incarnation of Aeron, from its launch to its end, and the Raft thread on which all of it happens. Public methods
+ * are for any thread; the simulation calls the others in place of the Raft thread.
  */
 public final class AeronNodeLifecycle implements AutoCloseable {
     public static final long NOT_LEADER = -1;
@@ -91,7 +91,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     /**
      * Opens the sockets' selector.
      *
-     * @param onChange called on the Raft thread after an event was added, the leadership has changed, or the incarnation has ended
+     * @param onChange called on the Raft thread after an event was added, the leadership has changed, or the
+     *     incarnation has ended
      * @param onCommitted called on the Raft thread for each batch, before it is added to the {@link #events}
      */
     public AeronNodeLifecycle(
@@ -359,8 +360,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     }
 
     /**
-     * Proposes the next version. Does nothing unless this node leads and has applied all earlier terms, which may hold another
-     * proposal for that version.
+     * Proposes the next version. Does nothing unless this node leads and has applied all earlier terms, which may hold
+     * another proposal for that version.
      */
     public void propose(Membership next) {
         tasks.submit(() -> {

@@ -22,19 +22,23 @@ import org.agrona.CloseHelper;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Keeps the buffers of Aeron's streams in the memory of this process. Aeron would create a file of up to 48 MiB in shared memory for
- * each stream. Every election opens streams, so a node could follow for months and then find that directory deleted or full.
+ * Keeps the buffers of Aeron's streams in the memory of this process. Aeron would create a file of up to 48 MiB in
+ * shared memory for each stream. Every election opens streams, so a node could follow for months and then find that
+ * directory deleted or full.
  *
- * <p>Each buffer is a copy-on-write mapping of one open, unlinked file of zeros. Unlike a direct buffer, it takes memory only where
- * it is written, and does not count towards the JVM's limit.
+ * <p>Each buffer is a copy-on-write mapping of one open, unlinked file of zeros. Unlike a direct buffer, it takes
+ * memory only where it is written, and does not count towards the JVM's limit.
  *
- * <p>The exceptions are the two small streams of {@link #SHARED_CHANNEL}, which the launch opens. Confined to the Raft thread.
+ * <p>The exceptions are the two small streams of {@link #SHARED_CHANNEL}, which the launch opens. Confined to the Raft
+ * thread.
  */
 final class PrivateLogBuffers implements LogFactory {
     /** The driver tells a factory nothing else about a stream, so no other channel may have this term length. */
     static final int SHARED_TERM_LENGTH = 128 << 10;
 
-    /** The consensus module's control channel. It has files, since {@code cluster status} uses it from another process. */
+    /**
+     * The consensus module's control channel. It has files, since {@code cluster status} uses it from another process.
+     */
     static final String SHARED_CHANNEL = "aeron:ipc?term-length=" + SHARED_TERM_LENGTH;
 
     private static final int FILL_LENGTH = 64 << 10;
@@ -124,7 +128,10 @@ final class PrivateLogBuffers implements LogFactory {
         return view.capacity() > 0;
     }
 
-    /** Leaves a buffer that is still open to the garbage collector, since an access to an unmapped one would crash the JVM. */
+    /**
+     * Leaves a buffer that is still open to the garbage collector, since an access to an unmapped one would crash the
+     * JVM.
+     */
     @Override
     public void close() {
         reclaim();

@@ -59,7 +59,9 @@ public final class RaftCommittedEventQueue {
         }
     }
 
-    /** While this is set, a few small batches are added without a notification, so the consumer must poll again soon. */
+    /**
+     * While this is set, a few small batches are added without a notification, so the consumer must poll again soon.
+     */
     public void setDeferring(boolean isToDefer) {
         isDeferring = isToDefer;
     }

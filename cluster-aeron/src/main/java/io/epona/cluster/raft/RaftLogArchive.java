@@ -34,7 +34,10 @@ import org.agrona.concurrent.status.CountersReader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The Raft log in the running archive: how far it reaches, purging, and pinning for a copy. Confined to the Raft thread. */
+/**
+ * The Raft log in the running archive: how far it reaches, purging, and pinning for a copy. Confined to the Raft
+ * thread.
+ */
 final class RaftLogArchive {
     private static final Logger LOGGER = LoggerFactory.getLogger(RaftLogArchive.class);
 
@@ -109,7 +112,10 @@ final class RaftLogArchive {
         return AeronArchive.connect(agents.archiveClient().aeron(client).ownsAeronClient(false));
     }
 
-    /** Deletes the whole files of the log that lie before a snapshot, and earlier snapshots. May be repeated until it succeeds. */
+    /**
+     * Deletes the whole files of the log that lie before a snapshot, and earlier snapshots. May be repeated until it
+     * succeeds.
+     */
     void purgeBefore(long snapshot, Pressure pressure) {
         if (snapshot <= purgedBefore || pinCount.get() > 0 && pressure != Pressure.CRITICAL || !isRecorded(snapshot)) {
             return;

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * An operator who changes and undoes member lists at random, on a network that loses and delays responses. Raft is a model in
- * which, as in Aeron, a node counts the votes of all members that run, whatever their lists.
+ * An operator who changes and undoes member lists at random, on a network that loses and delays responses. Raft is a
+ * model in which, as in Aeron, a node counts the votes of all members that run, whatever their lists.
  */
 class MemberListSimulationTest {
     private static final int SEEDS = 300;

@@ -14,7 +14,10 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Injects faults without waiting for recovery. Many are timed by a step of an election, and aimed at the node that takes it. */
+/**
+ * Injects faults without waiting for recovery. Many are timed by a step of an election, and aimed at the node that
+ * takes it.
+ */
 final class RaftFaults {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
@@ -208,7 +211,10 @@ final class RaftFaults {
         }
     }
 
-    /** Unless a disk is lost, leaves one node deaf, mute or isolated; the others must serve without it. Returns whether it does. */
+    /**
+     * Unless a disk is lost, leaves one node deaf, mute or isolated; the others must serve without it. Returns whether
+     * it does.
+     */
     boolean leaveMinorityCutOff() {
         if (nodes.stream().anyMatch(SimulatedNode::isDamaged)) {
             return false;

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
-/** Raft's safety rules. A batch counts as confirmed as soon as any node has applied it. A violation is an {@link AssertionError}. */
+/**
+ * Raft's safety rules. A batch counts as confirmed as soon as any node has applied it. A violation is an
+ * {@link AssertionError}.
+ */
 final class RaftInvariants {
     /** A batch ends with this many random bytes, by which it is found in a log. */
     static final int STAMP_LENGTH = 32;

@@ -92,7 +92,10 @@ final class RaftScenario {
         runTimeouts(4);
     }
 
-    /** Figure 8 of the Raft paper: a quorum has copied the tail of the first term, but a node with the second can still win. */
+    /**
+     * Figure 8 of the Raft paper: a quorum has copied the tail of the first term, but a node with the second can still
+     * win.
+     */
     private void earlierTermIsCommittedByCounting() throws Exception {
         SimulatedNode first = isolateLeaderWithTail();
         for (SimulatedNode other : nodes) {
@@ -158,7 +161,10 @@ final class RaftScenario {
         await(second::isServing);
     }
 
-    /** The follower gets the log, but no commit position. It would then take an old announcement for an order to truncate. */
+    /**
+     * The follower gets the log, but no commit position. It would then take an old announcement for an order to
+     * truncate.
+     */
     private void announcementArrivesLate() throws Exception {
         SimulatedNode former = await(SimulatedNode::isServing);
         isolate(former);

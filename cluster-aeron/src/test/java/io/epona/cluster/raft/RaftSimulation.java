@@ -16,7 +16,10 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 
-/** One seeded trial of a {@link SimulatedCluster}. A trial that fails writes its trace to {@code target}, and names its seed. */
+/**
+ * One seeded trial of a {@link SimulatedCluster}. A trial that fails writes its trace to {@code target}, and names its
+ * seed.
+ */
 final class RaftSimulation {
     private static final int FAULT_COUNT = 24;
     private static final int RESTART_COUNT = 8;
@@ -74,7 +77,10 @@ final class RaftSimulation {
         });
     }
 
-    /** An operator changes the members during overlapping faults. Then one machine may fail for good, and no change may be stuck. */
+    /**
+     * An operator changes the members during overlapping faults. Then one machine may fail for good, and no change may
+     * be stuck.
+     */
     Result runMemberChanges() throws Exception {
         return run(SimulatedMembers.MACHINES, random.nextBoolean() ? 500 : 1_000, cluster -> {
             SimulatedMembers members = new SimulatedMembers(cluster, random, coverage);

@@ -14,7 +14,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
-/** Stands in for the broker while a node's journal is open: proposes random batches, and checks those that are committed. */
+/**
+ * Stands in for the broker while a node's journal is open: proposes random batches, and checks those that are
+ * committed.
+ */
 final class SimulatedBroker implements Agreement.Member {
     private static final int MAX_UNCONFIRMED = 64;
     private static final int BULK_ENTRIES = 32;

@@ -26,8 +26,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Runs real Raft nodes under load on the calling thread and a virtual clock, and checks the {@link RaftInvariants} after each duty
- * cycle. While one node waits within a duty cycle, the others run on top of its stack.
+ * Runs real Raft nodes under load on the calling thread and a virtual clock, and checks the {@link RaftInvariants}
+ * after each duty cycle. While one node waits within a duty cycle, the others run on top of its stack.
  */
 final class SimulatedCluster {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(20);

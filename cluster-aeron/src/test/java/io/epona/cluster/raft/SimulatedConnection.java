@@ -13,7 +13,9 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.util.function.BooleanSupplier;
 
-/** A TCP connection to a real {@link PeerSession}, which serves a request when the caller begins to read the response. */
+/**
+ * A TCP connection to a real {@link PeerSession}, which serves a request when the caller begins to read the response.
+ */
 final class SimulatedConnection extends Socket {
     private static final int REQUEST_CODE_OFFSET = 5;
 

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.Membership;
 
-/** Blocks some of a new machine's datagrams while TCP passes, and checks that such a machine takes no member's place. */
+/**
+ * Blocks some of a new machine's datagrams while TCP passes, and checks that such a machine takes no member's place.
+ */
 final class SimulatedFirewall {
     private static final int CONSENSUS = 1;
     private static final int LOG = 2;

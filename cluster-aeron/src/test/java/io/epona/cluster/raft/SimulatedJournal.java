@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Random;
 import org.agrona.MutableDirectBuffer;
 
-/** Real journal files that hold only the commit records. Appends stay in memory until they are synced or the process ends. */
+/**
+ * Real journal files that hold only the commit records. Appends stay in memory until they are synced or the process
+ * ends.
+ */
 final class SimulatedJournal {
     static final int SEGMENT_LENGTH = 64 * 1024;
 

@@ -84,7 +84,10 @@ final class SimulatedMachine {
         return configured.addresses().contains(other) || own.addresses().anyMatch(other::equals);
     }
 
-    /** Starts the process if it is down, unless it has exited as no member. Returns the node's situation, for the coverage. */
+    /**
+     * Starts the process if it is down, unless it has exited as no member. Returns the node's situation, for the
+     * coverage.
+     */
     MemberAdmission act(Map<MemberEndpoints, MembershipReport> others) throws Exception {
         if (node.takeRemoval()) {
             turnOff();

@@ -188,7 +188,9 @@ final class SimulatedMembers {
         countVoters();
     }
 
-    /** Machines that all have one list start a cluster with it once they are emptied, also those that were turned off. */
+    /**
+     * Machines that all have one list start a cluster with it once they are emptied, also those that were turned off.
+     */
     private void assertNoSecondCluster() {
         machines.stream()
                 .flatMap(machine -> machine.configured().stream())
@@ -207,7 +209,10 @@ final class SimulatedMembers {
         return at(list).stream().map(machine -> machine.node.id).toList();
     }
 
-    /** Starts the new machines. A former member that still runs keeps its files if it is added again. Some settings stay stale. */
+    /**
+     * Starts the new machines. A former member that still runs keeps its files if it is added again. Some settings stay
+     * stale.
+     */
     private void provide() throws IOException {
 
         for (SimulatedMachine machine : at(latest.target())) {
@@ -249,7 +254,10 @@ final class SimulatedMembers {
                 .id;
     }
 
-    /** Without other faults, a change must wait while its new machine is behind a firewall, and complete once that opens. */
+    /**
+     * Without other faults, a change must wait while its new machine is behind a firewall, and complete once that
+     * opens.
+     */
     void changeBehindFirewall(SimulatedFirewall.Rule rule, boolean isGrowth) throws Exception {
         isSettling = true;
         runUntil(() -> isSettled() && cluster.nodes().stream().anyMatch(SimulatedNode::hasAllConfirmed));

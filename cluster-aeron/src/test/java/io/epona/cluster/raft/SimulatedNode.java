@@ -65,7 +65,9 @@ final class SimulatedNode {
         corrections = release;
     }
 
-    /** Without the monitors, a node is a member from its first start, and one with sound files is up when this returns. */
+    /**
+     * Without the monitors, a node is a member from its first start, and one with sound files is up when this returns.
+     */
     void start() throws Exception {
         cluster.trace(id, "starts");
         NodeSettings settings = cluster.settings(id, disk.directory());
@@ -278,7 +280,9 @@ final class SimulatedNode {
         return cluster.platform(corrections);
     }
 
-    /** A new machine also exits if it reaches only members that do not know of it yet. Its supervisor starts it again. */
+    /**
+     * A new machine also exits if it reaches only members that do not know of it yet. Its supervisor starts it again.
+     */
     void onExit(Throwable cause) throws IOException {
         cluster.trace(id, "exits: " + cause.getClass().getSimpleName());
         isRemoved = cause instanceof NotAMemberException;

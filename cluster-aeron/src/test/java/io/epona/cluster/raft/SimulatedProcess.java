@@ -18,9 +18,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.AgentTerminationException;
 
-/** One incarnation of a real {@link AeronNodeLifecycle}, whose duty cycles the simulation calls in place of the Raft thread. */
+/**
+ * One incarnation of a real {@link AeronNodeLifecycle}, whose duty cycles the simulation calls in place of the Raft
+ * thread.
+ */
 final class SimulatedProcess {
-    /** A duty cycle that has work takes this long, and longer with each in a row, so that a spinning one costs little. */
+    /**
+     * A duty cycle that has work takes this long, and longer with each in a row, so that a spinning one costs little.
+     */
     private static final long BUSY_NS = TimeUnit.MICROSECONDS.toNanos(20);
 
     private static final int MAX_BUSY_FACTOR = 100;

@@ -29,7 +29,10 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** One process of a real {@link ClusterNode}. The simulation calls its duty cycles and runs its jobs, in place of its threads. */
+/**
+ * One process of a real {@link ClusterNode}. The simulation calls its duty cycles and runs its jobs, in place of its
+ * threads.
+ */
 final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environment {
     private static final long ROUND_NS = TimeUnit.MILLISECONDS.toNanos(500);
 

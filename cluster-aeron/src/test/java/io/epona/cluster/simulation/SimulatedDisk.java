@@ -18,8 +18,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A node's real data directory. Aeron cannot be stopped without tidying its files, so a crash leaves those to the dying process,
- * and continues with a copy.
+ * A node's real data directory. Aeron cannot be stopped without tidying its files, so a crash leaves those to the dying
+ * process, and continues with a copy.
  */
 public final class SimulatedDisk implements AutoCloseable {
     private static final int BLOCK_LENGTH = 1 << 16;

@@ -14,7 +14,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Queues datagrams between hosts, and drops, holds and reorders them by link and by channel. Ports are unique across hosts. */
+/**
+ * Queues datagrams between hosts, and drops, holds and reorders them by link and by channel. Ports are unique across
+ * hosts.
+ */
 public final class SimulatedNetwork {
     /** For a fault that hits all of a member's ports. */
     public static final int ALL_CHANNELS = -1;

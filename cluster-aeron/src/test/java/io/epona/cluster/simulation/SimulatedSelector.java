@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Selects readable {@link SimulatedSocket}s, in the order of their registration. Has only the calls that Aeron and Epona use. */
+/**
+ * Selects readable {@link SimulatedSocket}s, in the order of their registration. Has only the calls that Aeron and
+ * Epona use.
+ */
 final class SimulatedSelector extends AbstractSelector {
     private final SimulatedHost host;
     private final List<Key> keys = new ArrayList<>();

@@ -9,7 +9,10 @@ import java.nio.channels.SocketChannel;
 import java.nio.channels.spi.AbstractSelector;
 import java.nio.channels.spi.SelectorProvider;
 
-/** The JVM's provider in these tests: simulated UDP sockets for code that a {@link SimulatedHost} runs, real ones otherwise. */
+/**
+ * The JVM's provider in these tests: simulated UDP sockets for code that a {@link SimulatedHost} runs, real ones
+ * otherwise.
+ */
 public final class SimulatedSelectorProvider extends SelectorProvider {
     static final ThreadLocal<SimulatedHost> HOST = new ThreadLocal<>();
 

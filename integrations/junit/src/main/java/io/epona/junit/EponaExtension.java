@@ -33,8 +33,9 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  * }
  * }</pre>
  *
- * <p>Each test gets a broker of its own, unless a {@code @BeforeAll} method has one of these parameters: then the class shares that
- * broker. Connections are closed when the test or class that got their factory ends. Tests may run in parallel.
+ * <p>Each test gets a broker of its own, unless a {@code @BeforeAll} method has one of these parameters: then the class
+ * shares that broker. Connections are closed when the test or class that got their factory ends. Tests may run in
+ * parallel.
  */
 public final class EponaExtension implements ParameterResolver {
     private static final Set<Class<?>> FACTORIES = Set.of(

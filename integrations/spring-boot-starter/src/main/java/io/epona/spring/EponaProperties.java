@@ -7,10 +7,11 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * The {@code epona.*} properties. Unknown keys are rejected: a misspelt {@code url} would silently select the embedded broker.
+ * The {@code epona.*} properties. Unknown keys are rejected: a misspelt {@code url} would silently select the embedded
+ * broker.
  *
- * @param url Connection URI of the broker or cluster. If not set, an embedded broker is started when epona-broker is on the class path;
- *     otherwise epona://127.0.0.1:7667 is used.
+ * @param url Connection URI of the broker or cluster. If not set, an embedded broker is started when epona-broker is on
+ *     the class path; otherwise epona://127.0.0.1:7667 is used.
  * @param user User to authenticate as.
  * @param password Password of the user.
  * @param failFast Whether startup fails if no broker can be reached.
@@ -68,13 +69,14 @@ public record EponaProperties(
      * @param port TCP port on 127.0.0.1, 0 for a free one. If not set, only this JVM can connect.
      * @param amqpPort Port for AMQP 1.0 clients on 127.0.0.1, 0 for a free one. Needs epona-amqp on the class path.
      * @param stompPort Port for STOMP clients on 127.0.0.1, 0 for a free one. Needs epona-stomp on the class path.
-     * @param stompOrigins Origins of the web pages that may open a WebSocket to the STOMP port, * for all. If not set, only pages of
-     *     the same host may.
-     * @param amqpIdleTimeout How long an AMQP client may be silent, 0 for no limit. If not set, a minute for clients that ask for
-     *     heartbeats, and no limit for others.
-     * @param stompIdleTimeout How long a STOMP client may be silent, 0 for no limit. If not set, no limit for clients without
-     *     heartbeats.
-     * @param gatewayKeepAlive How long the host of an AMQP or STOMP client may not respond to TCP. If not set, a minute.
+     * @param stompOrigins Origins of the web pages that may open a WebSocket to the STOMP port, * for all. If not set,
+     *     only pages of the same host may.
+     * @param amqpIdleTimeout How long an AMQP client may be silent, 0 for no limit. If not set, a minute for clients
+     *     that ask for heartbeats, and no limit for others.
+     * @param stompIdleTimeout How long a STOMP client may be silent, 0 for no limit. If not set, no limit for clients
+     *     without heartbeats.
+     * @param gatewayKeepAlive How long the host of an AMQP or STOMP client may not respond to TCP. If not set, a
+     *     minute.
      */
     public record Embedded(
             @DefaultValue("true") boolean enabled,

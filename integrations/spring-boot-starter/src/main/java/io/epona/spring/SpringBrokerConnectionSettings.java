@@ -97,7 +97,9 @@ final class SpringBrokerConnectionSettings {
         return factory;
     }
 
-    /** A transaction manager accepts a rollback from prepare or commit, so start and end need not wait for the broker. */
+    /**
+     * A transaction manager accepts a rollback from prepare or commit, so start and end need not wait for the broker.
+     */
     EponaXAConnectionFactory xaFactory() {
         String xaUrl = enabledUnlessSet(UriOption.EARLY_BRANCH_STARTS, url);
         xaUrl = enabledUnlessSet(UriOption.EARLY_BRANCH_ENDS, xaUrl);

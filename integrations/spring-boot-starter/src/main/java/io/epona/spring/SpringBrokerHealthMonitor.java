@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds an idle connection, for the startup check and the health indicator. The application's own connections cannot serve: pools
- * wrap them, and hand them out while they reconnect. Thread-safe.
+ * Holds an idle connection, for the startup check and the health indicator. The application's own connections cannot
+ * serve: pools wrap them, and hand them out while they reconnect. Thread-safe.
  */
 final class SpringBrokerHealthMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpringBrokerHealthMonitor.class);
@@ -42,7 +42,8 @@ final class SpringBrokerHealthMonitor implements AutoCloseable {
     /**
      * Connects for the first time. An unreachable broker may just be starting, so by default that is only logged.
      *
-     * @throws SpringConfigurationException if retrying cannot help, or if no broker can be reached and {@code isFailFast} is set
+     * @throws SpringConfigurationException if retrying cannot help, or if no broker can be reached and
+     *     {@code isFailFast} is set
      */
     void checkAtStartup(boolean isFailFast) {
         connecting.lock();
@@ -63,7 +64,9 @@ final class SpringBrokerHealthMonitor implements AutoCloseable {
         }
     }
 
-    /** Does not block while the client reconnects. Once that has given up, one caller at a time tries a new connection. */
+    /**
+     * Does not block while the client reconnects. Once that has given up, one caller at a time tries a new connection.
+     */
     State state() {
         if (failure != null && connecting.tryLock()) {
             try {

@@ -20,7 +20,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.StringUtils;
 
-/** Connects to a broker in the application's JVM. The endpoint depends on the broker, so Spring closes that after its clients. */
+/**
+ * Connects to a broker in the application's JVM. The endpoint depends on the broker, so Spring closes that after its
+ * clients.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(EponaBroker.class)
 @ConditionalOnProperty(name = "epona.embedded.enabled", matchIfMissing = true)

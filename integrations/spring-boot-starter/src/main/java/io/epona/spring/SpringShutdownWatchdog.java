@@ -13,9 +13,9 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.event.ContextClosedEvent;
 
 /**
- * Closes all connections if the broker stays unreachable for {@code connectTimeoutMs} during shutdown (twice that at most). Spring
- * waits for listeners before it closes any connection, and a listener in a commit or an XA call would wait for the broker until
- * {@code requestTimeoutMs}.
+ * Closes all connections if the broker stays unreachable for {@code connectTimeoutMs} during shutdown (twice that at
+ * most). Spring waits for listeners before it closes any connection, and a listener in a commit or an XA call would
+ * wait for the broker until {@code requestTimeoutMs}.
  */
 final class SpringShutdownWatchdog implements ApplicationListener<ContextClosedEvent>, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SpringShutdownWatchdog.class);

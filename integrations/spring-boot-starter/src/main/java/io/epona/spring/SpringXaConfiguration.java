@@ -9,7 +9,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 
-/** The factories of an application with a JTA transaction manager, under the bean names of Boot's other JMS providers. */
+/**
+ * The factories of an application with a JTA transaction manager, under the bean names of Boot's other JMS providers.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnClass(XAConnectionFactoryWrapper.class)
 @ConditionalOnBean(XAConnectionFactoryWrapper.class)

@@ -74,7 +74,10 @@ class SecurityTest {
         broker.close();
     }
 
-    /** A JVM's first handshake can exceed the default timeout on a busy machine, and the broker would count as unreachable. */
+    /**
+     * A JVM's first handshake can exceed the default timeout on a busy machine, and the broker would count as
+     * unreachable.
+     */
     private static String tlsUrl() {
         return broker.tlsUri().orElseThrow() + "?connectTimeoutMs=" + TestApplication.TIMEOUT.toMillis();
     }

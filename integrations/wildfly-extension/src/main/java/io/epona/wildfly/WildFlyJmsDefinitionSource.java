@@ -12,8 +12,8 @@ import org.jboss.as.server.deployment.DeploymentUnitProcessingException;
 import org.jboss.msc.service.ServiceBuilder;
 
 /**
- * Supplies the object of one definition. The binding depends on Epona's connection factory, so it waits for the adapter and
- * restarts with it. The adapter is a deployment, whose classes a module can reach only by reflection.
+ * Supplies the object of one definition. The binding depends on Epona's connection factory, so it waits for the adapter
+ * and restarts with it. The adapter is a deployment, whose classes a module can reach only by reflection.
  */
 @SuppressWarnings("deprecation") // The server's InjectionSource is declared with the deprecated Injector.
 final class WildFlyJmsDefinitionSource extends InjectionSource {

@@ -23,7 +23,9 @@ import org.apache.qpid.protonj2.types.security.SaslOutcome;
 import org.apache.qpid.protonj2.types.security.SaslResponse;
 import org.apache.qpid.protonj2.types.transport.AmqpError;
 
-/** The SASL exchange of one connection. The core verifies the credentials, and ends the connection if they are wrong. */
+/**
+ * The SASL exchange of one connection. The core verifies the credentials, and ends the connection if they are wrong.
+ */
 final class SaslServer {
     private static final Symbol EXTERNAL = Symbol.valueOf("EXTERNAL");
     private static final Symbol SCRAM = Symbol.valueOf("SCRAM-SHA-256");

@@ -44,7 +44,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Links, transactions and connections that end with work in flight, on a gateway whose buffers hold one large message. */
+/**
+ * Links, transactions and connections that end with work in flight, on a gateway whose buffers hold one large message.
+ */
 class DataPathTest {
     private static final int MESSAGE_SIZE = 3 << 20;
     private static final int FRAME_PAYLOAD = 60_000;

@@ -9,7 +9,9 @@ import io.epona.testing.production.ProductionConditions;
 import jakarta.jms.ConnectionFactory;
 import org.apache.qpid.jms.JmsConnectionFactory;
 
-/** Brokers with an AMQP port under {@link ProductionConditions}, and factories that log in to them as an application. */
+/**
+ * Brokers with an AMQP port under {@link ProductionConditions}, and factories that log in to them as an application.
+ */
 public final class TestBrokers {
     private TestBrokers() {}
 

@@ -39,7 +39,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** A job has the same fate however its worker exits, and whatever its library does with the deliveries that it holds. */
+/**
+ * A job has the same fate however its worker exits, and whatever its library does with the deliveries that it holds.
+ */
 @Extended
 class WorkerExitTest {
     private static final int MAX_DELIVERIES = 2;

@@ -14,7 +14,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Drains queues once, a few at a time. One thread calls {@link #run}, and then {@link #finish} whatever has happened. */
+/**
+ * Drains queues once, a few at a time. One thread calls {@link #run}, and then {@link #finish} whatever has happened.
+ */
 public final class Migration {
     private static final int PARALLEL_FLOWS = 4;
     private static final long PROGRESS_INTERVAL_MS = 200;
@@ -51,7 +53,8 @@ public final class Migration {
      * Blocks until all queues are drained.
      *
      * @param onProgress called a few times a second
-     * @throws JMSException if a queue makes no progress for the timeout, or after {@link #stop}; a later migration continues
+     * @throws JMSException if a queue makes no progress for the timeout, or after {@link #stop}; a later migration
+     *     continues
      */
     public void run(Duration timeout, Runnable onProgress) throws JMSException, InterruptedException {
         List<? extends Future<?>> pending =

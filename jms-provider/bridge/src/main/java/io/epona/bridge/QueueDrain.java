@@ -39,8 +39,8 @@ final class QueueDrain {
     }
 
     /**
-     * Blocks until the queue is drained, or the flow stops or halts. Tries again while a browser finds messages: the source may be
-     * slow, or still hold them for a consumer that has gone.
+     * Blocks until the queue is drained, or the flow stops or halts. Tries again while a browser finds messages: the
+     * source may be slow, or still hold them for a consumer that has gone.
      */
     void run() throws JMSException {
         countAtStart();

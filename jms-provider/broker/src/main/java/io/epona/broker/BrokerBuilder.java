@@ -103,8 +103,9 @@ public final class BrokerBuilder {
     }
 
     /**
-     * Also accepts AMQP 1.0 clients on this port; 0 selects a free port. Needs the artifact {@code io.epona:epona-amqp}.
-     * The port accepts TLS if the broker has a certificate, and requires it if the main port does.
+     * Also accepts AMQP 1.0 clients on this port; 0 selects a free port. Needs the artifact
+     * {@code io.epona:epona-amqp}. The port accepts TLS if the broker has a certificate, and requires it if the main
+     * port does.
      */
     public BrokerBuilder amqpPort(int portNumber) {
         gatewayPorts.put(BrokerGateways.AMQP, portNumber);
@@ -165,8 +166,8 @@ public final class BrokerBuilder {
     }
 
     /**
-     * Sets how long the host of an AMQP or STOMP client may not respond to TCP, from 4 seconds to 12 hours. The default is
-     * a minute.
+     * Sets how long the host of an AMQP or STOMP client may not respond to TCP, from 4 seconds to 12 hours. The default
+     * is a minute.
      */
     public BrokerBuilder gatewayKeepAlive(Duration timeout) {
         gatewayKeepAliveMs = gatewayTimeoutMs(timeout, IdleTimeouts.MIN_KEEP_ALIVE_MS);
@@ -265,7 +266,8 @@ public final class BrokerBuilder {
 
     /**
      * Sets the heap for the entries of queues and subscriptions, beyond which they are paged to the data directory. The
-     * default, 0, is an eighth of the heap budget. Less than 1 MiB counts as that. The whole heap budget or more disables paging.
+     * default, 0, is an eighth of the heap budget. Less than 1 MiB counts as that. The whole heap budget or more
+     * disables paging.
      *
      * @throws IllegalArgumentException if the size is negative
      */
@@ -278,15 +280,18 @@ public final class BrokerBuilder {
     }
 
     /**
-     * Sets whether the broker rejects sends, consumers, browsers and XA recovery until it is a shard. A shard that has lost its data
-     * directory then cannot be taken for a broker without shards. The default is false.
+     * Sets whether the broker rejects sends, consumers, browsers and XA recovery until it is a shard. A shard that has
+     * lost its data directory then cannot be taken for a broker without shards. The default is false.
      */
     public BrokerBuilder shardRequired(boolean isRequired) {
         isShardRequired = isRequired;
         return this;
     }
 
-    /** Gives the broker a second site. It must then be started as a {@link BrokerNode}, since it serves only while its site is the primary. */
+    /**
+     * Gives the broker a second site. It must then be started as a {@link BrokerNode}, since it serves only while its
+     * site is the primary.
+     */
     public BrokerBuilder site(SiteSettings settings) {
         site = settings;
         return this;
@@ -304,8 +309,9 @@ public final class BrokerBuilder {
     }
 
     /**
-     * Sets a hash for each setting that must be the same at the {@linkplain #site second site}. If both sites have some, a difference is reported by its
-     * key, and prevents a switchover. Users, permissions and quotas are always compared.
+     * Sets a hash for each setting that must be the same at the {@linkplain #site second site}. If both sites have
+     * some, a difference is reported by its key, and prevents a switchover. Users, permissions and quotas are always
+     * compared.
      */
     public BrokerBuilder siteSettingHashes(Map<String, Integer> hashes) {
         siteSettingHashes = Map.copyOf(hashes);
@@ -336,7 +342,10 @@ public final class BrokerBuilder {
         return this;
     }
 
-    /** Also accepts the users of an LDAP server or an OpenID Connect issuer. Requires a users file, and TLS if there is TCP. */
+    /**
+     * Also accepts the users of an LDAP server or an OpenID Connect issuer. Requires a users file, and TLS if there is
+     * TCP.
+     */
     public BrokerBuilder directoryLogins(DirectorySettings settings) {
         directoryLogins = new DirectoryAuthenticator(settings);
         return this;
@@ -351,7 +360,9 @@ public final class BrokerBuilder {
         return this;
     }
 
-    /** Limits each user's connections, consumers, destinations and send rate by this quota file; requires a users file. */
+    /**
+     * Limits each user's connections, consumers, destinations and send rate by this quota file; requires a users file.
+     */
     public BrokerBuilder quotas(Path file) {
         quotas = file;
         return this;
@@ -370,8 +381,8 @@ public final class BrokerBuilder {
     }
 
     /**
-     * Sets whether the broker sets each message's {@code JMSXUserID} to the authenticated user, and rejects a forged one.
-     * Requires a users file. The default is false.
+     * Sets whether the broker sets each message's {@code JMSXUserID} to the authenticated user, and rejects a forged
+     * one. Requires a users file. The default is false.
      */
     public BrokerBuilder verifySender(boolean isEnabled) {
         verifiesSenders = isEnabled;
@@ -417,7 +428,8 @@ public final class BrokerBuilder {
 
     /**
      * Adds a check of a file that the application reloads. The broker runs it every second, outside its event loop, and
-     * shows a result other than an empty string as a failed reload in {@code epona status}. It must be thread-safe, and not throw.
+     * shows a result other than an empty string as a failed reload in {@code epona status}. It must be thread-safe, and
+     * not throw.
      */
     public BrokerBuilder reloadCheck(Supplier<String> check) {
         reloadChecks.add(check);

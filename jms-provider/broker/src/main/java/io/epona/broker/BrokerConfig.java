@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * The settings that a {@link BrokerBuilder} had when its broker or node was started. Checks them, and derives the settings of
- * the broker's parts.
+ * The settings that a {@link BrokerBuilder} had when its broker or node was started. Checks them, and derives the
+ * settings of the broker's parts.
  *
  * @param explicitBudgets null for the default: see {@link #budgets}
  */

@@ -28,7 +28,8 @@ import org.agrona.concurrent.SystemEpochClock;
  * One node of a replicated cluster. The nodes replicate the journal, the leader serves clients, and a follower takes
  * over when the leader fails. Clients list all nodes in their URI.
  *
- * <p>A single broker that has a {@linkplain BrokerBuilder#site second site} is a node too: it serves only while its site is the primary.
+ * <p>A single broker that has a {@linkplain BrokerBuilder#site second site} is a node too: it serves only while its
+ * site is the primary.
  *
  * <p>Thread-safe.
  */
@@ -67,8 +68,8 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /**
-     * Starts a node, which is a follower until it is elected. If its users, permissions or certificate are invalid, its memory is too small, or a gateway is missing, it has
-     * {@linkplain #failure failed} on return.
+     * Starts a node, which is a follower until it is elected. If its users, permissions or certificate are invalid, its
+     * memory is too small, or a gateway is missing, it has {@linkplain #failure failed} on return.
      *
      * @param builder the same on all nodes, except for directory and address
      * @param agreement the consensus module; closed together with this node
@@ -200,7 +201,10 @@ public final class BrokerNode implements AutoCloseable {
         return cluster.map(LeaderFollowerStateMachine::lossCount).orElse(0);
     }
 
-    /** Whether a broker has ended because the node's files are damaged, it has lost the leadership, or its site changes roles. */
+    /**
+     * Whether a broker has ended because the node's files are damaged, it has lost the leadership, or its site changes
+     * roles.
+     */
     private boolean restartsAfter(Optional<Throwable> cause, int formerLossCount) throws IOException {
         boolean isRoleChange = site.isPresent() && site.get().detach(SystemEpochClock.INSTANCE.time());
         if (cluster.flatMap(member -> cause.map(member::resyncAfter)).orElse(false) || lossCount() > formerLossCount) {
@@ -218,8 +222,8 @@ public final class BrokerNode implements AutoCloseable {
     }
 
     /**
-     * Returns the site's status of about the last half second; empty without a second site. It is {@link SiteStatus#UNKNOWN} on a follower and during
-     * recovery. Never blocks.
+     * Returns the site's status of about the last half second; empty without a second site. It is
+     * {@link SiteStatus#UNKNOWN} on a follower and during recovery. Never blocks.
      */
     @SuppressWarnings("exports")
     public Optional<SiteStatus> siteStatus() {
@@ -253,7 +257,10 @@ public final class BrokerNode implements AutoCloseable {
         return cluster.isPresent();
     }
 
-    /** Whether the node's consensus thread, in any role, or the thread of a standby has made no progress for this long. Never blocks. */
+    /**
+     * Whether the node's consensus thread, in any role, or the thread of a standby has made no progress for this long.
+     * Never blocks.
+     */
     public boolean isStalled(long durationMs) {
         return consensus().filter(agreement -> agreement.isStalled(durationMs)).isPresent()
                 || site.filter(local -> local.isStalled(durationMs)).isPresent();

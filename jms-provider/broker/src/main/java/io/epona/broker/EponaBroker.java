@@ -424,8 +424,8 @@ public final class EponaBroker implements AutoCloseable {
     }
 
     /**
-     * Starts sampling message rates, depth and fsync latency for the report {@code metricsHistory}, which keeps the latest
-     * 360 samples in memory. A second call changes the interval.
+     * Starts sampling message rates, depth and fsync latency for the report {@code metricsHistory}, which keeps the
+     * latest 360 samples in memory. A second call changes the interval.
      *
      * @throws IllegalArgumentException if the interval is shorter than a millisecond
      */

@@ -46,6 +46,7 @@ record ListenerConfig(
         boolean detachesOnAckTimeout(String protocol) {
             return amqpDetachesOnAckTimeout && protocol.equals(BrokerGateways.AMQP);
         }
+
         IdleTimeouts timeouts(String protocol) {
             return new IdleTimeouts(idleTimeoutsMs.getOrDefault(protocol, IdleTimeouts.BY_HEARTBEATS), keepAliveMs);
         }

@@ -6,7 +6,10 @@ import io.epona.protocol.Protocol;
 
 /** Rejects a maximum message size at which a few clients could make the broker run out of memory, and so stop it. */
 final class MessageMemoryCheck {
-    /** How many messages of the maximum size the heap and the direct memory must each hold, for the console and clients in this JVM. */
+    /**
+     * How many messages of the maximum size the heap and the direct memory must each hold, for the console and clients
+     * in this JVM.
+     */
     private static final long MESSAGES_IN_MEMORY = 6;
 
     /** The same for a broker that has no journal to stream them to. */

@@ -36,7 +36,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** How a broker starts and stops its gateways. The class path has a {@link RecordingGatewayProvider}, and none for STOMP. */
+/**
+ * How a broker starts and stops its gateways. The class path has a {@link RecordingGatewayProvider}, and none for
+ * STOMP.
+ */
 class BrokerGatewaysTest {
     private static final User ALICE =
             new User("alice", ScramVerifier.of("secret".toCharArray(), ScramVerifier.MIN_ITERATIONS), Set.of());

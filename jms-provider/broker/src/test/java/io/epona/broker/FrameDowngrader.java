@@ -24,8 +24,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Rewrites the frames of a {@link WireClient} into those of an older protocol version: that version in the header, and a block
- * that ends where it ended then. The lengths are those of the released schemas, and do not follow the current one.
+ * Rewrites the frames of a {@link WireClient} into those of an older protocol version: that version in the header, and
+ * a block that ends where it ended then. The lengths are those of the released schemas, and do not follow the current
+ * one.
  */
 final class FrameDowngrader extends FilterOutputStream {
     private static final int BLOCK_LENGTH_OFFSET = Integer.BYTES;

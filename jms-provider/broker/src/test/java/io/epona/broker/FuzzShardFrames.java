@@ -3,13 +3,12 @@ package io.epona.broker;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.ShardCut;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.wire.BacklogTransferEncoder;
-import io.epona.protocol.wire.TransferOutcome;
 import io.epona.protocol.wire.CreateSubscriptionEncoder;
 import io.epona.protocol.wire.CutStep;
 import io.epona.protocol.wire.CutTokenEncoder;
@@ -29,9 +28,13 @@ import io.epona.protocol.wire.ShardsPromotedEncoder;
 import io.epona.protocol.wire.ShareUseEncoder;
 import io.epona.protocol.wire.TakeBacklogEncoder;
 import io.epona.protocol.wire.TakeCutEncoder;
+import io.epona.protocol.wire.TransferOutcome;
 import java.util.List;
 
-/** Encodes random frames of shards. They make the broker shard 0 of two, and move the destinations that fuzzing clients use. */
+/**
+ * Encodes random frames of shards. They make the broker shard 0 of two, and move the destinations that fuzzing clients
+ * use.
+ */
 final class FuzzShardFrames {
     private static final long MAP_ID = 7;
     private static final int VERSIONS = 6;
@@ -144,7 +147,10 @@ final class FuzzShardFrames {
         return (short) values.near(0);
     }
 
-    /** Shard 1 always has slots, so the broker cannot join as that shard, which would leave it without the well-behaved client's queue. */
+    /**
+     * Shard 1 always has slots, so the broker cannot join as that shard, which would leave it without the well-behaved
+     * client's queue.
+     */
     private String map() {
         ShardRule rule = ShardRule.onFirstShard(RULES.get(values.random().nextInt(RULES.size())))
                 .moveTo(ShardSets.of(values.oneIn(2) ? List.of(1) : List.of(0, 1)), values.oneIn(2));

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The subscriptions of a journal that version 6 of the effect records wrote, which must be readable for ever. {@link #main}
- * wrote it; it is never written again.
+ * The subscriptions of a journal that version 6 of the effect records wrote, which must be readable for ever.
+ * {@link #main} wrote it; it is never written again.
  */
 class GoldenSubscriptionsTest {
     private static final String GOLDEN = "effects-v6-subscriptions.epj";

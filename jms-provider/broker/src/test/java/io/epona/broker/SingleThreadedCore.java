@@ -29,7 +29,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.agrona.MutableDirectBuffer;
 
-/** A core in memory on the test's thread, with sockets and a clock that fail on demand. Timers run as the test passes time. */
+/**
+ * A core in memory on the test's thread, with sockets and a clock that fail on demand. Timers run as the test passes
+ * time.
+ */
 public final class SingleThreadedCore implements BrokerEventLoop, DurabilityListener {
     private static final Runnable NO_FAULT = () -> {};
 

@@ -14,8 +14,8 @@ import org.agrona.MutableDirectBuffer;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * A journal whose disk is a map. It has no threads: the disk syncs when the simulation says so, and a crash leaves all that
- * was synced and as much of the rest as chance decides.
+ * A journal whose disk is a map. It has no threads: the disk syncs when the simulation says so, and a crash leaves all
+ * that was synced and as much of the rest as chance decides.
  */
 public final class SimulatedJournal implements Journal {
     private static final int SEGMENT_LENGTH = 32 * 1024;

@@ -4,11 +4,11 @@ import io.epona.jms.facade.ClasspathConflictDetector;
 import javax.net.ssl.SSLContext;
 
 /**
- * The JavaBean properties of the connection factories, for containers that configure a factory by class name, such as Atomikos,
- * Tomcat and Spring XML. The aliases are the spellings that other providers use.
+ * The JavaBean properties of the connection factories, for containers that configure a factory by class name, such as
+ * Atomikos, Tomcat and Spring XML. The aliases are the spellings that other providers use.
  *
- * <p>Thread-safe. Properties can be set in any order, and apply to connections that are created afterwards. This is a class
- * because the {@code Introspector} of Java 17 ignores default methods.
+ * <p>Thread-safe. Properties can be set in any order, and apply to connections that are created afterwards. This is a
+ * class because the {@code Introspector} of Java 17 ignores default methods.
  */
 public abstract sealed class ConnectionFactoryBean permits EponaConnectionFactory, EponaXAConnectionFactory {
     ConnectionFactoryBean() {
@@ -56,9 +56,9 @@ public abstract sealed class ConnectionFactoryBean permits EponaConnectionFactor
     public abstract SSLContext getSslContext();
 
     /**
-     * Sets the key and trust material for an {@code epona+tls://} URI. The broker's host name is still verified. Creating a
-     * connection fails with {@code EPONA-1014} if the URI has another scheme or names TLS files. The context is neither
-     * serialized nor part of a JNDI reference.
+     * Sets the key and trust material for an {@code epona+tls://} URI. The broker's host name is still verified.
+     * Creating a connection fails with {@code EPONA-1014} if the URI has another scheme or names TLS files. The context
+     * is neither serialized nor part of a JNDI reference.
      *
      * @param sslContext initialized; null to use the URI's options
      */

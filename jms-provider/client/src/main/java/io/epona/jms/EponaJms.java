@@ -35,11 +35,11 @@ public final class EponaJms {
     }
 
     /**
-     * Whether a connection is connected to a broker right now, for health checks. False while it reconnects, after it has failed
-     * and once it is closed. Never blocks. A broker that stops responding is noticed after three heartbeats.
+     * Whether a connection is connected to a broker right now, for health checks. False while it reconnects, after it
+     * has failed and once it is closed. Never blocks. A broker that stops responding is noticed after three heartbeats.
      *
-     * @param connection created by one of Epona's factories, not a pool's wrapper; start it first, because the broker drops the
-     *     socket of a connection that has never been used
+     * @param connection created by one of Epona's factories, not a pool's wrapper; start it first, because the broker
+     *     drops the socket of a connection that has never been used
      * @throws IllegalArgumentException if the connection is a wrapper or another provider's
      */
     public static boolean isConnected(Connection connection) {

@@ -12,8 +12,8 @@ public interface PoolableXAContext extends XAJMSContext {
     boolean hasFailed();
 
     /**
-     * Allows work outside a transaction again after the transaction manager has ended a branch on its own thread, as on a timeout.
-     * Until then the context rejects sends and receives. For a pool that hands the context to its next user.
+     * Allows work outside a transaction again after the transaction manager has ended a branch on its own thread, as on
+     * a timeout. Until then the context rejects sends and receives. For a pool that hands the context to its next user.
      */
     default void forgetEndedBranch() {
         // An implementation that never rejects such work has nothing to forget.

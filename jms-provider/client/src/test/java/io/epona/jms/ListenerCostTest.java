@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Counts how often a listener's thread returns to the session lock, by the signal that it gives each time. The automatic
- * modes are left out, since their count depends on when the event loop flushes.
+ * Counts how often a listener's thread returns to the session lock, by the signal that it gives each time. The
+ * automatic modes are left out, since their count depends on when the event loop flushes.
  */
 class ListenerCostTest {
     private static final int COUNT = 1_000;

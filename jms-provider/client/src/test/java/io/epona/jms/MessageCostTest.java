@@ -20,8 +20,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The client's costs for small messages, which are the same for all destinations. Only those that do not depend on thread scheduling are
- * counted: the application thread's allocations, and the frames of messages that the client writes together.
+ * The client's costs for small messages, which are the same for all destinations. Only those that do not depend on
+ * thread scheduling are counted: the application thread's allocations, and the frames of messages that the client
+ * writes together.
  */
 class MessageCostTest implements CompletionListener {
     private static final Queue ORDERS = new EponaQueue("orders");

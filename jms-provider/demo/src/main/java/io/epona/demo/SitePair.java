@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/** A primary and its standby as two processes, operated with the commands of the manual. One thread operates them; another may close them concurrently. */
+/**
+ * A primary and its standby as two processes, operated with the commands of the manual. One thread operates them;
+ * another may close them concurrently.
+ */
 final class SitePair implements AutoCloseable {
     private static final long COMMAND_LIMIT_NS = TimeUnit.MINUTES.toNanos(1);
 
@@ -78,7 +81,10 @@ final class SitePair implements AutoCloseable {
         processes.get(site).kill();
     }
 
-    /** Runs {@code epona site} until it succeeds: a site refuses while it lags, or has heard its primary a moment ago. Returns the output. */
+    /**
+     * Runs {@code epona site} until it succeeds: a site refuses while it lags, or has heard its primary a moment ago.
+     * Returns the output.
+     */
     String command(Site site, String... arguments) throws IOException, InterruptedException {
         return repeat(site, List.of(arguments), result -> result.exitCode() == 0);
     }

@@ -25,8 +25,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The standby demo: switches over and back under load, kills the primary, and forces the standby's promotion. The ledger balances only if the loss report is exact:
- * the demo discards the redeliveries that it lists, and imports the messages that it exports.
+ * The standby demo: switches over and back under load, kills the primary, and forces the standby's promotion. The
+ * ledger balances only if the loss report is exact: the demo discards the redeliveries that it lists, and imports the
+ * messages that it exports.
  *
  * <p>Single use. {@link #run} blocks; {@link #close} may be called concurrently.
  */
@@ -95,7 +96,10 @@ public final class StandbyDemo implements Closeable {
         return findings.isClean() && failures.isEmpty();
     }
 
-    /** The consumers commit, because an automatic acknowledgement may not have reached the disk that the loss report reads. */
+    /**
+     * The consumers commit, because an automatic acknowledgement may not have reached the disk that the loss report
+     * reads.
+     */
     private WorkerGroup startWorkers(List<String> consumed) throws InterruptedException {
         WorkerGroup workers = new WorkerGroup(ledger);
         consumed.forEach(queue -> workers.startConsumer("consumer of " + queue, new TransactedConsumer(load, queue)));

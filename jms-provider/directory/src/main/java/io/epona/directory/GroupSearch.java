@@ -20,8 +20,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds all groups of a user, or fails. It reads no attributes, so Active Directory's limit on the values of {@code member}
- * and {@code memberOf} (range retrieval) does not apply. Thread-safe.
+ * Finds all groups of a user, or fails. It reads no attributes, so Active Directory's limit on the values of
+ * {@code member} and {@code memberOf} (range retrieval) does not apply. Thread-safe.
  */
 final class GroupSearch {
     private static final AsyncLogger LOGGER = AsyncLogger.of(GroupSearch.class);

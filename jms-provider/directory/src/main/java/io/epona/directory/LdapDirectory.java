@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Verifies a password against LDAP: searches for the user's entry, binds as that entry, and searches for its groups. It holds
- * no connection between logins. Thread-safe.
+ * Verifies a password against LDAP: searches for the user's entry, binds as that entry, and searches for its groups. It
+ * holds no connection between logins. Thread-safe.
  */
 public final class LdapDirectory implements UserDirectory {
     private final LdapServers servers;
@@ -143,7 +143,9 @@ public final class LdapDirectory implements UserDirectory {
             return this;
         }
 
-        /** Searches as this account. By default, the search for the user is anonymous, and the user searches for groups. */
+        /**
+         * Searches as this account. By default, the search for the user is anonymous, and the user searches for groups.
+         */
         public Builder bindAs(String dn, Path passwordFile) {
             bindDn = dn;
             bindPasswordFile = passwordFile;

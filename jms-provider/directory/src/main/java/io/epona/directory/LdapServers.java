@@ -18,8 +18,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
- * The replicas of an LDAP directory. Each lookup gets a TLS connection of its own, so none is ever left bound as a user.
- * Thread-safe.
+ * The replicas of an LDAP directory. Each lookup gets a TLS connection of its own, so none is ever left bound as a
+ * user. Thread-safe.
  */
 final class LdapServers {
     private static final int MAX_RESPONSE_LENGTH = 1024 * 1024;

@@ -7,7 +7,10 @@ import java.util.regex.Pattern;
 
 /** Parses the DNs and filters of settings. An error is an {@link IllegalArgumentException} that names the setting. */
 final class LdapSyntax {
-    /** A value such as {@code CORP\admins}, whose only escape is a byte that UTF-8 never has alone. It would match nothing. */
+    /**
+     * A value such as {@code CORP\admins}, whose only escape is a byte that UTF-8 never has alone. It would match
+     * nothing.
+     */
     private static final Pattern DOMAIN_NAME =
             Pattern.compile("=[^\\\\()]*\\w\\\\[a-fA-F]\\p{XDigit}[^\\\\()]*(?:\\)|$)");
 

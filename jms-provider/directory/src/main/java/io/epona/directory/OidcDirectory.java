@@ -28,7 +28,8 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Verifies the signed bearer tokens (JWT) of one OpenID Connect issuer, with keys that it downloads and caches. Thread-safe.
+ * Verifies the signed bearer tokens (JWT) of one OpenID Connect issuer, with keys that it downloads and caches.
+ * Thread-safe.
  */
 public final class OidcDirectory implements UserDirectory {
     private static final AsyncLogger LOGGER = AsyncLogger.of(OidcDirectory.class);

@@ -21,7 +21,9 @@ record TokenClaims(Map<String, Object> claims) {
         return claims.get("typ") instanceof String type && OTHER_TYPES.contains(type);
     }
 
-    /** Returns the claim that marks an ID token. Standards require no such marker, so not every ID token is recognized. */
+    /**
+     * Returns the claim that marks an ID token. Standards require no such marker, so not every ID token is recognized.
+     */
     Optional<String> idTokenMarker() {
         if ("ID".equals(claims.get("typ"))) {
             return Optional.of("typ");
@@ -45,7 +47,10 @@ record TokenClaims(Map<String, Object> claims) {
         return claims.containsKey(name);
     }
 
-    /** Returns a claim, or null. The name may be a path, whose dots within a name need no quotes or escapes, but may have them. */
+    /**
+     * Returns a claim, or null. The name may be a path, whose dots within a name need no quotes or escapes, but may
+     * have them.
+     */
     Object get(String name) {
         Object claim = find(claims, name);
         return claim != null ? claim : find(claims, name.replace("\\.", ".").replace("\"", ""));

@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Verifies a password by binding as the user. A bind with a password that must be changed succeeds on most servers, so that
- * the user can change it; only a response control tells it from a login.
+ * Verifies a password by binding as the user. A bind with a password that must be changed succeeds on most servers, so
+ * that the user can change it; only a response control tells it from a login.
  */
 final class UserBind {
     private static final String MUST_CHANGE = "password must be changed";

@@ -191,7 +191,10 @@ class ArchiveTest {
         assertEquals(List.of(), signalTheLauncher("TERM"));
     }
 
-    /** A stand-in for Java sends the signal when the launcher asks for its version. Returns the output of a successful run. */
+    /**
+     * A stand-in for Java sends the signal when the launcher asks for its version. Returns the output of a successful
+     * run.
+     */
     private List<String> signalTheLauncher(String signal) throws IOException, InterruptedException {
         Path bin = Files.createDirectories(scratch.resolve("jdk/bin"));
         Path java = Files.writeString(bin.resolve("java"), """
@@ -384,7 +387,9 @@ class ArchiveTest {
     private List<String> configurationWarnings(Map<String, String> variables) throws Exception {
         try (ShellCommand command = ShellCommand.start(scratch, variables, epona, "run", "--print-config")) {
             assertEquals(0, command.exitCode());
-            return command.err().stream().filter(line -> line.contains("epona.properties")).toList();
+            return command.err().stream()
+                    .filter(line -> line.contains("epona.properties"))
+                    .toList();
         }
     }
 }

@@ -20,7 +20,9 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every library in the archive, also inside an adapter, is listed and has the text of the license that its POM names. */
+/**
+ * Every library in the archive, also inside an adapter, is listed and has the text of the license that its POM names.
+ */
 @Extended
 class BundledLicensesTest {
     /** A phrase of each license's text, by a word of its name in the list. */

@@ -15,9 +15,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A disposable Debian machine: an overlay on this machine's files, with mount, network and process namespaces of its own.
- * Commands run as an ordinary user who has the archive and the package. Scripts in {@code src/test/deb} stand in for
- * {@code sudo} and systemd.
+ * A disposable Debian machine: an overlay on this machine's files, with mount, network and process namespaces of its
+ * own. Commands run as an ordinary user who has the archive and the package. Scripts in {@code src/test/deb} stand in
+ * for {@code sudo} and systemd.
  */
 final class DebianMachine implements AutoCloseable {
     private static final String BOOT =
@@ -27,7 +27,10 @@ final class DebianMachine implements AutoCloseable {
 
     private final Path directory;
     private final Path layer;
-    /** Holds the namespaces. It ends with its standard input, and so with this JVM, and all of the machine's processes with it. */
+    /**
+     * Holds the namespaces. It ends with its standard input, and so with this JVM, and all of the machine's processes
+     * with it.
+     */
     private final ShellCommand init;
 
     private final Map<String, String> variables = new TreeMap<>(Map.of(

@@ -25,7 +25,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the modules in {@code src/test/resources/application} with the archive's jars, beside Netty 4.1 and Agrona 1. */
+/**
+ * Runs the modules in {@code src/test/resources/application} with the archive's jars, beside Netty 4.1 and Agrona 1.
+ */
 @Full
 class LibraryConflictTest {
     private static final List<String> ROUND_TRIP = List.of("10 intact", "100000 intact", "5000000 intact");

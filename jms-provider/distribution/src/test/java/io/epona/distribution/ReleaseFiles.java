@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import java.nio.file.Path;
 
-/** The files that only the profile {@code release} builds. Without it, a test fails instead of using an earlier build's. */
+/**
+ * The files that only the profile {@code release} builds. Without it, a test fails instead of using an earlier build's.
+ */
 final class ReleaseFiles {
     private ReleaseFiles() {}
 

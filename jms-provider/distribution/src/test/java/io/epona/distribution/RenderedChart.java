@@ -12,7 +12,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The manifests of a release, by default {@code epona}, in the namespace {@code messaging}, read as Kubernetes reads them. */
+/**
+ * The manifests of a release, by default {@code epona}, in the namespace {@code messaging}, read as Kubernetes reads
+ * them.
+ */
 record RenderedChart(List<YamlNode> manifests) {
     /** The values without which the chart does not install. */
     static final String REQUIRED = "image.repository=epona,users.secret=epona-users,tls.secret=epona-tls";

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A release of the chart with users and TLS, whose pods run in a sandbox. The test plays the StatefulSet controller. */
+/**
+ * A release of the chart with users and TLS, whose pods run in a sandbox. The test plays the StatefulSet controller.
+ */
 final class SandboxRelease implements AutoCloseable {
     final ContainerSandbox sandbox;
 
@@ -110,8 +112,8 @@ final class SandboxRelease implements AutoCloseable {
     }
 
     /**
-     * Runs a script with the stand-ins for {@code helm} and {@code kubectl}. If it installs the release anew, the pods are
-     * replaced.
+     * Runs a script with the stand-ins for {@code helm} and {@code kubectl}. If it installs the release anew, the pods
+     * are replaced.
      */
     void run(String script) throws Exception {
         Path manifests = directory.resolve("manifests.yaml");

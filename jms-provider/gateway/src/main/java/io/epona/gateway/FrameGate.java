@@ -1,8 +1,8 @@
 package io.epona.gateway;
 
 /**
- * Holds back a connection's frames while one of them waits for the core, such as a login or a new consumer, so that these
- * take effect in order. Event loop only.
+ * Holds back a connection's frames while one of them waits for the core, such as a login or a new consumer, so that
+ * these take effect in order. Event loop only.
  */
 public final class FrameGate {
     private final Runnable onOpened;

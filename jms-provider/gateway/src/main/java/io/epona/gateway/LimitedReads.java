@@ -7,7 +7,9 @@ import io.epona.shaded.io.netty.channel.RecvByteBufAllocator;
 import io.epona.shaded.io.netty.util.UncheckedBooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** Netty's adaptive read size, with a limit. Otherwise each of thousands of sockets would exceed its share by one read. */
+/**
+ * Netty's adaptive read size, with a limit. Otherwise each of thousands of sockets would exceed its share by one read.
+ */
 final class LimitedReads implements RecvByteBufAllocator {
     private static final int MAX_READS_IN_A_ROW = 16;
 

@@ -8,7 +8,10 @@ import java.nio.channels.SocketChannel;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Sets the JDK's extended socket options by name, since the module {@code jdk.net} and the operating system may lack them. */
+/**
+ * Sets the JDK's extended socket options by name, since the module {@code jdk.net} and the operating system may lack
+ * them.
+ */
 final class NioSocketOptions {
     private static final Map<String, SocketOption<?>> SUPPORTED = supported();
 

@@ -45,7 +45,8 @@ public interface ProtocolHandler {
     }
 
     /**
-     * Nothing more will be read. The protocol processes the frames that it has, and then closes the {@link GatewaySocket}.
+     * Nothing more will be read. The protocol processes the frames that it has, and then closes the
+     * {@link GatewaySocket}.
      *
      * @param error null if the client has closed or reset its socket
      */

@@ -15,8 +15,8 @@ final class SocketHeartbeats {
     private final List<Future<?>> timers = new ArrayList<>(2);
     private boolean hasWritten;
     /**
-     * Silence is counted in checks, not by the clock. After a pause of the broker, such as a garbage collection, a check
-     * may run before the socket is read, and the whole pause then counts as one.
+     * Silence is counted in checks, not by the clock. After a pause of the broker, such as a garbage collection, a
+     * check may run before the socket is read, and the whole pause then counts as one.
      */
     private int silentChecks;
 

@@ -14,8 +14,8 @@ import io.epona.shaded.io.netty.channel.ChannelOutboundBuffer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Reports what a socket holds to the gateway's budget, and pauses reading as that and {@link ReadBatching} decide. Event
- * loop only.
+ * Reports what a socket holds to the gateway's budget, and pauses reading as that and {@link ReadBatching} decide.
+ * Event loop only.
  */
 final class SocketMeter implements Peer {
     private static final long MAX_RECHECK_MS = 256;

@@ -1,8 +1,8 @@
 package io.epona.protocol;
 
 /**
- * Whether the end of a link is final or resumable for its connection. Client and broker both decide it here, from the code of the {@code
- * Disconnect} frame. A link that ends without that frame is {@link #RESUMABLE}.
+ * Whether the end of a link is final or resumable for its connection. Client and broker both decide it here, from the
+ * code of the {@code Disconnect} frame. A link that ends without that frame is {@link #RESUMABLE}.
  */
 public enum ConnectionEnding {
     /** The client has closed the connection and will resend nothing. Only now may the broker forget its outcomes. */

@@ -122,8 +122,8 @@ public enum ErrorCode {
     NOT_AUTHORIZED(6003);
 
     /**
-     * Begins the text of a rejection that has a code of backpressure, although the request alone exceeds a limit and would fail at an idle broker
-     * too. It is part of the wire protocol, since applications depend on the code.
+     * Begins the text of a rejection that has a code of backpressure, although the request alone exceeds a limit and
+     * would fail at an idle broker too. It is part of the wire protocol, since applications depend on the code.
      */
     public static final String PERMANENT = "retrying cannot help: ";
 
@@ -140,7 +140,10 @@ public enum ErrorCode {
         return number;
     }
 
-    /** Whether an error with this text says that the broker has no room for a request at present, and not that the request is wrong. */
+    /**
+     * Whether an error with this text says that the broker has no room for a request at present, and not that the
+     * request is wrong.
+     */
     public boolean isBackpressure(String text) {
         return (this == SEND_TIMED_OUT || this == RESOURCES_EXHAUSTED || this == QUOTA_EXCEEDED)
                 && !text.startsWith(PERMANENT);
@@ -151,7 +154,9 @@ public enum ErrorCode {
         return "EPONA-" + number;
     }
 
-    /** The code with this number; {@link #PROTOCOL_VIOLATION} if a newer peer sent one that this build does not know. */
+    /**
+     * The code with this number; {@link #PROTOCOL_VIOLATION} if a newer peer sent one that this build does not know.
+     */
     public static ErrorCode of(int number) {
         for (ErrorCode code : CODES) {
             if (code.number == number) {

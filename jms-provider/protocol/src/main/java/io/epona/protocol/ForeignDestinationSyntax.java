@@ -1,6 +1,8 @@
 package io.epona.protocol;
 
-/** Detects the destination syntax of ActiveMQ Classic, Artemis, IBM MQ and RabbitMQ, and names its replacement in Epona. */
+/**
+ * Detects the destination syntax of ActiveMQ Classic, Artemis, IBM MQ and RabbitMQ, and names its replacement in Epona.
+ */
 public enum ForeignDestinationSyntax {
     URI("a destination URI", "use the bare name, as the argument of createQueue or createTopic in JMS"),
     EXCHANGE("a RabbitMQ address", "use the name of a queue or topic, with routes in place of bindings"),

@@ -45,7 +45,9 @@ public final class Protocol {
     /** The first version with shards. */
     public static final int SHARD_VERSION = 17;
 
-    /** The first version in which the broker states its message limit, and a client receives messages up to the highest. */
+    /**
+     * The first version in which the broker states its message limit, and a client receives messages up to the highest.
+     */
     public static final int MESSAGE_LIMIT_VERSION = 18;
 
     /** The first version in which a client need not await the start of an XA branch. */
@@ -60,7 +62,9 @@ public final class Protocol {
     /** The first version in which a shard may get another address, and a new broker may take the place of shard 0. */
     public static final int READDRESS_VERSION = 23;
 
-    /** The first version in which a shard reports its definitions, and a restored one can be reconciled with the others. */
+    /**
+     * The first version in which a shard reports its definitions, and a restored one can be reconciled with the others.
+     */
     public static final int RECONCILE_VERSION = 24;
 
     /** The first version in which a shard holds the keys that a prepared cross-shard transaction sends. */
@@ -72,10 +76,16 @@ public final class Protocol {
     /** The first version in which a shard whose disk is full takes the duplicate ids of an assigned move. */
     public static final int LATE_IDS_VERSION = 26;
 
-    /** The first version whose clients give up a batch that a move waits for, and that cannot be completed before its end. */
+    /**
+     * The first version whose clients give up a batch that a move waits for, and that cannot be completed before its
+     * end.
+     */
     public static final int RECALL_VERSION = 26;
 
-    /** The first version in which a supervisor can replace a durable subscription that nobody has opened since it has looked. */
+    /**
+     * The first version in which a supervisor can replace a durable subscription that nobody has opened since it has
+     * looked.
+     */
     public static final int REDEFINITION_REPAIR_VERSION = 26;
 
     /** The first version in which the broker limits the prefetch window on a destination with a delivery rate. */
@@ -87,7 +97,9 @@ public final class Protocol {
     /** The first version in which shard 0 records a drain or a cancel. */
     public static final int SHARD_TASK_VERSION = 25;
 
-    /** The first version in which the broker says whether it verifies senders, and has an error code for a forged one. */
+    /**
+     * The first version in which the broker says whether it verifies senders, and has an error code for a forged one.
+     */
     public static final int VERIFIED_SENDER_VERSION = 25;
 
     /** The first version whose clients apply the acknowledgement timeout themselves. */
@@ -102,7 +114,9 @@ public final class Protocol {
     /** The first version in which a client announces the first phase of a branch on several shards. */
     public static final int BRANCH_PREPARING_VERSION = 26;
 
-    /** The first version in which the sender's stamp of an imported message does not count towards the message limit. */
+    /**
+     * The first version in which the sender's stamp of an imported message does not count towards the message limit.
+     */
     public static final int IMPORTED_STAMP_VERSION = 26;
 
     /** The first version whose clients learn of a site's epoch, and of a forced promotion. */
@@ -120,7 +134,9 @@ public final class Protocol {
     /** The first version with {@code StartFetch}. */
     public static final int START_FETCH_VERSION = 28;
 
-    /** The first version in which a move's source reports its remaining keys, and the work that would stall consumers. */
+    /**
+     * The first version in which a move's source reports its remaining keys, and the work that would stall consumers.
+     */
     public static final int REMAINING_KEYS_VERSION = 28;
 
     /** The first version in which an imported message can name its subscriptions, and bypass routes. */
@@ -132,7 +148,9 @@ public final class Protocol {
     /** The first version that reports the obstacles of a planned move, and the consumers that cannot route. */
     public static final int MOVE_CHECK_VERSION = 28;
 
-    /** The first version in which message moves, duplicate ids, permissions and quotas span the shards of a destination. */
+    /**
+     * The first version in which message moves, duplicate ids, permissions and quotas span the shards of a destination.
+     */
     public static final int ACROSS_SHARDS_VERSION = 28;
 
     /** The most messages that {@code StartFetch} lists as cached. */
@@ -146,14 +164,18 @@ public final class Protocol {
     public static final int HEADER_LENGTH = 8;
     /** The maximum frame length before the broker's {@code Welcome}. */
     public static final int MAX_HANDSHAKE_FRAME_LENGTH = 4096;
-    /** The maximum length of an encoded message by default, before {@link #MESSAGE_LIMIT_VERSION}, and for compression. */
+    /**
+     * The maximum length of an encoded message by default, before {@link #MESSAGE_LIMIT_VERSION}, and for compression.
+     */
     public static final int MAX_MESSAGE_LENGTH = 16 * 1024 * 1024;
     /** The highest value of a broker's message limit. */
     public static final int HIGHEST_MESSAGE_LIMIT = 128 * 1024 * 1024;
     /** The most that headers and properties may take in a message above {@link #MAX_MESSAGE_LENGTH}. */
     public static final int MAX_HEADERS_LENGTH = 1024 * 1024;
 
-    /** How much longer than the one that was sent a dead letter, or a stamped, replayed or quarantined message can be. */
+    /**
+     * How much longer than the one that was sent a dead letter, or a stamped, replayed or quarantined message can be.
+     */
     public static final int MAX_MESSAGE_GROWTH = 32 * 1024;
 
     /** The maximum frame length after the broker's {@code Welcome}, unless the frame carries a longer message. */

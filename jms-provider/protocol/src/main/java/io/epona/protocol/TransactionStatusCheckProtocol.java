@@ -2,8 +2,8 @@ package io.epona.protocol;
 
 /**
  * The wire conventions of checked transactions, whose outcome the broker requests from the application. Such a
- * transaction is an XA branch with a {@linkplain XidFormat#isChecked reserved format id}, the transaction's id as global id, and the checker group as
- * qualifier.
+ * transaction is an XA branch with a {@linkplain XidFormat#isChecked reserved format id}, the transaction's id as
+ * global id, and the checker group as qualifier.
  */
 public final class TransactionStatusCheckProtocol {
     /** The property of a check request that identifies the branch. */

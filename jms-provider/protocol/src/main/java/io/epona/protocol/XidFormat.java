@@ -3,8 +3,8 @@ package io.epona.protocol;
 import javax.transaction.xa.Xid;
 
 /**
- * The format ids of all XA branches that Epona itself creates. Checked transactions have a whole range, whose branches the
- * broker treats specially; every other id must lie outside it.
+ * The format ids of all XA branches that Epona itself creates. Checked transactions have a whole range, whose branches
+ * the broker treats specially; every other id must lie outside it.
  */
 public enum XidFormat {
     /** The first of a range: the lower half is the {@linkplain TransactionStatusCheckProtocol check delay}. */
@@ -42,8 +42,8 @@ public enum XidFormat {
     }
 
     /**
-     * Whether a branch is a checked transaction. Each legacy id is also that of a valid check delay, so the qualifier decides:
-     * a checked transaction has its group's name there.
+     * Whether a branch is a checked transaction. Each legacy id is also that of a valid check delay, so the qualifier
+     * decides: a checked transaction has its group's name there.
      */
     public static boolean isChecked(Xid xid) {
         if ((xid.getFormatId() & ~TransactionStatusCheckProtocol.MAX_SECONDS) != CHECKED.id) {

@@ -40,7 +40,8 @@ class ErrorCodeTest {
                 .results()
                 .collect(Collectors.toMap(row -> row.group(1), row -> row.group(3)));
         return Arrays.stream(ErrorCode.values())
-                .map(code -> "| `%s` | %s | %s |".formatted(code.label(), code.name(), remedies.getOrDefault(code.label(), "")))
+                .map(code -> "| `%s` | %s | %s |"
+                        .formatted(code.label(), code.name(), remedies.getOrDefault(code.label(), "")))
                 .toList();
     }
 

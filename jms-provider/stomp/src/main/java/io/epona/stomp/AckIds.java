@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  * The ids by which a client acknowledges its messages. A library that reconnects while a job runs sends the old id on
  * the new connection, where it must settle the same message or none.
  *
- * <p>A generated id has a random part for its connection, so it never recurs. A message id does, and therefore stands for a
- * delivery only if no other message can have it.
+ * <p>A generated id has a random part for its connection, so it never recurs. A message id does, and therefore stands
+ * for a delivery only if no other message can have it.
  */
 final class AckIds {
     private static final int ENTRY_BYTES = 256;
@@ -43,7 +43,8 @@ final class AckIds {
     /**
      * The delivery that an {@code ACK} or {@code NACK} frame names.
      *
-     * @param isAlone whether the frame must not cover earlier deliveries, since it may be meant for an earlier connection
+     * @param isAlone whether the frame must not cover earlier deliveries, since it may be meant for an earlier
+     *     connection
      */
     record Match(Subscription subscription, String ackId, boolean isAlone) {}
 
@@ -54,11 +55,12 @@ final class AckIds {
     }
 
     /**
-     * Returns the ack id for a delivery. Before STOMP 1.2 it is sent as the message id, and so equals that where possible.
+     * Returns the ack id for a delivery. Before STOMP 1.2 it is sent as the message id, and so equals that where
+     * possible.
      *
      * @param messageId null if the message has none, or no client will acknowledge it
-     * @param isCumulativeRedelivery whether the client may know the message id from an earlier delivery, and acknowledging
-     *     this one covers others
+     * @param isCumulativeRedelivery whether the client may know the message id from an earlier delivery, and
+     *     acknowledging this one covers others
      */
     String register(Subscription subscription, String messageId, boolean isCumulativeRedelivery) {
         String generated = prefix + ++count;

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The outcomes of a connection's frames, in the order of the frames. A receipt is written once its frame and all earlier
- * ones have succeeded, so none follows a frame that has failed.
+ * The outcomes of a connection's frames, in the order of the frames. A receipt is written once its frame and all
+ * earlier ones have succeeded, so none follows a frame that has failed.
  */
 final class Receipts {
     private static final int MAX_PENDING_BYTES = 1024 * 1024;

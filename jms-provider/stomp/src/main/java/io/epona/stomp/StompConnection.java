@@ -26,9 +26,9 @@ import java.util.Optional;
 /**
  * One client's connection: it reads the frames, handles {@code CONNECT} and {@code DISCONNECT}, and reports errors.
  *
- * <p>STOMP has one kind of error, which ends the connection. After a frame has failed no further one is processed, but the
- * earlier ones complete and get their receipts before the {@code ERROR} frame is written. {@link SendSequence} extends this
- * to sends, whose failure is known only after later frames have been read.
+ * <p>STOMP has one kind of error, which ends the connection. After a frame has failed no further one is processed, but
+ * the earlier ones complete and get their receipts before the {@code ERROR} frame is written. {@link SendSequence}
+ * extends this to sends, whose failure is known only after later frames have been read.
  */
 final class StompConnection extends ChannelInboundHandlerAdapter implements ProtocolHandler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(StompConnection.class);

@@ -61,8 +61,8 @@ final class StompSession {
     }
 
     /**
-     * Whether a frame has to wait until the earlier sends have succeeded. The frequent ones need not, since their effects
-     * wait instead: for the sends, or for a commit.
+     * Whether a frame has to wait until the earlier sends have succeeded. The frequent ones need not, since their
+     * effects wait instead: for the sends, or for a commit.
      */
     private static boolean mustFollowSends(Frame frame) {
         return switch (frame.command()) {

@@ -12,7 +12,9 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 
-/** A connection's subscriptions by id, and their unacknowledged messages by ack id. They take turns at a full socket. */
+/**
+ * A connection's subscriptions by id, and their unacknowledged messages by ack id. They take turns at a full socket.
+ */
 final class Subscriptions {
     private static final int SUBSCRIPTION_BYTES = 512;
 

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each client receives a text and a binary request from JMS, rejects the first once, and echoes both in transactions. */
+/**
+ * Each client receives a text and a binary request from JMS, rejects the first once, and echoes both in transactions.
+ */
 @Extended
 class RealClientsTest {
     private static final String PYTHON = "/usr/bin/python3";

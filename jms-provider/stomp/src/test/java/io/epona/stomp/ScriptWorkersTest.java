@@ -14,7 +14,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Debian's Ruby and Perl clients at their defaults, as short-lived workers on a backlog. Each job must be done once. */
+/**
+ * Debian's Ruby and Perl clients at their defaults, as short-lived workers on a backlog. Each job must be done once.
+ */
 @Extended
 class ScriptWorkersTest {
     private static final int BACKLOG = 1_200;

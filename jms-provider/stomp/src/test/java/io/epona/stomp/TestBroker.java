@@ -33,7 +33,10 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** One broker for a test class, under {@link ProductionConditions}. Each test gets its own destination name, and its clients are closed. */
+/**
+ * One broker for a test class, under {@link ProductionConditions}. Each test gets its own destination name, and its
+ * clients are closed.
+ */
 final class TestBroker implements BeforeAllCallback, AfterAllCallback, BeforeEachCallback, AfterEachCallback {
     /** The headers with which a client logs in as an application. */
     static final String LOGIN = "login:" + Login.APPLICATION.user() + "\npasscode:" + Login.PASSWORD;

@@ -129,7 +129,9 @@ class WorkerExitTest {
         BROKER.fill(jobs);
         for (int incarnation = 0; incarnation < jobs.length; incarnation++) {
             RawClient worker = BROKER.connect();
-            Reply job = prefetch(worker, List.of(jobs).subList(incarnation, jobs.length).toArray(String[]::new))
+            Reply job = prefetch(
+                            worker,
+                            List.of(jobs).subList(incarnation, jobs.length).toArray(String[]::new))
                     .get(0);
             assertTrue(Integer.parseInt(job.header("JMSXDeliveryCount")) <= 2);
             worker.call("ACK", id(job));

@@ -61,8 +61,8 @@ public final class DurableFileOperations {
 
     /**
      * Creates a directory and any missing parents, closed to other users. An existing one may have just been created by
-     * a killed process or a script, so the whole path is synced, as far as this process can read the directories that it
-     * did not create.
+     * a killed process or a script, so the whole path is synced, as far as this process can read the directories that
+     * it did not create.
      */
     public void create(Path directory) throws IOException {
         create(directory, PrivateFileModes.ofStorageDirectory(directory));

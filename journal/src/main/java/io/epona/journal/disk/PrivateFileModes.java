@@ -10,12 +10,12 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Creates the files and directories that hold messages for their owner and group, with no access for other users.
- * The umask may restrict them further. The mode is part of the creation, so nothing is ever open in between, and what exists keeps
- * its mode. A file system without POSIX permissions applies its own defaults.
+ * Creates the files and directories that hold messages for their owner and group, with no access for other users. The
+ * umask may restrict them further. The mode is part of the creation, so nothing is ever open in between, and what
+ * exists keeps its mode. A file system without POSIX permissions applies its own defaults.
  *
- * <p>The umask alone decides whether the group may write a broker's storage, because brokers with different user ids may take turns
- * on it. The group can never write a copy, such as a backup or an export.
+ * <p>The umask alone decides whether the group may write a broker's storage, because brokers with different user ids
+ * may take turns on it. The group can never write a copy, such as a backup or an export.
  */
 public final class PrivateFileModes {
     private PrivateFileModes() {}

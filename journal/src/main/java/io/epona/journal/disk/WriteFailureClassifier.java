@@ -15,8 +15,9 @@ import java.util.regex.Pattern;
  * Decides whether a write has failed for lack of space. Thread-safe; each failure blocks for up to two fsyncs.
  *
  * <p>Java reports no error number, the system's error text is translated, and the free space does not reflect quotas or
- * inodes. So this class probes the directory. A disk that is out of space still rewrites an existing file, but refuses a
- * new one. A broken disk refuses both, and if both work, either space has returned or the fault lies with the one file.
+ * inodes. So this class probes the directory. A disk that is out of space still rewrites an existing file, but refuses
+ * a new one. A broken disk refuses both, and if both work, either space has returned or the fault lies with the one
+ * file.
  *
  * <p>The probes never sync that file or the directory, so they cannot consume an error that another fsync must see.
  */
@@ -41,15 +42,19 @@ public final class WriteFailureClassifier {
     private static final int MAX_PROBE_LENGTH = 4 * 1024 * 1024;
 
     /**
-     * How long a lack of space explains further failures. Space can return between a write and its probe, above all because
-     * the thread that failed first deletes its unfinished file. This exceeds the intervals of the journal's retries.
+     * How long a lack of space explains further failures. Space can return between a write and its probe, above all
+     * because the thread that failed first deletes its unfinished file. This exceeds the intervals of the journal's
+     * retries.
      */
     private static final long SHORTAGE_NS = TimeUnit.SECONDS.toNanos(3);
 
     /** These file systems need space even to rewrite a file. A network file system may be stored on such a one. */
     private static final Pattern COPY_ON_WRITE = Pattern.compile("(?i)btrfs|zfs|apfs|bcachefs|refs|nfs\\d?");
 
-    /** Here a write may report that an earlier one was lost, in place of the next fsync. Repeating it would hide that loss. */
+    /**
+     * Here a write may report that an earlier one was lost, in place of the next fsync. Repeating it would hide that
+     * loss.
+     */
     private static final Pattern DEFERS_ERRORS =
             Pattern.compile("(?i)nfs\\d?|cifs|smb.*|9p|ceph|lustre|virtiofs|fuse.*");
 
@@ -75,8 +80,8 @@ public final class WriteFailureClassifier {
     }
 
     /**
-     * Returns a failure as an {@link OutOfSpaceException} if it is for lack of space, and otherwise unchanged. Call this before
-     * deleting anything. A failed fsync may be passed only if its file is then discarded.
+     * Returns a failure as an {@link OutOfSpaceException} if it is for lack of space, and otherwise unchanged. Call
+     * this before deleting anything. A failed fsync may be passed only if its file is then discarded.
      *
      * @param length the number of bytes that were to be written
      */
@@ -90,8 +95,8 @@ public final class WriteFailureClassifier {
     }
 
     /**
-     * Writes to a file, and {@linkplain #classify classifies} a failure. If the probes find a local disk that works and has room,
-     * another program may just have freed space, so the same bytes are written to the same offset again.
+     * Writes to a file, and {@linkplain #classify classifies} a failure. If the probes find a local disk that works and
+     * has room, another program may just have freed space, so the same bytes are written to the same offset again.
      *
      * @param length the space that the write may need
      */

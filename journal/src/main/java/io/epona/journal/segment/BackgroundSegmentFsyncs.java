@@ -10,8 +10,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
 
 /**
- * The fsyncs that the writer has delegated to the {@code SegmentFileMaintenanceThread} thread: finished segments, the header of
- * the newest segment, and its records when no client waits for them.
+ * The fsyncs that the writer has delegated to the {@code SegmentFileMaintenanceThread} thread: finished segments, the
+ * header of the newest segment, and its records when no client waits for them.
  *
  * <p>The writer adds and awaits them; the pipeline thread runs {@link #syncHeader} and {@link #syncOldest}.
  */

@@ -67,8 +67,8 @@ public final class DiskFullSegmentReserve {
     private boolean isSpaceLeft;
 
     /**
-     * Whether a missing spare cannot wait: other files might take its space soon, or the disk counts as full until a spare
-     * has been made.
+     * Whether a missing spare cannot wait: other files might take its space soon, or the disk counts as full until a
+     * spare has been made.
      */
     private boolean isSpaceLow;
 

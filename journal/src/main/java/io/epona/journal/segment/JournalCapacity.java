@@ -5,9 +5,9 @@ import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 
 /**
- * How far the log can grow, in whole segments: those that exist, the spares, and as many as fit on the disk. The pipeline
- * thread measures that, and the owner compares it with what it has appended, so records that are still in memory count.
- * Thread-safe.
+ * How far the log can grow, in whole segments: those that exist, the spares, and as many as fit on the disk. The
+ * pipeline thread measures that, and the owner compares it with what it has appended, so records that are still in
+ * memory count. Thread-safe.
  *
  * <p>The last {@value DiskFullSegmentReserve#COUNT} segments are the reserve. The owner may enlarge it. It is also
  * larger while the log has records near or above the segment size, since compaction must be able to copy those too.
@@ -66,7 +66,9 @@ public final class JournalCapacity {
         length = end - start;
     }
 
-    /** The size of the whole segments that fit into the free space and this many bytes more. Queries the file system. */
+    /**
+     * The size of the whole segments that fit into the free space and this many bytes more. Queries the file system.
+     */
     public long unallocated(long extraSpace) {
         long usable;
         try {
@@ -103,7 +105,10 @@ public final class JournalCapacity {
         addedReserve = bytes;
     }
 
-    /** Whether another file may grow by this much: the spares that the reserve lacks come first. Queries the file system. */
+    /**
+     * Whether another file may grow by this much: the spares that the reserve lacks come first. Queries the file
+     * system.
+     */
     public boolean hasRoomForFile(long bytes) {
         return allocatedEnd + unallocated(-bytes) - newestEnd >= reserveLength();
     }
@@ -124,8 +129,8 @@ public final class JournalCapacity {
     }
 
     /**
-     * Whether this many bytes after a position stay out of the reserve. For more than fits into a segment, queries the file
-     * system: spares are of no use to a record that needs a larger file.
+     * Whether this many bytes after a position stay out of the reserve. For more than fits into a segment, queries the
+     * file system: spares are of no use to a record that needs a larger file.
      */
     public boolean hasRoomFor(long position, long bytes) {
         long limit = end;

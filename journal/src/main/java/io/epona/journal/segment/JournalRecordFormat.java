@@ -22,7 +22,10 @@ public final class JournalRecordFormat {
     /** The maximum body size, regardless of the segment size. */
     public static final int MAX_BODY_LENGTH = 130 * 1024 * 1024;
 
-    /** A record with a longer body is <em>oversized</em>, and needs a segment of {@link SegmentHeader#OVERSIZED_VERSION}. */
+    /**
+     * A record with a longer body is <em>oversized</em>, and needs a segment of
+     * {@link SegmentHeader#OVERSIZED_VERSION}.
+     */
     public static final int MAX_REGULAR_BODY_LENGTH = 32 * 1024 * 1024;
 
     public static final int CRC_OFFSET = RecordHeaderEncoder.crcEncodingOffset();
@@ -69,8 +72,8 @@ public final class JournalRecordFormat {
     }
 
     /**
-     * Whether a header's length is possible. An oversized record says so in its flags too, so that damaged or stale bytes
-     * do not make a reader allocate that much.
+     * Whether a header's length is possible. An oversized record says so in its flags too, so that damaged or stale
+     * bytes do not make a reader allocate that much.
      */
     public static boolean hasValidLength(DirectBuffer buffer, int offset) {
         int length = bodyLength(buffer, offset);

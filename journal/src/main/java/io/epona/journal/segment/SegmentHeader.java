@@ -25,8 +25,8 @@ import java.util.zip.CRC32C;
  * @param segmentLength the size of the file
  * @param formerBase for a recycled file, the base of its previous segment, whose bytes may follow the records;
  *     otherwise {@link #NO_FORMER}
- * @param mayHaveOversized whether the segment may have {@linkplain JournalRecordFormat#MAX_REGULAR_BODY_LENGTH oversized}
- *     records
+ * @param mayHaveOversized whether the segment may have
+ *     {@linkplain JournalRecordFormat#MAX_REGULAR_BODY_LENGTH oversized} records
  */
 public record SegmentHeader(
         long journalId,
@@ -189,7 +189,10 @@ public record SegmentHeader(
         return formatVersion(bytes) == VERSION || formatVersion(bytes) == OVERSIZED_VERSION;
     }
 
-    /** Decodes a header in the layout of this version. It verifies nothing, so a repair can use the fields of a damaged one. */
+    /**
+     * Decodes a header in the layout of this version. It verifies nothing, so a repair can use the fields of a damaged
+     * one.
+     */
     public static SegmentHeader decode(byte[] bytes) {
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(bytes);

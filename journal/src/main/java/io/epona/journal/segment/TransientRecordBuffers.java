@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The views of very long records that become invalid at the next flush, when they are emptied. The garbage collector could
- * not free their direct memory otherwise: every idle cursor and every flyweight would keep the last record that it has
- * seen. Owner thread only.
+ * The views of very long records that become invalid at the next flush, when they are emptied. The garbage collector
+ * could not free their direct memory otherwise: every idle cursor and every flyweight would keep the last record that
+ * it has seen. Owner thread only.
  */
 public final class TransientRecordBuffers {
     /** Records up to this size, which include every message of 16 MiB, are not worth allocating again. */

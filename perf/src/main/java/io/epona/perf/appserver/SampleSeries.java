@@ -27,7 +27,9 @@ final class SampleSeries {
         this.servers = servers;
     }
 
-    /** Processes as many messages as would have taken this long in the last measurement, without recording the result. */
+    /**
+     * Processes as many messages as would have taken this long in the last measurement, without recording the result.
+     */
     AppSample run(double durationS) throws Exception {
         int perSession = (int) Math.min(MAX_MESSAGES, lastRatePerS * durationS) / workload.sessions();
         ApplicationLoad server = servers.get(runCount++ % servers.size());

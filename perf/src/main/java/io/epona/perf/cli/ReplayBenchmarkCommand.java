@@ -125,7 +125,8 @@ final class ReplayBenchmarkCommand implements Callable<Integer> {
                         Math.round(warmupS * MS_PER_S), Math.round(durationS * MS_PER_S), 0, false, DRAIN_MS),
                 false,
                 0);
-        return new LoadMeasurement(new JmsBenchmarkDriver(connector::connect), workload, number, List.of(), tick -> {}).run();
+        return new LoadMeasurement(new JmsBenchmarkDriver(connector::connect), workload, number, List.of(), tick -> {})
+                .run();
     }
 
     private static void add(Map<String, Object> figures, String what, Histogram alone, Histogram beside) {

@@ -130,7 +130,8 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
             Measurements measurements = new Measurements(target, EPONA);
             String name = count + (count == 1 ? " shard" : " shards");
             measurements.measure(Section.UNLIMITED, name, KEYS + PIPELINED + firstWarmUp(count));
-            measurements.measureLimited(name + " at " + quota, KEYS, CpuLimiter.together(target.processes(), count * quota));
+            measurements.measureLimited(
+                    name + " at " + quota, KEYS, CpuLimiter.together(target.processes(), count * quota));
             if (count == 1 && counts.last() > 1) {
                 measurements.measureLimited(
                         name + " with the quota of " + counts.last(),
@@ -180,7 +181,10 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
         }
     }
 
-    /** Lasts until the measurement is steady. Each shard's JVM compiles for itself, so the limit grows with their number. */
+    /**
+     * Lasts until the measurement is steady. Each shard's JVM compiles for itself, so the limit grows with their
+     * number.
+     */
     private String firstWarmUp(int count) {
         return warmUp(3) + " --max-warmup " + (4 + 3 * count) * warmupS;
     }

@@ -1,8 +1,8 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.machine.BenchmarkClock;
-import io.epona.perf.table.TableDefinition;
 import io.epona.perf.table.TableBenchmark;
+import io.epona.perf.table.TableDefinition;
 import io.epona.perf.table.TableSettings;
 import java.io.PrintWriter;
 import java.nio.file.Path;

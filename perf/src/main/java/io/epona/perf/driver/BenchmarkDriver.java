@@ -15,7 +15,10 @@ public interface BenchmarkDriver {
     /** Creates the measurement's destinations, unless the broker creates them on first use. */
     default void createDestinations(MeasurementContext context) throws Exception {}
 
-    /** Deletes the measurement's destinations, if they would burden the next measurement. All clients are closed by then. */
+    /**
+     * Deletes the measurement's destinations, if they would burden the next measurement. All clients are closed by
+     * then.
+     */
     default void deleteDestinations(MeasurementContext context) throws Exception {}
 
     /**

@@ -11,7 +11,9 @@ import java.util.stream.IntStream;
  * @param measurement distinguishes this measurement's messages and destinations from those of other measurements
  */
 public record MeasurementContext(BenchmarkWorkload workload, int measurement) {
-    /** The destinations' names by index. They have only letters, digits and underscores, which every provider allows. */
+    /**
+     * The destinations' names by index. They have only letters, digits and underscores, which every provider allows.
+     */
     public List<String> destinationNames() {
         return IntStream.range(0, workload.destinations().count())
                 .mapToObj(this::destinationName)

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * One idiom on one provider. Its steps run on a thread of its own, which has the provider's context class loader. The
- * caller {@linkplain #await awaits} each step before it starts the next. After a failure, the remaining steps are skipped.
+ * caller {@linkplain #await awaits} each step before it starts the next. After a failure, the remaining steps are
+ * skipped.
  */
 final class IdiomMeasurement {
     /** The time that a step may take beyond its duration. Filling or draining a scaled backlog can take minutes. */

@@ -18,14 +18,18 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/** The connections, links and destination names of one measurement of a row. Each connection has its own socket. Thread-safe. */
+/**
+ * The connections, links and destination names of one measurement of a row. Each connection has its own socket.
+ * Thread-safe.
+ */
 final class IsolationClients {
     private static final long CLOSE_TIMEOUT_S = 10;
 
     private final BenchmarkTarget target;
     private final String options;
     private final ConnectionSupplier direct;
-    private final String measurementId = Integer.toHexString(ThreadLocalRandom.current().nextInt());
+    private final String measurementId =
+            Integer.toHexString(ThreadLocalRandom.current().nextInt());
     private final List<Connection> connections = new CopyOnWriteArrayList<>();
     private final List<ProxiedConnections> links = new CopyOnWriteArrayList<>();
 

@@ -44,7 +44,10 @@ public enum IsolationRow {
         };
     }
 
-    /** Whether the broker needs users. Such a row gets a broker of its own, so that the others measure the default settings. */
+    /**
+     * Whether the broker needs users. Such a row gets a broker of its own, so that the others measure the default
+     * settings.
+     */
     public boolean needsUsers() {
         return this == QUOTA_FLOOD;
     }

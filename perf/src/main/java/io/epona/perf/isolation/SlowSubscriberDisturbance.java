@@ -12,8 +12,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Another session of the bystander's connection publishes non-persistent messages as fast as it may, to a subscriber with
- * a slow listener.
+ * Another session of the bystander's connection publishes non-persistent messages as fast as it may, to a subscriber
+ * with a slow listener.
  */
 final class SlowSubscriberDisturbance implements Disturbance {
     private static final long PROCESSING_NS = TimeUnit.MILLISECONDS.toNanos(10);

@@ -10,7 +10,10 @@ import io.epona.perf.workload.BenchmarkWorkload;
 import java.util.ArrayList;
 import java.util.List;
 
-/** All producers and consumers of a measurement, with their send and receive records. Confined to the measurement's thread. */
+/**
+ * All producers and consumers of a measurement, with their send and receive records. Confined to the measurement's
+ * thread.
+ */
 final class BenchmarkClients implements AutoCloseable {
     private final BenchmarkDriver driver;
     private final MeasurementContext context;

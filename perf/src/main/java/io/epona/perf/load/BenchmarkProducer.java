@@ -58,7 +58,8 @@ final class BenchmarkProducer {
     /**
      * Sends, and returns once all sends are confirmed.
      *
-     * @param dropsOverdueSends whether to stop at the end of the measurement even if sends that were due earlier are left
+     * @param dropsOverdueSends whether to stop at the end of the measurement even if sends that were due earlier are
+     *     left
      */
     void run(SendPacer pace, Timeline timeline, boolean dropsOverdueSends) throws Exception {
         TimedWaitPrecision.minimise();

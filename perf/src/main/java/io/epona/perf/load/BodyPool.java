@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * The content of all bodies of a measurement. Each message takes a slice that follows from its producer and sequence number, so
- * filling a body is one copy and verifying it one comparison. Successive slices do not overlap, and the pool is larger
- * than the window of LZ4 and of zstd's default level, so a batch compresses no better than its content. Immutable.
+ * The content of all bodies of a measurement. Each message takes a slice that follows from its producer and sequence
+ * number, so filling a body is one copy and verifying it one comparison. Successive slices do not overlap, and the pool
+ * is larger than the window of LZ4 and of zstd's default level, so a batch compresses no better than its content.
+ * Immutable.
  */
 final class BodyPool {
     private static final int OFFSETS = 1 << 22;

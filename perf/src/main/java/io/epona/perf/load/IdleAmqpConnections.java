@@ -86,7 +86,9 @@ public final class IdleAmqpConnections implements AutoCloseable {
         }
     }
 
-    /** Ends each connection's session, and returns on how many the broker responded. It gives up at the first timeout. */
+    /**
+     * Ends each connection's session, and returns on how many the broker responded. It gives up at the first timeout.
+     */
     public int countResponding() {
         int count = 0;
         for (Socket socket : List.copyOf(sockets)) {

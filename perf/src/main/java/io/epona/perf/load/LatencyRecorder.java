@@ -7,12 +7,13 @@ import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
 
 /**
- * Records the send and end-to-end latencies of a measurement, both from each message's intended send time. Only messages whose
- * intended send time is in the measured interval count. Any thread may record; only one may take histograms.
+ * Records the send and end-to-end latencies of a measurement, both from each message's intended send time. Only
+ * messages whose intended send time is in the measured interval count. Any thread may record; only one may take
+ * histograms.
  *
  * <p>The JIT compiles only paths that it has seen, and a new path causes a deoptimization that stalls the threads. So
- * no code here may run for the first time when the measured interval starts: warm-up messages are recorded too, the choice of
- * histogram is branch-free, and histograms never resize.
+ * no code here may run for the first time when the measured interval starts: warm-up messages are recorded too, the
+ * choice of histogram is branch-free, and histograms never resize.
  */
 final class LatencyRecorder {
     private final Series sends = new Series();

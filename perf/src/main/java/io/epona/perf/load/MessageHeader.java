@@ -3,8 +3,8 @@ package io.epona.perf.load;
 import java.nio.ByteBuffer;
 
 /**
- * The header at the start of every benchmark message body: measurement, producer, destination index, sequence, body size and
- * intended send time. One thread reuses an instance for many messages.
+ * The header at the start of every benchmark message body: measurement, producer, destination index, sequence, body
+ * size and intended send time. One thread reuses an instance for many messages.
  */
 final class MessageHeader {
     static final int LENGTH = 36;

@@ -7,8 +7,8 @@ import java.util.BitSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Checks one consumer's messages against the plan, and enters them in the ledger. Written by the consumer's thread. Other
- * threads may call {@link #received} at any time, and the rest only after the consumer has stopped.
+ * Checks one consumer's messages against the plan, and enters them in the ledger. Written by the consumer's thread.
+ * Other threads may call {@link #received} at any time, and the rest only after the consumer has stopped.
  */
 final class ReceiptCheck {
     private final MessagePlan plan;
@@ -16,7 +16,9 @@ final class ReceiptCheck {
     private final ReceivedMessages log;
     private final BitSet groups = new BitSet();
 
-    /** By destination, the end of its range of lanes; 0 until its first message, since a consumer may see only a few. */
+    /**
+     * By destination, the end of its range of lanes; 0 until its first message, since a consumer may see only a few.
+     */
     private final int[] laneEnds;
 
     private int laneCount;

@@ -5,8 +5,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Restarts a measured interval during which the hypervisor steals CPU time. Steal comes in bursts of seconds, and would otherwise
- * decide which provider wins a row. The decision never looks at the provider's figures. Not thread-safe.
+ * Restarts a measured interval during which the hypervisor steals CPU time. Steal comes in bursts of seconds, and would
+ * otherwise decide which provider wins a row. The decision never looks at the provider's figures. Not thread-safe.
  */
 final class StealMonitor {
     /** How often {@link #check} should be called. */

@@ -4,7 +4,9 @@ import io.epona.perf.load.BenchmarkProgressListener.Stage;
 import io.epona.perf.load.BenchmarkProgressListener.Tick;
 import java.util.concurrent.TimeUnit;
 
-/** Samples the counters of a measurement: once per second for the watcher, and at both ends of the measured interval. */
+/**
+ * Samples the counters of a measurement: once per second for the watcher, and at both ends of the measured interval.
+ */
 final class ThroughputMeter {
     static final long TICK_NS = TimeUnit.SECONDS.toNanos(1);
 

@@ -3,8 +3,8 @@ package io.epona.perf.load;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The phases of a measurement, in {@link System#nanoTime} units. They lie in the far future until the warm-up has ended or has
- * a fixed length. Set by the measurement's thread, and read by any.
+ * The phases of a measurement, in {@link System#nanoTime} units. They lie in the far future until the warm-up has ended
+ * or has a fixed length. Set by the measurement's thread, and read by any.
  */
 final class Timeline {
     private static final long FAR_NS = TimeUnit.DAYS.toNanos(365);

@@ -6,7 +6,10 @@ import io.epona.perf.result.WarmUpResult;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.util.concurrent.TimeUnit;
 
-/** Sets a measurement's timeline: at once if the warm-up has a fixed length, otherwise when the measurement is steady. Not thread-safe. */
+/**
+ * Sets a measurement's timeline: at once if the warm-up has a fixed length, otherwise when the measurement is steady.
+ * Not thread-safe.
+ */
 final class WarmUp {
     /** Lets all threads see the timeline before its first phase begins. */
     private static final long NOTICE_NS = TimeUnit.MILLISECONDS.toNanos(10);

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Limits each of some groups of processes to a share of a core, without the privileges that a cgroup needs. Each group
- * has a token bucket of CPU time, and is suspended with SIGSTOP while that is empty. The threads of a JVM's JIT compiler
- * are exempt: at a small share, they would spread the warm-up over minutes. Requires Linux. Not thread-safe.
+ * has a token bucket of CPU time, and is suspended with SIGSTOP while that is empty. The threads of a JVM's JIT
+ * compiler are exempt: at a small share, they would spread the warm-up over minutes. Requires Linux. Not thread-safe.
  */
 public final class CpuLimiter implements AutoCloseable {
     private static final long POLL_NS = TimeUnit.MILLISECONDS.toNanos(5);
@@ -25,7 +25,9 @@ public final class CpuLimiter implements AutoCloseable {
      * which must be able to catch up.
      */
     private static final long BURST_NS = TimeUnit.MILLISECONDS.toNanos(500);
-    /** Sends signals without a fork for each, and resumes the processes when its input ends, also if the harness dies. */
+    /**
+     * Sends signals without a fork for each, and resumes the processes when its input ends, also if the harness dies.
+     */
     private static final String SIGNALLER =
             "trap '' INT TERM HUP; while read -r signal pid; do kill -$signal $pid; done; kill -CONT $0";
 

@@ -12,8 +12,9 @@ import java.util.Arrays;
 
 /**
  * Starts a third-party broker from the class path, and exits when standard input closes so that it never outlives the
- * harness. Arguments: {@code artemis broker.xml}, {@code classic broker:(…)}, {@code kafka server.properties clusterId},
- * {@code rocketmq namesrv.properties broker.properties}, or {@code main class argument…}.
+ * harness. Arguments: {@code artemis broker.xml}, {@code classic broker:(…)},
+ * {@code kafka server.properties clusterId}, {@code rocketmq namesrv.properties broker.properties}, or
+ * {@code main class argument…}.
  */
 public final class ThirdPartyBrokerMain {
     private ThirdPartyBrokerMain() {}

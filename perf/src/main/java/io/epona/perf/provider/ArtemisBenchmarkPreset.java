@@ -133,7 +133,9 @@ final class ArtemisBenchmarkPreset implements ProviderPreset {
                 jars(), "org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory", url);
     }
 
-    /** Only workloads with asynchronous sends get the window, since it slows down non-persistent and transacted ones. */
+    /**
+     * Only workloads with asynchronous sends get the window, since it slows down non-persistent and transacted ones.
+     */
     @Override
     public Optional<String> asyncSendOption() {
         return isReplicated() ? Optional.empty() : Optional.of(CONFIRMATION_WINDOW);

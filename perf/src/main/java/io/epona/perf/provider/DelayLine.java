@@ -12,7 +12,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 
-/** Delays one direction of a connection without limiting its rate, as a long cable does. One thread reads, and another writes. */
+/**
+ * Delays one direction of a connection without limiting its rate, as a long cable does. One thread reads, and another
+ * writes.
+ */
 final class DelayLine {
     private static final int CAPACITY = 16 * 1024 * 1024;
 

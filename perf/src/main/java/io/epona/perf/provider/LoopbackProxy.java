@@ -16,7 +16,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 
-/** An in-process TCP proxy between one client and the broker that simulates an outage, or a slow or long link. Thread-safe. */
+/**
+ * An in-process TCP proxy between one client and the broker that simulates an outage, or a slow or long link.
+ * Thread-safe.
+ */
 public final class LoopbackProxy implements AutoCloseable {
     /** A proxy thread that is late by less than this catches up, so that its own overhead does not lower the rate. */
     private static final long CATCH_UP_NS = 1_000_000;

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Creates connections that each pass through their own proxy and can be cut or rate-limited individually. Each has its own factory,
- * because a client may share one socket among connections to the same address. Not thread-safe.
+ * Creates connections that each pass through their own proxy and can be cut or rate-limited individually. Each has its
+ * own factory, because a client may share one socket among connections to the same address. Not thread-safe.
  */
 public final class ProxiedConnections implements ConnectionSupplier, AutoCloseable {
     private final ConnectionFactorySpec spec;

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** Reads the lag of Epona's standby from its primary. Uses reflection, because the harness is not compiled against any provider. */
+/**
+ * Reads the lag of Epona's standby from its primary. Uses reflection, because the harness is not compiled against any
+ * provider.
+ */
 public final class SiteLagReader implements AutoCloseable {
     private final Object admin;
 

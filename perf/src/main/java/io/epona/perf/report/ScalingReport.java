@@ -5,7 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 
-/** The results of the scaling benchmark as Markdown: a table per section, with ratios to the first of its provider's rows. */
+/**
+ * The results of the scaling benchmark as Markdown: a table per section, with ratios to the first of its provider's
+ * rows.
+ */
 public final class ScalingReport {
     private static final double NS_PER_US = 1e3;
     private static final double NS_PER_S = 1e9;

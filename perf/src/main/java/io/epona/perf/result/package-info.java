@@ -1,5 +1,5 @@
 /**
- * The result of a measurement, as values and as JSON with everything needed to reproduce it. Provider-neutral and independent
- * of JMS. {@link io.epona.perf.result.BenchmarkResult} is the root.
+ * The result of a measurement, as values and as JSON with everything needed to reproduce it. Provider-neutral and
+ * independent of JMS. {@link io.epona.perf.result.BenchmarkResult} is the root.
  */
 package io.epona.perf.result;

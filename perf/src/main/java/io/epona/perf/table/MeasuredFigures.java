@@ -12,7 +12,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The figures of one measurement: rates per second, latencies in milliseconds, and others in the unit given in their name.
+ * The figures of one measurement: rates per second, latencies in milliseconds, and others in the unit given in their
+ * name.
  *
  * @param caveat why the figures must not be quoted; empty if they may
  * @param conditions how the figures were obtained

@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Keeps the figures of each finished measurement in the output directory, so that an interrupted table can be resumed. A measurement
- * is reused only for the same command. Not thread-safe.
+ * Keeps the figures of each finished measurement in the output directory, so that an interrupted table can be resumed.
+ * A measurement is reused only for the same command. Not thread-safe.
  */
 final class MeasurementStore {
     private final Path directory;

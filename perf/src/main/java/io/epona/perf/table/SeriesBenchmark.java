@@ -23,7 +23,8 @@ final class SeriesBenchmark {
     private final MeasurementStore store;
     private final Consumer<String> progress;
 
-    SeriesBenchmark(TableSettings settings, PerfCommandRunner runner, MeasurementStore store, Consumer<String> progress) {
+    SeriesBenchmark(
+            TableSettings settings, PerfCommandRunner runner, MeasurementStore store, Consumer<String> progress) {
         this.settings = settings;
         this.runner = runner;
         this.store = store;
@@ -49,7 +50,8 @@ final class SeriesBenchmark {
                 for (Map.Entry<TableRow, MeasuredFigures> measurement :
                         measure(provider, rowsByProvider.get(provider), round).entrySet()) {
                     samples.get(measurement.getKey()).get(provider).add(measurement.getValue());
-                    progress.accept(TableReport.progress(measurement.getKey(), provider, round, measurement.getValue()));
+                    progress.accept(
+                            TableReport.progress(measurement.getKey(), provider, round, measurement.getValue()));
                 }
             }
             Collections.reverse(order);

@@ -172,7 +172,10 @@ public final class TableBenchmark {
                     stored.get().figures().get("syncMs"), stored.get().figures().get("roundTripMs"));
         }
         LatencyFloor floor = probe.measure();
-        store.put(name, key, new MeasuredFigures(Map.of("syncMs", floor.syncMs(), "roundTripMs", floor.roundTripMs()), ""));
+        store.put(
+                name,
+                key,
+                new MeasuredFigures(Map.of("syncMs", floor.syncMs(), "roundTripMs", floor.roundTripMs()), ""));
         return floor;
     }
 
@@ -234,7 +237,8 @@ public final class TableBenchmark {
         for (String label : labels) {
             Measurement measurement = run(row, label, round, settings.times().timeSliced(count));
             measurements.put(label, measurement);
-            store.find(measurement.name + "-turns", measurement.command).ifPresent(stored -> samples.put(label, stored));
+            store.find(measurement.name + "-turns", measurement.command)
+                    .ifPresent(stored -> samples.put(label, stored));
         }
         if (samples.size() == count) {
             return samples;
@@ -242,8 +246,8 @@ public final class TableBenchmark {
         Map<String, Future<MeasuredFigures>> running = new LinkedHashMap<>();
         ExecutorService threads = Executors.newFixedThreadPool(count);
         try (ProcessTimeSlicer turns = new ProcessTimeSlicer(count)) {
-            measurements.forEach((label, measurement) ->
-                    running.put(label, threads.submit(() -> runner.run(measurement.command, file(measurement), turns::join))));
+            measurements.forEach((label, measurement) -> running.put(
+                    label, threads.submit(() -> runner.run(measurement.command, file(measurement), turns::join))));
             for (String label : labels) {
                 samples.put(label, running.get(label).get().ofPart(count, !row.hasManyInFlight()));
                 store.put(measurements.get(label).name + "-turns", measurements.get(label).command, samples.get(label));

@@ -119,8 +119,8 @@ final class TableReport {
         Stream<String> figures = row.goals().isEmpty()
                 ? Stream.of(RECEIVED, SeriesRows.P99)
                 : row.goals().stream().map(PerformanceGoal::figure).distinct();
-        String values = figures.map(figure ->
-                        figure + " " + MedianAndRange.of(List.of(measurement), figure).text(figure) + "  ")
+        String values = figures.map(figure -> figure + " "
+                        + MedianAndRange.of(List.of(measurement), figure).text(figure) + "  ")
                 .collect(Collectors.joining());
         return ("row " + row.id() + " round " + round + " " + contender + ": " + values + measurement.caveat()).strip();
     }

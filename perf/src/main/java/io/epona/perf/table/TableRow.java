@@ -11,7 +11,8 @@ import java.util.Map;
  * @param work a description of the workload
  * @param command the harness command that measures the row
  * @param arguments the command's arguments, without provider and durations
- * @param halfRateOf arguments of a closed-loop measurement; if not empty, the row runs at half the peer's rate in that measurement
+ * @param halfRateOf arguments of a closed-loop measurement; if not empty, the row runs at half the peer's rate in that
+ *     measurement
  * @param variants to compare Epona configurations instead of providers: extra arguments by label, baseline first
  * @param goals the row's performance goals
  * @param providers the row's own contenders, Epona first; if empty, Epona and the table's peers. A provider runs all
@@ -83,7 +84,9 @@ record TableRow(
         return new TableRow(id, work, command, all, List.of(), variants, goals);
     }
 
-    /** Whether the measurement can be suspended periodically. An open loop cannot, because its schedule keeps running. */
+    /**
+     * Whether the measurement can be suspended periodically. An open loop cannot, because its schedule keeps running.
+     */
     boolean canBeTimeSliced() {
         return command.equals(RUN) && !arguments.contains("--rate");
     }

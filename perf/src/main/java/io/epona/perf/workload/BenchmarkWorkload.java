@@ -83,7 +83,9 @@ public record BenchmarkWorkload(
         this(producerSettings, consuming, destinations, messageSettings, durations, isXa, cutIntervalS, 0);
     }
 
-    /** The workload of the quiet queue: one producer of durable 1 KiB messages with blocking sends, and one consumer. */
+    /**
+     * The workload of the quiet queue: one producer of durable 1 KiB messages with blocking sends, and one consumer.
+     */
     public BenchmarkWorkload quietQueue() {
         return new BenchmarkWorkload(
                 new ProducerSettings(1, probeRatePerS, 0, 0, true, 0),

@@ -43,12 +43,18 @@ public final class MessagePlan {
         return destinationCount == 1 ? 0 : (int) (sequence % destinationCount);
     }
 
-    /** False for competing consumers without groups, since a broker may pass one consumer's prefetched messages on to another. */
+    /**
+     * False for competing consumers without groups, since a broker may pass one consumer's prefetched messages on to
+     * another.
+     */
     public boolean isOrdered() {
         return isOrdered;
     }
 
-    /** Order is guaranteed within a lane only: a priority and, with competing consumers or a partitioned destination, a group. */
+    /**
+     * Order is guaranteed within a lane only: a priority and, with competing consumers or a partitioned destination, a
+     * group.
+     */
     public int lane(long sequence) {
         return priorityIndex(sequence) + (isOrderedByGroup ? group(sequence) * priorities.size() : 0);
     }

@@ -25,7 +25,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each native driver against its real broker. Needs Maven Central, {@code ss}, and {@code rabbitmq-server} 4 on the PATH. */
+/**
+ * Each native driver against its real broker. Needs Maven Central, {@code ss}, and {@code rabbitmq-server} 4 on the
+ * PATH.
+ */
 @EnabledIfSystemProperty(named = "epona.peers", matches = "true", disabledReason = "needs -Ppeers")
 @Full
 class NativePeerSystemTest {

@@ -22,7 +22,8 @@ class MeasurementStoreTest {
         store.put(
                 "row",
                 List.of("run"),
-                new MeasuredFigures(Map.of("sent/s", 1.0), "", new MeasuredFigures.MeasurementConditions("", "", warmUp)));
+                new MeasuredFigures(
+                        Map.of("sent/s", 1.0), "", new MeasuredFigures.MeasurementConditions("", "", warmUp)));
 
         assertEquals(isKept, store.find("row", List.of("run")).isPresent());
     }

@@ -37,7 +37,9 @@ class SeriesBenchmarkTest {
                 Map.of(),
                 new TableSettings.TablePaths(directory, directory, null, baselines),
                 isResumed);
-        return new TableBenchmark(settings, (arguments, json, onStarted) -> fakeMeasurement(arguments), line -> {}, null).run();
+        return new TableBenchmark(
+                        settings, (arguments, json, onStarted) -> fakeMeasurement(arguments), line -> {}, null)
+                .run();
     }
 
     private MeasuredFigures fakeMeasurement(List<String> arguments) throws IOException {

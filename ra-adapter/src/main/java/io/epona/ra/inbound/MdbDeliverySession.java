@@ -196,8 +196,9 @@ final class MdbDeliverySession implements MessageListener {
     }
 
     /**
-     * If GlassFish or Payara cannot create the bean, they skip it and its transaction, and return normally, so the session
-     * would acknowledge the message. This pauses, and returns the exception that redelivers it without using an attempt.
+     * If GlassFish or Payara cannot create the bean, they skip it and its transaction, and return normally, so the
+     * session would acknowledge the message. This pauses, and returns the exception that redelivers it without using an
+     * attempt.
      */
     private MdbRedeliveryException skipped(String sign) {
         MdbRedeliveryException skipped = new MdbRedeliveryException(sign);

@@ -24,13 +24,14 @@ import javax.naming.NamingException;
  * @param config the bean's activation properties
  * @param subscription the name of its durable or shared subscription, if it has one
  * @param destination the queue or topic
- * @param isUnbound whether {@code destination} looks like a JNDI name, but is not bound and so names the broker's destination
+ * @param isUnbound whether {@code destination} looks like a JNDI name, but is not bound and so names the broker's
+ *     destination
  */
 public record MdbDestination(
         MdbActivationConfig config, String subscription, EponaDestination destination, boolean isUnbound) {
     /**
-     * Resolves the destination. Names in {@code java:app}, {@code java:module} and {@code java:comp} are visible only during
-     * endpoint activation.
+     * Resolves the destination. Names in {@code java:app}, {@code java:module} and {@code java:comp} are visible only
+     * during endpoint activation.
      *
      * @throws NamingException if a JNDI name is not bound, as yet
      * @throws InvalidPropertyException if the properties name no destination that the bean can consume from

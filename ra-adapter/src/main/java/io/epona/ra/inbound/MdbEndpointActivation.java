@@ -78,8 +78,8 @@ public final class MdbEndpointActivation {
     }
 
     /**
-     * Looks up the bean's names on the thread of {@code endpointActivation}, the only one that is sure to have the bean's
-     * naming context. A name that is not bound yet is looked up again, and reported, while connecting.
+     * Looks up the bean's names on the thread of {@code endpointActivation}, the only one that is sure to have the
+     * bean's naming context. A name that is not bound yet is looked up again, and reported, while connecting.
      *
      * @throws InvalidPropertyException if the configuration is wrong in a way that waiting cannot fix
      */
@@ -173,8 +173,8 @@ public final class MdbEndpointActivation {
     }
 
     /**
-     * GlassFish binds an application client's {@code java:app} names after it has activated the beans. An empty delivery gives
-     * this thread the bean's naming context there.
+     * GlassFish binds an application client's {@code java:app} names after it has activated the beans. An empty
+     * delivery gives this thread the bean's naming context there.
      */
     private MdbDestination lookUpInBean() throws NamingException, ResourceException {
         MessageEndpoint endpoint = endpoints.createEndpoint(null);

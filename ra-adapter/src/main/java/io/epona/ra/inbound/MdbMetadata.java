@@ -44,8 +44,8 @@ public record MdbMetadata(String name, String mappedName, List<String> propertie
     }
 
     /**
-     * Whether all beans have this activation name. In WildFly it is the adapter's name plus the listener interface, and in
-     * TomEE the name of the beans' container.
+     * Whether all beans have this activation name. In WildFly it is the adapter's name plus the listener interface, and
+     * in TomEE the name of the beans' container.
      */
     private static boolean isShared(String activationName, MessageEndpointFactory endpoints) {
         return activationName.endsWith(MessageListener.class.getName())

@@ -13,7 +13,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Applies a bean's redelivery properties to its destination, if the bean's user may. Guarded by the activation's lock. */
+/**
+ * Applies a bean's redelivery properties to its destination, if the bean's user may. Guarded by the activation's lock.
+ */
 final class MdbRedeliverySettings {
     private static final AsyncLogger LOG = AsyncLogger.of(MdbRedeliverySettings.class);
 

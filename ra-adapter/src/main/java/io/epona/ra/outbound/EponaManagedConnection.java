@@ -116,7 +116,9 @@ public final class EponaManagedConnection implements ManagedConnection {
         leases.clear();
     }
 
-    /** Resets all state of the last user. A connection whose branch was never ended fails, so that the pool replaces it. */
+    /**
+     * Resets all state of the last user. A connection whose branch was never ended fails, so that the pool replaces it.
+     */
     @Override
     public void cleanup() {
         endLeases();

@@ -3,8 +3,8 @@ package io.epona.ra.outbound;
 import jakarta.jms.JMSException;
 
 /**
- * The connection handle of Jakarta Connectors: one use of a managed connection, which ends when it is released or the server
- * takes the connection back. Applications never see it. Thread-safe.
+ * The connection handle of Jakarta Connectors: one use of a managed connection, which ends when it is released or the
+ * server takes the connection back. Applications never see it. Thread-safe.
  *
  * <p>The class is not final, because TomEE wraps each handle in a generated subclass that forwards only public methods.
  */

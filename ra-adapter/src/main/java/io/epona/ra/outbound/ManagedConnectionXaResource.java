@@ -13,9 +13,9 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * The XA resource of a managed connection. It stays the same object when the physical connection is replaced, because servers
- * cache it, and lets pinned connections join its branch. Thread-safe: a transaction manager ends a branch that has timed out on
- * its own thread.
+ * The XA resource of a managed connection. It stays the same object when the physical connection is replaced, because
+ * servers cache it, and lets pinned connections join its branch. Thread-safe: a transaction manager ends a branch that
+ * has timed out on its own thread.
  */
 final class ManagedConnectionXaResource implements XAResource {
     private final Supplier<PhysicalConnection> connector;

@@ -24,9 +24,9 @@ import javax.transaction.xa.Xid;
 /**
  * A connection to the broker with one XA session, normally owned by a managed connection.
  *
- * <p>Consumers and temporary destinations cannot move to another connection, so the application's session or connection pins
- * the one that has them. If the pool wants to reuse a connection that is still pinned, it detaches it and opens a replacement; the
- * last pin then closes it.
+ * <p>Consumers and temporary destinations cannot move to another connection, so the application's session or connection
+ * pins the one that has them. If the pool wants to reuse a connection that is still pinned, it detaches it and opens a
+ * replacement; the last pin then closes it.
  *
  * <p>A connection with a client id is closed instead of being pooled, so that others can take the id. Thread-safe.
  */
@@ -45,7 +45,9 @@ final class PhysicalConnection {
     private volatile boolean isBroken;
     /** The branch that the session works on, or null. */
     private volatile BranchXid branch;
-    /** A thread that has pinned this connection and is allocating from the pool, which may therefore return this one. */
+    /**
+     * A thread that has pinned this connection and is allocating from the pool, which may therefore return this one.
+     */
     private volatile Thread returningUser;
 
     private enum State {

@@ -51,9 +51,10 @@ public final class PooledConnectionSource {
     }
 
     /**
-     * Runs a cleanup when the calling thread completes its transaction, in the servers that need it. GlassFish and Payara
-     * stop an application's CDI container before its beans, and then do not close the injected contexts of the transactions in
-     * progress. A completion by another thread is ignored, since the application may still be using the connection.
+     * Runs a cleanup when the calling thread completes its transaction, in the servers that need it. GlassFish and
+     * Payara stop an application's CDI container before its beans, and then do not close the injected contexts of the
+     * transactions in progress. A completion by another thread is ignored, since the application may still be using the
+     * connection.
      */
     void guardAgainstLeak(Runnable cleanup) {
         TransactionSynchronizationRegistry registry = transactions.get();

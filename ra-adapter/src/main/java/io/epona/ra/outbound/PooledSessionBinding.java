@@ -14,9 +14,9 @@ import javax.transaction.xa.XAResource;
 /**
  * Binds an application's session to a pooled connection in the calling thread's transaction (lazy enlistment).
  *
- * <p>Every server enlists a connection when it is allocated; what it does with a handle that outlives the transaction differs. So
- * a session that is used in another transaction, or after its own, releases its lease and allocates again. It then works on the
- * new connection, unless it has pinned one: that one joins the new lease's branch. Thread-safe.
+ * <p>Every server enlists a connection when it is allocated; what it does with a handle that outlives the transaction
+ * differs. So a session that is used in another transaction, or after its own, releases its lease and allocates again.
+ * It then works on the new connection, unless it has pinned one: that one joins the new lease's branch. Thread-safe.
  */
 final class PooledSessionBinding {
     private final PooledConnectionSource source;

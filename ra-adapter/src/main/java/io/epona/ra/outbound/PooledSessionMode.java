@@ -8,7 +8,8 @@ import java.util.function.Consumer;
 
 /**
  * Applies the mode of an application's session. A JTA transaction that enlists it takes precedence. Otherwise, local
- * transactions and client acknowledgement use a second session on the pooled connection, since its XA session has neither.
+ * transactions and client acknowledgement use a second session on the pooled connection, since its XA session has
+ * neither.
  *
  * <p>Single-threaded, except that any thread may close it.
  */

@@ -9,8 +9,8 @@ import jakarta.jms.Queue;
 import java.util.function.Function;
 
 /**
- * A consumer that follows its session between the session's own mode and JTA transactions; see {@link PooledSessionMode}.
- * Single-threaded, except that any thread may close it.
+ * A consumer that follows its session between the session's own mode and JTA transactions; see
+ * {@link PooledSessionMode}. Single-threaded, except that any thread may close it.
  */
 final class RebindingPooledConsumer implements AutoCloseable {
     private final PooledSessionHandle session;

@@ -14,9 +14,9 @@ public final class ResourceManagerComparison {
     private ResourceManagerComparison() {}
 
     /**
-     * Whether two resources belong to the same broker. The other one may have any number of wrappers, of the adapter and
-     * of the server. Only they can reach what they wrap, so it is asked in turn. The client's resource never asks back,
-     * which ends the recursion; for the same reason, the adapter never hands it out unwrapped.
+     * Whether two resources belong to the same broker. The other one may have any number of wrappers, of the adapter
+     * and of the server. Only they can reach what they wrap, so it is asked in turn. The client's resource never asks
+     * back, which ends the recursion; for the same reason, the adapter never hands it out unwrapped.
      *
      * @param own the client's resource, or one of the adapter's wrappers around it
      */

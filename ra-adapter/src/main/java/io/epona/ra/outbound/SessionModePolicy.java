@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Decides whether the sessions of a connection factory have local transactions and client acknowledgement outside JTA. Either
- * choice loses messages for an application that expects the other, so each has a warning. Thread-safe.
+ * Decides whether the sessions of a connection factory have local transactions and client acknowledgement outside JTA.
+ * Either choice loses messages for an application that expects the other, so each has a warning. Thread-safe.
  */
 final class SessionModePolicy {
     private static final AsyncLogger LOG = AsyncLogger.of(SessionModePolicy.class);
@@ -42,7 +42,9 @@ final class SessionModePolicy {
         return isInServer && honors(requested) && isInjecting() ? Session.AUTO_ACKNOWLEDGE : requested;
     }
 
-    /** No API reveals an injection. But each server injects a wrapper, which creates the context during its first call. */
+    /**
+     * No API reveals an injection. But each server injects a wrapper, which creates the context during its first call.
+     */
     private static boolean isInjecting() {
         return StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
                 .walk(frames -> frames.limit(INJECTION_DEPTH)
@@ -85,7 +87,10 @@ final class SessionModePolicy {
         }
     }
 
-    /** Repeats its warning ever more rarely, since the first case may have been a harmless failure of another application. */
+    /**
+     * Repeats its warning ever more rarely, since the first case may have been a harmless failure of another
+     * application.
+     */
     void onClosedWithUncommittedSends() {
         long times = uncommittedCloses.incrementAndGet();
         if (Long.bitCount(times) == 1) {

@@ -22,7 +22,10 @@ public final class MdbXaResourceFactory {
         this.retrier = retrier;
     }
 
-    /** Registers the pool of a connection factory. The first for a URI counts, so that adding a factory does not affect recovery. */
+    /**
+     * Registers the pool of a connection factory. The first for a URI counts, so that adding a factory does not affect
+     * recovery.
+     */
     public void addPool(ConnectionParameters parameters, ConnectionManager pool) {
         pools.putIfAbsent(parameters.url(), pool);
     }

@@ -13,7 +13,8 @@ import org.jboss.tm.XAResourceWrapper;
  * the server retries forever, with a warning each time. With the name, it knows which resource manager is
  * authoritative.
  *
- * <p>This class and its superclass are public because it has its own class loader; see {@link WildFlyBridgeClassLoader}.
+ * <p>This class and its superclass are public because it has its own class loader; see
+ * {@link WildFlyBridgeClassLoader}.
  */
 public final class WildFlyMdbXaResource extends MdbXaResource implements XAResourceWrapper {
     private final Supplier<String> name;

@@ -13,7 +13,8 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * Repeats the commits and rollbacks that could not reach the broker, on a recovery connection, until the broker responds.
+ * Repeats the commits and rollbacks that could not reach the broker, on a recovery connection, until the broker
+ * responds.
  *
  * <p>GlassFish, Payara and TomEE scan for in-doubt branches only when they start, so a long outage would leave messages
  * locked until then. The transaction manager still gets the failure, and may repeat the call as well: a decision never
@@ -45,7 +46,9 @@ public final class XaDecisionRetrier {
 
     private XAResource withRetries(XAResource resource, ConnectionParameters account) {
         return new MdbXaResource(resource) {
-            /** A branch whose vote did not arrive cannot commit. It may be prepared, but not every server rolls it back. */
+            /**
+             * A branch whose vote did not arrive cannot commit. It may be prepared, but not every server rolls it back.
+             */
             @Override
             public int prepare(Xid xid) throws XAException {
                 if (isPending(new Decision(account, BranchXid.of(xid), false))) {
@@ -59,7 +62,9 @@ public final class XaDecisionRetrier {
                 }
             }
 
-            /** A failed one-phase commit is not repeated: the application has been told that it failed, and may resend. */
+            /**
+             * A failed one-phase commit is not repeated: the application has been told that it failed, and may resend.
+             */
             @Override
             public void commit(Xid xid, boolean isOnePhase) throws XAException {
                 try {
@@ -133,7 +138,9 @@ public final class XaDecisionRetrier {
         return isRunning ? List.copyOf(pending) : List.of();
     }
 
-    /** Returns whether the broker's response is final. A heuristic outcome stays at the broker for the server to find. */
+    /**
+     * Returns whether the broker's response is final. A heuristic outcome stays at the broker for the server to find.
+     */
     private boolean deliver(Decision decision) {
         XAResource resource;
         // A stopping adapter closes this object and then the connections, so none is opened after that.

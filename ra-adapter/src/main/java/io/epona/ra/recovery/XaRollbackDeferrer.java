@@ -11,9 +11,9 @@ import javax.transaction.xa.Xid;
 /**
  * Postpones the rollback of a branch until its last session has ended it. Thread-safe.
  *
- * <p>GlassFish rolls a branch back first, and only then ends the resources that have joined it, such as that of a bean's
- * injected {@code JMSContext}. The client rejects that order, as XA requires. Reporting success early is safe, because
- * such a branch is not prepared, and nobody will commit it.
+ * <p>GlassFish rolls a branch back first, and only then ends the resources that have joined it, such as that of a
+ * bean's injected {@code JMSContext}. The client rejects that order, as XA requires. Reporting success early is safe,
+ * because such a branch is not prepared, and nobody will commit it.
  */
 final class XaRollbackDeferrer {
     private static final AsyncLogger LOG = AsyncLogger.of(XaRollbackDeferrer.class);

@@ -15,17 +15,17 @@ import org.agrona.MutableDirectBuffer;
  * <p>Values are little-endian unless a byte order is given. Every access is absolute and always checked:
  * {@link IndexOutOfBoundsException} names index, length and capacity. Not thread-safe; no method blocks.
  *
- * <p>Wrapping allocates nothing, so a view can be moved from one piece of memory to the next for ever. The one exception
- * is a {@code ByteBuffer} without an array whose limit lies before the end of the wrapped range: it is duplicated. The
- * byte order and the position of a wrapped {@code ByteBuffer} are neither used nor changed. Its limit is not used if it
- * has an array; if it has none (direct or read-only), lowering it later into the wrapped range makes accesses beyond
- * it fail.
+ * <p>Wrapping allocates nothing, so a view can be moved from one piece of memory to the next for ever. The one
+ * exception is a {@code ByteBuffer} without an array whose limit lies before the end of the wrapped range: it is
+ * duplicated. The byte order and the position of a wrapped {@code ByteBuffer} are neither used nor changed. Its limit
+ * is not used if it has an array; if it has none (direct or read-only), lowering it later into the wrapped range makes
+ * accesses beyond it fail.
  *
  * <p>A {@linkplain #growable growable} buffer owns its memory: puts beyond its capacity enlarge it, gets do not, and it
  * cannot be wrapped around something else. A view of it sees the memory that it had when the view was made.
  *
- * <p>There are no addresses here: {@link #addressOffset()} and {@link #wrap(long, int)} throw. Agrona's own buffers
- * ask for the address of a source, so copy to one with {@link #getBytes(int, MutableDirectBuffer, int, int)} of this one.
+ * <p>There are no addresses here: {@link #addressOffset()} and {@link #wrap(long, int)} throw. Agrona's own buffers ask
+ * for the address of a source, so copy to one with {@link #getBytes(int, MutableDirectBuffer, int, int)} of this one.
  */
 public final class NioBuffer implements ByteOrderBufferAccessors, AsciiNumberCodec, AsciiStringCodec, Utf8StringCodec {
     /** The longest array that every JVM can allocate. */
@@ -50,7 +50,9 @@ public final class NioBuffer implements ByteOrderBufferAccessors, AsciiNumberCod
     private byte[] array = EMPTY;
 
     private ByteBuffer byteBuffer;
-    /** A duplicate of {@link #byteBuffer} whose position and limit {@link #crc32c} may move; null until it is needed. */
+    /**
+     * A duplicate of {@link #byteBuffer} whose position and limit {@link #crc32c} may move; null until it is needed.
+     */
     private ByteBuffer window;
 
     /** Where index 0 is: in the array if there is one, else in the ByteBuffer. */

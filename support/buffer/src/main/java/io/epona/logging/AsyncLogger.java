@@ -17,7 +17,9 @@ public final class AsyncLogger {
     /** If this system property is {@code true}, appenders run on the calling thread, as in the standalone server. */
     public static final String SYNCHRONOUS_PROPERTY = "io.epona.logging.synchronous";
 
-    /** If this system property is {@code true}, lines are passed on unescaped, because the appenders make them inert. */
+    /**
+     * If this system property is {@code true}, lines are passed on unescaped, because the appenders make them inert.
+     */
     public static final String UNESCAPED_PROPERTY = "io.epona.logging.unescaped";
 
     private static final long QUEUE_LIMIT = 8 * 1024 * 1024;

@@ -4,7 +4,10 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.Set;
 
-/** Stands in a log for an exception whose messages are not {@linkplain InertText inert}, with its class name and stack trace. */
+/**
+ * Stands in a log for an exception whose messages are not {@linkplain InertText inert}, with its class name and stack
+ * trace.
+ */
 final class EscapedException extends Exception {
     private static final long serialVersionUID = 1L;
 

@@ -12,8 +12,9 @@ import java.nio.file.NotDirectoryException;
 import java.util.Map;
 
 /**
- * Makes a file error name its path and operation. The JDK leaves out the path if an open file fails, which {@link #naming} adds
- * where it is known; and the operation always, which {@link #describe} adds where the error is reported.
+ * Makes a file error name its path and operation. The JDK leaves out the path if an open file fails, which
+ * {@link #naming} adds where it is known; and the operation always, which {@link #describe} adds where the error is
+ * reported.
  */
 public final class FileErrors {
     private static final Map<Class<?>, String> REASONS = Map.of(
@@ -41,7 +42,8 @@ public final class FileErrors {
     }
 
     /**
-     * Adds the path and the operation to a failure. One that has a path, or that callers tell by its type, is returned as it is.
+     * Adds the path and the operation to a failure. One that has a path, or that callers tell by its type, is returned
+     * as it is.
      *
      * @param operation a verb, such as {@code write}
      */
@@ -55,7 +57,10 @@ public final class FileErrors {
         return named;
     }
 
-    /** The message of any exception, or its type if it has none; that of a file error has the operation, path and reason. */
+    /**
+     * The message of any exception, or its type if it has none; that of a file error has the operation, path and
+     * reason.
+     */
     public static String describe(Throwable failure) {
         if (failure instanceof FileSystemException e
                 && !(e instanceof OperationFailedException)

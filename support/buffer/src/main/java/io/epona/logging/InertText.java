@@ -3,8 +3,8 @@ package io.epona.logging;
 import java.util.HexFormat;
 
 /**
- * Escapes the characters with which a client's text could forge a log line, send commands to a terminal, or reorder what a
- * reader sees. Letters of all scripts, tabs and the joiners that scripts and emoji need stay as they are.
+ * Escapes the characters with which a client's text could forge a log line, send commands to a terminal, or reorder
+ * what a reader sees. Letters of all scripts, tabs and the joiners that scripts and emoji need stay as they are.
  */
 public final class InertText {
     private InertText() {}
@@ -41,7 +41,8 @@ public final class InertText {
     }
 
     /**
-     * Returns the exception itself, unless its stack trace would print active characters; then a copy with escaped messages.
+     * Returns the exception itself, unless its stack trace would print active characters; then a copy with escaped
+     * messages.
      *
      * @param thrown null for none
      */

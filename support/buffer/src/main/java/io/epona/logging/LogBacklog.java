@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
 /**
- * The lines that wait for the appenders, in order. Lines beyond the limit are dropped, and a line with their count takes
- * the place of each logger's first. Not thread-safe.
+ * The lines that wait for the appenders, in order. Lines beyond the limit are dropped, and a line with their count
+ * takes the place of each logger's first. Not thread-safe.
  */
 final class LogBacklog {
     private final long limit;

@@ -162,7 +162,10 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         }
     }
 
-    /** A node that has started without a log, and copied one since, would publish its own from position 0, and wait for ever. */
+    /**
+     * A node that has started without a log, and copied one since, would publish its own from position 0, and wait for
+     * ever.
+     */
     @Override
     public int addLogPublication(long logEnd) {
         if (recoveryPlan.log() == null && logRecordingId != Aeron.NULL_VALUE) {
@@ -175,14 +178,19 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         return sessionId;
     }
 
-    /** Only a leader opens a session, and a new one for each term. Aeron closes all only in a leader that has just started. */
+    /**
+     * Only a leader opens a session, and a new one for each term. Aeron closes all only in a leader that has just
+     * started.
+     */
     @Override
     public void electionComplete(long nowNs) {
         election.isLeaderStartup |= context.has(Correction.STALE_SESSIONS);
         super.electionComplete(nowNs);
     }
 
-    /** Aeron would skip the action if this node has meanwhile joined a later term, whose leader then appended nothing. */
+    /**
+     * Aeron would skip the action if this node has meanwhile joined a later term, whose leader then appended nothing.
+     */
     @Override
     public void onReplayClusterAction(long term, long logPosition, long timestamp, ClusterAction action, int flags) {
         if (election != null && context.has(Correction.REPLAYED_SNAPSHOTS)) {
@@ -207,7 +215,10 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         return isJoined;
     }
 
-    /** The second line of defence: only a broken rule or a quorum's lost data can ask for committed entries to be removed. */
+    /**
+     * The second line of defence: only a broken rule or a quorum's lost data can ask for committed entries to be
+     * removed.
+     */
     @Override
     public void truncateLogEntry(long logTerm, long logPosition) {
         if (logPosition < context.committedPosition()) {

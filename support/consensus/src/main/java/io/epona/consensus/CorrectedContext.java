@@ -5,7 +5,10 @@ import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** The configuration of a consensus module with the corrections. For one launch, on the thread that then invokes the module. */
+/**
+ * The configuration of a consensus module with the corrections. For one launch, on the thread that then invokes the
+ * module.
+ */
 public final class CorrectedContext extends ConsensusModule.Context {
     /** A learner's messages carry its number plus this offset, so that none can count as a member's. */
     public static final int LEARNER_ID_OFFSET = 64;
@@ -67,7 +70,8 @@ public final class CorrectedContext extends ConsensusModule.Context {
      *
      * @param members in Aeron's form, with this node among them
      * @param nextLearners in the same form; they get the log from this node while it leads, and count towards no quorum
-     * @param isLearner whether this node only follows a leader; a module that has been a member's cannot become a learner's
+     * @param isLearner whether this node only follows a leader; a module that has been a member's cannot become a
+     *     learner's
      */
     public void changeMembers(long nextVersion, String members, String nextLearners, boolean isLearner) {
         membershipVersion = nextVersion;

@@ -10,8 +10,9 @@ import io.epona.shaded.io.aeron.cluster.ElectionState;
 import io.epona.shaded.io.aeron.cluster.client.ClusterEvent;
 
 /**
- * One election, which in Aeron also brings a follower's log in line with the leader's. The <em>log term</em> is the last one in a
- * node's list of terms: it says whose log the node's is a prefix of, and votes compare it first. Confined to the module's thread.
+ * One election, which in Aeron also brings a follower's log in line with the leader's. The <em>log term</em> is the
+ * last one in a node's list of terms: it says whose log the node's is a prefix of, and votes compare it first. Confined
+ * to the module's thread.
  */
 public final class CorrectedElection extends Election {
     private final CorrectedContext context;
@@ -133,7 +134,10 @@ public final class CorrectedElection extends Election {
         }
     }
 
-    /** The log now matches the leader's up to the base of its term. This stands in for the first entry of a term in Raft. */
+    /**
+     * The log now matches the leader's up to the base of its term. This stands in for the first entry of a term in
+     * Raft.
+     */
     private void recordTerm(long nowNs) {
         if (context.has(Correction.TERM_BEFORE_ACKNOWLEDGEMENT)
                 && consensusModuleAgent.logRecordingId() != Aeron.NULL_VALUE
@@ -143,7 +147,10 @@ public final class CorrectedElection extends Election {
         }
     }
 
-    /** Aeron would wait for the copied entries to be committed, which they cannot be before this node has recorded the term. */
+    /**
+     * Aeron would wait for the copied entries to be committed, which they cannot be before this node has recorded the
+     * term.
+     */
     @Override
     public int followerLogReplication(long nowNs) {
         if (!context.has(Correction.TERM_BEFORE_ACKNOWLEDGEMENT)) {
@@ -175,7 +182,10 @@ public final class CorrectedElection extends Election {
         return 0;
     }
 
-    /** Acknowledges the log, and replays it once it is committed. Aeron would canvass instead, which a leader no longer counts. */
+    /**
+     * Acknowledges the log, and replays it once it is committed. Aeron would canvass instead, which a leader no longer
+     * counts.
+     */
     @Override
     public int followerReplay(long nowNs) {
         if (!context.has(Correction.OWN_TERM_ACKNOWLEDGEMENTS) || logPosition >= appendPosition) {

@@ -5,15 +5,19 @@ import io.epona.shaded.io.aeron.cluster.RecordingLog;
 import java.io.File;
 
 /**
- * A node's list of terms, with {@link Correction#TERM_BOUNDARIES}. A truncation leaves two stale values in Aeron's list: the base
- * of a term that was cut off whole, and the end of the last term once the log grows again. Confined to the module's thread.
+ * A node's list of terms, with {@link Correction#TERM_BOUNDARIES}. A truncation leaves two stale values in Aeron's
+ * list: the base of a term that was cut off whole, and the end of the last term once the log grows again. Confined to
+ * the module's thread.
  */
 final class CorrectedRecordingLog extends RecordingLog {
     CorrectedRecordingLog(File directory) {
         super(directory, true);
     }
 
-    /** A leader tells its followers by this entry where to truncate and what to copy. No term reaches past a later one's base. */
+    /**
+     * A leader tells its followers by this entry where to truncate and what to copy. No term reaches past a later one's
+     * base.
+     */
     @Override
     public Entry findTermEntry(long term) {
         Entry entry = super.findTermEntry(term);

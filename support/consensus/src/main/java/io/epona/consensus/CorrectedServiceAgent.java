@@ -9,8 +9,8 @@ import io.epona.shaded.io.aeron.cluster.service.ClusteredServiceContainer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Gives a deadline to a follower's service when it joins the leader's log. If the leader has just closed that, Aeron's service
- * would wait for ever, and the consensus module for the service. Confined to the module's thread.
+ * Gives a deadline to a follower's service when it joins the leader's log. If the leader has just closed that, Aeron's
+ * service would wait for ever, and the consensus module for the service. Confined to the module's thread.
  */
 public final class CorrectedServiceAgent extends ClusteredServiceAgent {
     /** In place of an id in the service's acknowledgement of a join. */

@@ -1,14 +1,21 @@
 package io.epona.consensus;
 
-/** A rule that Aeron Cluster lacks. A node follows all; only the simulation leaves one out, to show that it is needed. */
+/**
+ * A rule that Aeron Cluster lacks. A node follows all; only the simulation leaves one out, to show that it is needed.
+ */
 public enum Correction {
     /** A leader commits only by acknowledgements of its own term, never by the position in a canvass or a vote. */
     OWN_TERM_ACKNOWLEDGEMENTS,
 
-    /** A node ignores the leaders of terms before the latest that it knows, and steps down when it learns of a later one. */
+    /**
+     * A node ignores the leaders of terms before the latest that it knows, and steps down when it learns of a later
+     * one.
+     */
     TERM_CHECK,
 
-    /** A node records its leader's term before it acknowledges anything, so that it votes by the log that was counted. */
+    /**
+     * A node records its leader's term before it acknowledges anything, so that it votes by the log that was counted.
+     */
     TERM_BEFORE_ACKNOWLEDGEMENT,
 
     /** Replaying earlier terms does not lower the term by which a node votes and truncates. */
@@ -32,6 +39,9 @@ public enum Correction {
     /** A node starts its election over when its leader, or its quorum, stays silent. */
     ELECTION_TIMEOUTS,
 
-    /** A new leader closes the sessions of former ones. After a few quick elections they would leave no room for its own. */
+    /**
+     * A new leader closes the sessions of former ones. After a few quick elections they would leave no room for its
+     * own.
+     */
     STALE_SESSIONS
 }

@@ -8,7 +8,10 @@ import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Gives a running consensus module another member list. A leader that stays keeps its term. Confined to the module's thread. */
+/**
+ * Gives a running consensus module another member list. A leader that stays keeps its term. Confined to the module's
+ * thread.
+ */
 final class MemberListSwitch {
     private static final String REASON = "members have changed";
 

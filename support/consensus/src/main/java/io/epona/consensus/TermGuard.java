@@ -5,8 +5,8 @@ import io.epona.shaded.io.aeron.cluster.ClusterMember;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
 
 /**
- * {@link Correction#TERM_CHECK}: keeps Raft's current term in the vote file, and compares the term of each message with it before
- * Aeron handles that message. Confined to the module's thread.
+ * {@link Correction#TERM_CHECK}: keeps Raft's current term in the vote file, and compares the term of each message with
+ * it before Aeron handles that message. Confined to the module's thread.
  */
 final class TermGuard {
     private final CorrectedAgent agent;
@@ -64,9 +64,10 @@ final class TermGuard {
     }
 
     /**
-     * Tells a node of an earlier term about the current one, or this node could never follow it. Aeron has no message for that,
-     * but a request for votes with an empty log does it, also for an uncorrected node: the receiver steps down, records the term
-     * and denies its vote. Only while canvassing: otherwise this node has a leader, or asks for real votes.
+     * Tells a node of an earlier term about the current one, or this node could never follow it. Aeron has no message
+     * for that, but a request for votes with an empty log does it, also for an uncorrected node: the receiver steps
+     * down, records the term and denies its vote. Only while canvassing: otherwise this node has a leader, or asks for
+     * real votes.
      */
     private void announceTerm(int memberId) {
         ClusterMember member = agent.clusterMemberByIdMap.get(memberId);

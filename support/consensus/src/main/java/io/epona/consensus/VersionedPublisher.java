@@ -5,9 +5,9 @@ import io.aeron.logbuffer.BufferClaim;
 import io.epona.shaded.io.aeron.cluster.ConsensusPublisher;
 
 /**
- * Stamps each consensus message with the version of the sender's member list. The stamp is the frame's reserved value, which Aeron
- * leaves at 0, the version of a list that has never changed. A learner also sends under an id of its own, since it may
- * have the number of the member that it is to replace. Confined to the module's thread.
+ * Stamps each consensus message with the version of the sender's member list. The stamp is the frame's reserved value,
+ * which Aeron leaves at 0, the version of a list that has never changed. A learner also sends under an id of its own,
+ * since it may have the number of the member that it is to replace. Confined to the module's thread.
  */
 public final class VersionedPublisher extends ConsensusPublisher {
     private long version;

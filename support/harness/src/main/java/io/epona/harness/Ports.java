@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Loopback ports, free for TCP and UDP, that stay free while they are closed: for a broker that restarts on its port,
- * and for an address that must refuse connections. Port 0 will not do for these, since the system hands a closed port to
- * whoever asks next, even to the client that is reconnecting to it.
+ * and for an address that must refuse connections. Port 0 will not do for these, since the system hands a closed port
+ * to whoever asks next, even to the client that is reconnecting to it.
  *
  * <p>Each JVM owns one block below the ephemeral range, and holds the block's first port open as a lock. Thread-safe.
  */
@@ -49,7 +49,9 @@ public final class Ports {
                 "no free ports: count=" + count + " first=" + LOCK.getLocalPort() + " blockSize=" + BLOCK_SIZE);
     }
 
-    /** The search starts at a block that depends on the pid, so that successive JVMs seldom reuse each other's ports. */
+    /**
+     * The search starts at a block that depends on the pid, so that successive JVMs seldom reuse each other's ports.
+     */
     private static ServerSocket lockBlock() {
         long pid = ProcessHandle.current().pid();
         IOException failure = null;

@@ -8,7 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Reads a provider's {@link Provider#differences} from a file with one test on each line; {@code #} starts a comment line. */
+/**
+ * Reads a provider's {@link Provider#differences} from a file with one test on each line; {@code #} starts a comment
+ * line.
+ */
 public final class Differences {
     private Differences() {}
 

@@ -22,10 +22,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * An embedded Epona broker, persistent and over TCP, under {@link ProductionConditions}. It has no known deviations from the specification.
+ * An embedded Epona broker, persistent and over TCP, under {@link ProductionConditions}. It has no known deviations
+ * from the specification.
  *
- * <p>{@code -Depona.placement=0,1} starts two shards, and partitions all queues and topics over them; {@code -Depona.placement=1} places
- * them whole on the second. Clients have the URI of the second.
+ * <p>{@code -Depona.placement=0,1} starts two shards, and partitions all queues and topics over them;
+ * {@code -Depona.placement=1} places them whole on the second. Clients have the URI of the second.
  */
 final class EponaProvider implements Provider {
     private static final String PLACEMENT = System.getProperty("epona.placement", "");

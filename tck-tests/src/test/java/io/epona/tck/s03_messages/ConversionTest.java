@@ -21,7 +21,9 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Sections 3.5.4 and 3.11.3, conversions: each cell of the tables, before a message is sent and after it was received. */
+/**
+ * Sections 3.5.4 and 3.11.3, conversions: each cell of the tables, before a message is sent and after it was received.
+ */
 class ConversionTest extends ConformanceTest {
     static Stream<Arguments> cells() {
         return Arrays.stream(Kind.values())

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The failures of {@link OpenBatchTest} with Artemis as the source, which gets a batch's acknowledgements only at its end. */
+/**
+ * The failures of {@link OpenBatchTest} with Artemis as the source, which gets a batch's acknowledgements only at its
+ * end.
+ */
 @Full
 class ArtemisOpenBatchSystemTest extends ArtemisCoreFixture {
     private Provider source;

@@ -26,7 +26,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages that cannot leave Artemis, in queues that {@linkplain ArtemisPolicies dead-letter at once}. None may be dead-lettered. */
+/**
+ * Messages that cannot leave Artemis, in queues that {@linkplain ArtemisPolicies dead-letter at once}. None may be
+ * dead-lettered.
+ */
 @Full
 class ArtemisParkingSystemTest extends ArtemisCoreFixture {
     private static final byte TEXT = 3;

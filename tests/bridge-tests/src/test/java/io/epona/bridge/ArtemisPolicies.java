@@ -13,9 +13,9 @@ import org.apache.activemq.artemis.spi.core.protocol.RemotingConnection;
 import org.apache.activemq.artemis.spi.core.security.ActiveMQSecurityManager2;
 
 /**
- * What the tests' Artemis restricts. Queues below {@code strict.} dead-letter a message at its second failed delivery, those below
- * {@code strict.once.} at its first, and some have a parking queue that is unfit in the way that their name says. New queues below
- * {@code purging.} have {@code purge-on-no-consumers}.
+ * What the tests' Artemis restricts. Queues below {@code strict.} dead-letter a message at its second failed delivery,
+ * those below {@code strict.once.} at its first, and some have a parking queue that is unfit in the way that their name
+ * says. New queues below {@code purging.} have {@code purge-on-no-consumers}.
  */
 final class ArtemisPolicies implements ActiveMQSecurityManager2 {
     /** May not manage the broker, or send to {@code PARKED.strict.once.denied}. */

@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** XA batches that outlast Artemis's transaction timeout. It hides a message that is acknowledged in such a branch until it restarts. */
+/**
+ * XA batches that outlast Artemis's transaction timeout. It hides a message that is acknowledged in such a branch until
+ * it restarts.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Full
 class ArtemisTimeoutSystemTest {

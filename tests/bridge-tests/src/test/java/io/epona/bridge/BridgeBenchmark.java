@@ -23,7 +23,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** Compares the rate of a bridge with that at which a consumer drains its source. Takes an empty directory and the number of messages. */
+/**
+ * Compares the rate of a bridge with that at which a consumer drains its source. Takes an empty directory and the
+ * number of messages.
+ */
 final class BridgeBenchmark {
     private static final int BATCH_SIZE = Integer.getInteger("epona.batchSize", 2_000);
     private static final int BODY_LENGTH = 1024;

@@ -83,9 +83,7 @@ class ClassicBodiesSystemTest {
             boolean hasContent = type.getSimpleName().equals("Message")
                     && real.getClass().getMethod("getContent").invoke(real) != null;
             Object wrapper = Proxy.newProxyInstance(
-                    type.getClassLoader(),
-                    interfacesOf(type, hasContent),
-                    (proxy, method, arguments) -> {
+                    type.getClassLoader(), interfacesOf(type, hasContent), (proxy, method, arguments) -> {
                         if (arguments != null) {
                             arguments[0] = originals.getOrDefault(arguments[0], arguments[0]);
                         }

@@ -42,7 +42,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Moves messages of every {@link Origin} and body type into Epona. {@code -Depona.seed=n} chooses the moments of the kills. */
+/**
+ * Moves messages of every {@link Origin} and body type into Epona. {@code -Depona.seed=n} chooses the moments of the
+ * kills.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Full
 class MatrixSystemTest {
@@ -134,7 +137,10 @@ class MatrixSystemTest {
         }
     }
 
-    /** A queue, a topic and, in Artemis, a subscription's queue. The bridge and then the peer are killed while they drain. */
+    /**
+     * A queue, a topic and, in Artemis, a subscription's queue. The bridge and then the peer are killed while they
+     * drain.
+     */
     @ParameterizedTest
     @CsvSource({
         "ARTEMIS,DUPLICATE_ID",

@@ -29,7 +29,10 @@ final class OpenBatchFaults {
         /** The source fails when the target has the whole batch. */
         ACKNOWLEDGE;
 
-        /** A flow's first batch has one message, so the calls from 2 to this one hit each position in the second, and the third. */
+        /**
+         * A flow's first batch has one message, so the calls from 2 to this one hit each position in the second, and
+         * the third.
+         */
         int lastCall() {
             return this == ACKNOWLEDGE ? 3 : BATCH_SIZE + 2;
         }

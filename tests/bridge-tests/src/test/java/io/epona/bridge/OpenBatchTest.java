@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Failures while the target has a part of the batch that the source is still delivering. {@link TwoEponasTest} fails the XA calls. */
+/**
+ * Failures while the target has a part of the batch that the source is still delivering. {@link TwoEponasTest} fails
+ * the XA calls.
+ */
 @Extended
 class OpenBatchTest {
     private static EponaBroker east;

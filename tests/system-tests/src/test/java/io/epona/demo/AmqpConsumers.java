@@ -65,11 +65,13 @@ final class AmqpConsumers {
     }
 
     /**
-     * Returns when a reconnect may have made the session unsafe. After a failed commit, Qpid JMS releases the prefetched
-     * messages, but still passes them to the application, and later commits do not acknowledge them. In a rollback
-     * that overlaps a reconnect, it drops prefetched messages without releasing them, and later ones overtake them.
+     * Returns when a reconnect may have made the session unsafe. After a failed commit, Qpid JMS releases the
+     * prefetched messages, but still passes them to the application, and later commits do not acknowledge them. In a
+     * rollback that overlaps a reconnect, it drops prefetched messages without releasing them, and later ones overtake
+     * them.
      *
-     * @param wasInterrupted whether this connection was lost since the session began; it may reconnect long after the others
+     * @param wasInterrupted whether this connection was lost since the session began; it may reconnect long after the
+     *     others
      */
     private void moveUntilInterrupted(Session session, BooleanSupplier isRunning, BooleanSupplier wasInterrupted)
             throws JMSException {

@@ -23,7 +23,9 @@ final class AmqpProducer {
         this.streams = streams;
     }
 
-    /** Qpid JMS repeats a send that has no response when it reconnects, so each message has a duplicate-detection id. */
+    /**
+     * Qpid JMS repeats a send that has no response when it reconnects, so each message has a duplicate-detection id.
+     */
     void sendBlocking(BooleanSupplier isRunning) throws JMSException {
         try (Connection connection = load.connect()) {
             Session session = connection.createSession();

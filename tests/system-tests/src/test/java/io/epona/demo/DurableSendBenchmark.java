@@ -22,9 +22,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /**
- * Measures a broker in a process of its own, and beside it, in the same measurement and directory, what the machine itself can
- * do: no durable send can be faster than one sync of the disk and one round trip over the loopback. Not a test; run by
- * hand on a machine that does nothing else.
+ * Measures a broker in a process of its own, and beside it, in the same measurement and directory, what the machine
+ * itself can do: no durable send can be faster than one sync of the disk and one round trip over the loopback. Not a
+ * test; run by hand on a machine that does nothing else.
  */
 @Command(name = "figures", mixinStandardHelpOptions = true, description = "Prints a table of measurements.")
 public final class DurableSendBenchmark implements Callable<Integer> {

@@ -23,8 +23,9 @@ import org.apache.qpid.jms.JmsConnectionFactory;
  * <ul>
  *   <li>{@code stored} is read by Epona's client, which shows that each send was stored exactly once;
  *   <li>{@code delivered} is read by the gateway's client, which must get each message at least once;
- *   <li>{@code moved} is filled from another queue, in transactions of the gateway's client. Epona's client reads it, which shows that the
- *       receives and sends of a transaction take effect together, even if the response to its commit was lost.
+ *   <li>{@code moved} is filled from another queue, in transactions of the gateway's client. Epona's client reads it,
+ *       which shows that the receives and sends of a transaction take effect together, even if the response to its
+ *       commit was lost.
  * </ul>
  */
 public final class GatewayLedgerLoad implements AutoCloseable {
@@ -141,8 +142,8 @@ public final class GatewayLedgerLoad implements AutoCloseable {
     }
 
     /**
-     * The ledger's totals cannot tell when all is consumed, since they include sends with an unknown outcome. What remains
-     * after the timeout is reported as lost.
+     * The ledger's totals cannot tell when all is consumed, since they include sends with an unknown outcome. What
+     * remains after the timeout is reported as lost.
      */
     private void awaitEmptyQueues() throws InterruptedException, JMSException {
         try (EponaAdmin admin =

@@ -31,8 +31,8 @@ final class RepeatedDeliveries {
     }
 
     /**
-     * An outage may leave repeats that have no flag: a job's result can be sent twice, and a transacted Qpid JMS session may
-     * process a message that it has released.
+     * An outage may leave repeats that have no flag: a job's result can be sent twice, and a transacted Qpid JMS
+     * session may process a message that it has released.
      */
     synchronized void setOutage(boolean isNowOutage) {
         isOutage = isNowOutage;

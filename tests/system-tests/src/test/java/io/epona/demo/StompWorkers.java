@@ -82,7 +82,9 @@ final class StompWorkers {
         send(client, isToMove ? "/queue/" + GatewayLedgerLoad.TO_MOVE : sent.destination(), sent.id(), sequence, more);
     }
 
-    /** Pipelines its sends, and after a reconnect repeats those without a receipt, with their duplicate-detection ids. */
+    /**
+     * Pipelines its sends, and after a reconnect repeats those without a receipt, with their duplicate-detection ids.
+     */
     WorkerThread.Job pipelining(List<SentMessages> streams) {
         ArrayDeque<SentTransaction.Entry> unconfirmed = new ArrayDeque<>();
         return reconnecting((client, isRunning) -> {
@@ -134,8 +136,8 @@ final class StompWorkers {
     }
 
     /**
-     * Closes its socket after some jobs. Every other connection only repeats the previous one's first acknowledgement, and
-     * ignores its own message, which would be lost if that settled it.
+     * Closes its socket after some jobs. Every other connection only repeats the previous one's first acknowledgement,
+     * and ignores its own message, which would be lost if that settled it.
      */
     WorkerThread.Job acknowledgingLate(String destination) {
         ReceivedMessages received = load.ledger().log(destination, destination);

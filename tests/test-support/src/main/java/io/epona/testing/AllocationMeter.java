@@ -4,8 +4,8 @@ import com.sun.management.ThreadMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * Adds up the heap that the calling thread allocates in marked sections. The JIT only removes allocations, so an upper bound
- * that holds in the interpreter holds on any machine. Not thread-safe.
+ * Adds up the heap that the calling thread allocates in marked sections. The JIT only removes allocations, so an upper
+ * bound that holds in the interpreter holds on any machine. Not thread-safe.
  */
 public final class AllocationMeter {
     private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

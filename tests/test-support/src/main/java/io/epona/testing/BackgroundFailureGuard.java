@@ -12,8 +12,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 
 /**
- * Fails the running test if any thread dies of an exception, or if {@link TestLogFailureDetector} sees a failure in a log. A failure between
- * two tests is charged to the next one, or to the class. Thread-safe.
+ * Fails the running test if any thread dies of an exception, or if {@link TestLogFailureDetector} sees a failure in a
+ * log. A failure between two tests is charged to the next one, or to the class. Thread-safe.
  */
 public final class BackgroundFailureGuard implements BeforeAllCallback, AfterEachCallback, AfterAllCallback {
     private static final int FAILURE_LIMIT = 20;

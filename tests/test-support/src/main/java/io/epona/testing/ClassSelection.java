@@ -7,8 +7,9 @@ import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.PostDiscoveryFilter;
 
 /**
- * Runs only the classes whose full name matches the regular expression {@code -Depona.classes}, which is how {@code .ci/full}
- * selects a part. Surefire's {@code -Dtest} would not do, since it replaces the includes and excludes of every execution.
+ * Runs only the classes whose full name matches the regular expression {@code -Depona.classes}, which is how
+ * {@code .ci/full} selects a part. Surefire's {@code -Dtest} would not do, since it replaces the includes and excludes
+ * of every execution.
  */
 public final class ClassSelection implements PostDiscoveryFilter {
     private final Pattern names;

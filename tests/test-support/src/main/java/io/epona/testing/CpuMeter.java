@@ -12,8 +12,9 @@ import java.util.Map;
 /**
  * Measures the CPU time of this JVM and its descendants since its construction. Thread-safe.
  *
- * <p>Linux adds a child's time to its parent's when it is reaped, but that misses orphans, such as the processes of a container
- * that is killed. Sampling sees those, but misses short processes. The meter reports the greater of the two sums.
+ * <p>Linux adds a child's time to its parent's when it is reaped, but that misses orphans, such as the processes of a
+ * container that is killed. Sampling sees those, but misses short processes. The meter reports the greater of the two
+ * sums.
  */
 final class CpuMeter {
     /** The unit of {@code /proc}, whatever the kernel's own tick. */
@@ -30,7 +31,10 @@ final class CpuMeter {
         sampledAtStartMs = sampledSumMs();
     }
 
-    /** Call about once a second. Returns what the kernel has accounted to the living processes and their reaped children. */
+    /**
+     * Call about once a second. Returns what the kernel has accounted to the living processes and their reaped
+     * children.
+     */
     synchronized long sample() {
         List<ProcessHandle> descendants = TestChildProcesses.list();
         return sample(ProcessHandle.current())

@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Moves a test class or method from {@code mvn verify} to the second tier, {@code .ci/run}. It is for a test that should check
- * every change, but is slow, or needs root or another program.
+ * Moves a test class or method from {@code mvn verify} to the second tier, {@code .ci/run}. It is for a test that
+ * should check every change, but is slow, or needs root or another program.
  */
 @Tag("extended")
 @Inherited

@@ -7,8 +7,9 @@ import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Halts a test JVM that outlives {@code epona.test.forkTimeout}, after a {@link TestHangReport}. This covers what no test timeout
- * does: static initializers, argument sources, extensions and shutdown hooks. However the JVM exits, its children are killed.
+ * Halts a test JVM that outlives {@code epona.test.forkTimeout}, after a {@link TestHangReport}. This covers what no
+ * test timeout does: static initializers, argument sources, extensions and shutdown hooks. However the JVM exits, its
+ * children are killed.
  */
 public final class ForkDeadline implements TestExecutionListener {
     private static final String TIMEOUT = "epona.test.forkTimeout";

@@ -6,7 +6,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Maven's console. Surefire redirects {@code System.err} to report files, but forwards the native stream. Thread-safe. */
+/**
+ * Maven's console. Surefire redirects {@code System.err} to report files, but forwards the native stream. Thread-safe.
+ */
 final class MavenConsole {
     private static final PrintStream NATIVE =
             new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);

@@ -12,8 +12,8 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.TestPlan;
 
 /**
- * Prints a line when a test JVM starts, when a slow class ends, when a test fails or is skipped, and each minute while a class runs. Records
- * each class's {@link ClassTime}. Confined to the launcher's thread.
+ * Prints a line when a test JVM starts, when a slow class ends, when a test fails or is skipped, and each minute while
+ * a class runs. Records each class's {@link ClassTime}. Confined to the launcher's thread.
  */
 public final class ProgressListener implements TestExecutionListener {
     private static final long SLOW_S = 5;

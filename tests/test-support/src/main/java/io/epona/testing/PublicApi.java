@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Compares a module's public classes with their recorded signatures. It runs in the module's test JVM, since SigTest has static
- * state and Maven builds modules in parallel.
+ * Compares a module's public classes with their recorded signatures. It runs in the module's test JVM, since SigTest
+ * has static state and Maven builds modules in parallel.
  */
 public final class PublicApi {
     private static final Pattern EXPORT = Pattern.compile("exports ([\\w.]+);");
@@ -37,7 +37,9 @@ public final class PublicApi {
         this.recorded = recorded;
     }
 
-    /** Checks the sources that the module's POM names in {@code epona.api}. {@code -Depona.api.write} records additions. */
+    /**
+     * Checks the sources that the module's POM names in {@code epona.api}. {@code -Depona.api.write} records additions.
+     */
     public static void checkModule(Path scratch) throws IOException {
         PublicApi api = new PublicApi(
                 List.of(System.getProperty("epona.api").split(",")),

@@ -9,7 +9,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
-/** Makes each of a simulation's {@link Seeds} a test of its own, with its own timeout and result, for a {@code @TestFactory}. */
+/**
+ * Makes each of a simulation's {@link Seeds} a test of its own, with its own timeout and result, for a
+ * {@code @TestFactory}.
+ */
 public final class SeedTests {
     /** A fault that every seed finds would otherwise be shrunk and reported hundreds of times. */
     static final int MAX_FAILURES = 5;

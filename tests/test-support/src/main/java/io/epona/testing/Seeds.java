@@ -8,8 +8,8 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /**
- * The source of every random test's seed. Each seed is printed to the test's log, and the last one also to the console if the test
- * fails. {@code -Depona.seed=N} replays it. Thread-safe.
+ * The source of every random test's seed. Each seed is printed to the test's log, and the last one also to the console
+ * if the test fails. {@code -Depona.seed=N} replays it. Thread-safe.
  */
 public final class Seeds {
     private static final String GIVEN = "epona.seed";
@@ -44,8 +44,8 @@ public final class Seeds {
     }
 
     /**
-     * The seeds of a simulation, from 1 on, or only the one to replay. With {@code -Depona.freshSeeds}, half as many new ones
-     * follow them.
+     * The seeds of a simulation, from 1 on, or only the one to replay. With {@code -Depona.freshSeeds}, half as many
+     * new ones follow them.
      *
      * @param few how many {@code mvn verify} runs
      * @param count how many the other tiers run
@@ -70,7 +70,10 @@ public final class Seeds {
         return minutes > 0 ? freshFor(minutes) : shortRun;
     }
 
-    /** Consecutive seeds from a fresh one, or from {@code -Depona.firstSeed}, until the time is up; or only the one to replay. */
+    /**
+     * Consecutive seeds from a fresh one, or from {@code -Depona.firstSeed}, until the time is up; or only the one to
+     * replay.
+     */
     public static LongStream freshFor(long minutes) {
         long first = Long.getLong("epona.firstSeed", draw());
         long endNs = System.nanoTime() + TimeUnit.MINUTES.toNanos(minutes);

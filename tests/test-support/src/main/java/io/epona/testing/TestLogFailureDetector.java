@@ -51,7 +51,9 @@ public final class TestLogFailureDetector {
         }
     }
 
-    /** Watches this JVM's log; does nothing the second time. The resource adapter logs to the JDK, all else to Logback. */
+    /**
+     * Watches this JVM's log; does nothing the second time. The resource adapter logs to the JDK, all else to Logback.
+     */
     static void install() {
         if (LoggerFactory.getILoggerFactory().getClass().getName().startsWith("ch.qos.logback.")) {
             LogbackWatch.install();

@@ -24,7 +24,10 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
-/** Sums up the Surefire and Failsafe reports of all modules: the slowest classes, skipped and failed tests, and the totals. */
+/**
+ * Sums up the Surefire and Failsafe reports of all modules: the slowest classes, skipped and failed tests, and the
+ * totals.
+ */
 public final class TestSummary {
     private static final int SLOWEST_COUNT = 10;
     private static final int MODULE_DEPTH = 2;

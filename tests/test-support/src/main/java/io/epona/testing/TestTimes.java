@@ -11,7 +11,10 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Updates {@code support/config/test-times.csv}, by which Surefire starts the longest classes first, from the reports of a build. */
+/**
+ * Updates {@code support/config/test-times.csv}, by which Surefire starts the longest classes first, from the reports
+ * of a build.
+ */
 public final class TestTimes {
     private static final long SECOND_MS = 1_000;
 
@@ -33,8 +36,9 @@ public final class TestTimes {
     }
 
     /**
-     * The format of Surefire's statistics: successful builds, milliseconds, class and method. Its order ignores the first and the
-     * last, which holds the CPU time here. Times are rounded up to seconds, so that a refresh changes few lines.
+     * The format of Surefire's statistics: successful builds, milliseconds, class and method. Its order ignores the
+     * first and the last, which holds the CPU time here. Times are rounded up to seconds, so that a refresh changes few
+     * lines.
      */
     private static List<String> lines(List<ClassTime> times) {
         BinaryOperator<ClassTime> longer = BinaryOperator.maxBy(Comparator.comparingLong(ClassTime::elapsedMs));

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.extension.PreInterruptContext;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 
 /**
- * Writes a {@link TestHangReport} when a test times out. JUnit times test and life-cycle methods; this applies the same default to
- * constructors and dynamic tests, which JUnit leaves out.
+ * Writes a {@link TestHangReport} when a test times out. JUnit times test and life-cycle methods; this applies the same
+ * default to constructors and dynamic tests, which JUnit leaves out.
  */
 public final class TimeoutGuard implements PreInterruptCallback, InvocationInterceptor {
     /** Called by the service loader. */

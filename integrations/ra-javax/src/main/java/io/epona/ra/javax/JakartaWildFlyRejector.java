@@ -4,8 +4,8 @@ import org.jboss.msc.service.ServiceActivator;
 import org.jboss.msc.service.ServiceActivatorContext;
 
 /**
- * Fails the deployment in a WildFly that has the {@code jakarta} APIs. The adapter cannot report this itself, because such a server
- * cannot link its classes. Other servers do not load this class.
+ * Fails the deployment in a WildFly that has the {@code jakarta} APIs. The adapter cannot report this itself, because
+ * such a server cannot link its classes. Other servers do not load this class.
  */
 public final class JakartaWildFlyRejector implements ServiceActivator {
     /** For the service loader. */

@@ -89,7 +89,10 @@ public final class FrameReader {
         return new Frame(channel, performative, bytes, body.position());
     }
 
-    /** Frees the input that has been read. An idle connection keeps no buffer, and the start of a frame keeps a small one. */
+    /**
+     * Frees the input that has been read. An idle connection keeps no buffer, and the start of a frame keeps a small
+     * one.
+     */
     public void compact() {
         if (!input.isReadable()) {
             clear();

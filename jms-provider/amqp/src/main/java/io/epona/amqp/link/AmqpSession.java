@@ -137,9 +137,9 @@ final class AmqpSession {
     }
 
     /**
-     * Frees the links and responds to the client's {@code end}, once the client has the outcomes of its messages: it would
-     * report the others as failed, although they are stored. The wait is limited, because a destination may stay full.
-     * The connection's other sessions carry on meanwhile.
+     * Frees the links and responds to the client's {@code end}, once the client has the outcomes of its messages: it
+     * would report the others as failed, although they are stored. The wait is limited, because a destination may stay
+     * full. The connection's other sessions carry on meanwhile.
      */
     void end(Runnable onEnded) {
         for (LinkEndpoint endpoint : List.copyOf(links.values())) {

@@ -13,8 +13,8 @@ import org.apache.qpid.protonj2.types.transactions.TransactionalState;
 import org.apache.qpid.protonj2.types.transport.DeliveryState;
 
 /**
- * A local transaction. Its sends and acceptances are atomic; other outcomes follow the commit. A rollback redelivers what
- * the client has settled, and leaves with the client what it has not (AMQP 4.4.4.2).
+ * A local transaction. Its sends and acceptances are atomic; other outcomes follow the commit. A rollback redelivers
+ * what the client has settled, and leaves with the client what it has not (AMQP 4.4.4.2).
  */
 final class AmqpTransaction {
     private final Binary id;

@@ -18,7 +18,9 @@ import org.apache.qpid.protonj2.types.transactions.Discharge;
 import org.apache.qpid.protonj2.types.transactions.TransactionErrors;
 import org.apache.qpid.protonj2.types.transactions.TxnCapability;
 
-/** The target that declares and discharges local transactions. Those that are open when its link ends are rolled back. */
+/**
+ * The target that declares and discharges local transactions. Those that are open when its link ends are rolled back.
+ */
 final class CoordinatorTarget implements LinkTarget {
     private final LinkContext context;
 

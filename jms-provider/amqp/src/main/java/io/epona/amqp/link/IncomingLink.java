@@ -87,8 +87,9 @@ final class IncomingLink implements Link {
     }
 
     /**
-     * Under a quota the core's window is small, so the link's messages wait in the gateway. They must not fill its buffers, which would
-     * pause the connection with its dispositions. The window therefore also starts small, until the size of the messages is known.
+     * Under a quota the core's window is small, so the link's messages wait in the gateway. They must not fill its
+     * buffers, which would pause the connection with its dispositions. The window therefore also starts small, until
+     * the size of the messages is known.
      */
     private long wantedWindow() {
         long rate = context.core().sendRateLimit();

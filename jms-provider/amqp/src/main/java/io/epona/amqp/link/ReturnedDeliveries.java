@@ -7,8 +7,8 @@ import java.util.concurrent.Future;
 
 /**
  * The deliveries that a link's client has just released or modified. Some libraries do that to all they hold when they
- * close, whether the application has failed on a message or never saw it. So these outcomes wait for a moment, and if the
- * link ends meanwhile, the deliveries are abandoned like those without an outcome.
+ * close, whether the application has failed on a message or never saw it. So these outcomes wait for a moment, and if
+ * the link ends meanwhile, the deliveries are abandoned like those without an outcome.
  */
 final class ReturnedDeliveries {
     private static final long WAIT_MS = 50;

@@ -12,8 +12,8 @@ public final class AmqpAddresses {
 
     /**
      * The destination that an address names. A capability decides the kind, and otherwise a prefix: {@code queue://},
-     * STOMP's {@code /queue/}, or {@code /queues/} before a percent-encoded name, and the same for topics. A prefix that
-     * contradicts the capability is part of the name. The name is not validated.
+     * STOMP's {@code /queue/}, or {@code /queues/} before a percent-encoded name, and the same for topics. A prefix
+     * that contradicts the capability is part of the name. The name is not validated.
      *
      * @param kindFromCapability {@code NONE} if there is none
      * @return null for a null address; of kind {@code NONE} if neither a capability nor a prefix tells it

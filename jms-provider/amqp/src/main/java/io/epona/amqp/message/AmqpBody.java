@@ -14,8 +14,8 @@ import java.util.Map;
  * The body of an AMQP message as JMS sees it.
  *
  * @param content null if there is none
- * @param shared the parts of the payload that make up the content, which the envelope leaves out; none if the content is a
- *     translation
+ * @param shared the parts of the payload that make up the content, which the envelope leaves out; none if the content
+ *     is a translation
  */
 record AmqpBody(BodyKind kind, ByteBuffer content, List<ByteBuffer> shared) {
     /** A translated body is stored twice. Both forms of one this long still fit the default message limit. */

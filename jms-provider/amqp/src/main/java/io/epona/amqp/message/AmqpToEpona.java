@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * Translates the payload of an AMQP transfer into an Epona message. Its fields are what selectors and JMS consumers see,
- * and its {@link Envelope} has what else an AMQP receiver needs. Reusable.
+ * Translates the payload of an AMQP transfer into an Epona message. Its fields are what selectors and JMS consumers
+ * see, and its {@link Envelope} has what else an AMQP receiver needs. Reusable.
  */
 public final class AmqpToEpona {
     private static final int MAX_AMQP_PRIORITY = 0xFF;

@@ -4,9 +4,9 @@ import io.epona.gateway.message.InvalidMessageException;
 import java.nio.ByteBuffer;
 
 /**
- * Checks untrusted AMQP values before anything decodes them. Decoding what passes takes time and memory in proportion to
- * its length, and a bounded stack: every size and count matches the bytes that follow, nesting is limited, and so are
- * array elements that take no bytes.
+ * Checks untrusted AMQP values before anything decodes them. Decoding what passes takes time and memory in proportion
+ * to its length, and a bounded stack: every size and count matches the bytes that follow, nesting is limited, and so
+ * are array elements that take no bytes.
  */
 public final class AmqpValueCheck {
     /** How deep lists, maps, arrays and described values may be nested. */

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Writes the properties, application properties and body of a message that did not come from AMQP, as Qpid JMS would. */
+/**
+ * Writes the properties, application properties and body of a message that did not come from AMQP, as Qpid JMS would.
+ */
 final class BareMessageWriter {
     private static final int PROPERTIES_FIELDS = 13;
 

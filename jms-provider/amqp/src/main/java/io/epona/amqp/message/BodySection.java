@@ -5,7 +5,10 @@ import io.epona.gateway.message.InvalidMessageException;
 import io.epona.protocol.wire.BodyKind;
 import java.nio.ByteBuffer;
 
-/** The form in which AMQP receivers get the body of a message that did not come from AMQP. Its sender chooses it with a property. */
+/**
+ * The form in which AMQP receivers get the body of a message that did not come from AMQP. Its sender chooses it with a
+ * property.
+ */
 enum BodySection {
     /** As Qpid JMS sends the message's type. */
     DEFAULT,

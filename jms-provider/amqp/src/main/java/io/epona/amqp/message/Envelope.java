@@ -11,7 +11,8 @@ import java.util.List;
  * @param annotationCount the number of keys and values in {@code annotations}
  * @param annotations the encoded keys and values of the message annotations
  * @param properties the encoded properties section; empty if there is none
- * @param pieces the remaining sections: repeatedly a length, that many bytes, and how many bytes of the body follow them
+ * @param pieces the remaining sections: repeatedly a length, that many bytes, and how many bytes of the body follow
+ *     them
  */
 record Envelope(int priority, int annotationCount, ByteBuffer annotations, ByteBuffer properties, ByteBuffer pieces) {
     private static final byte FORMAT = 1;

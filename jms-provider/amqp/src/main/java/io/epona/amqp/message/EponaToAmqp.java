@@ -133,8 +133,8 @@ public final class EponaToAmqp {
     }
 
     /**
-     * The core clears the expiration of a dead letter and of a replayed message. If absolute-expiry-time stayed, Qpid JMS
-     * would discard such a message unseen, so the bare message is changed.
+     * The core clears the expiration of a dead letter and of a replayed message. If absolute-expiry-time stayed, Qpid
+     * JMS would discard such a message unseen, so the bare message is changed.
      *
      * @return false if the section has no such time, and nothing has been written
      */

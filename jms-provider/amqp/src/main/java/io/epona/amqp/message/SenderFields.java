@@ -6,8 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The places where an AMQP message names its sender: the field user-id, and application properties named JMSXUserID. The
- * core verifies only the property that they are projected to, whereas an AMQP receiver gets the sections of the envelope.
+ * The places where an AMQP message names its sender: the field user-id, and application properties named JMSXUserID.
+ * The core verifies only the property that they are projected to, whereas an AMQP receiver gets the sections of the
+ * envelope.
  */
 final class SenderFields {
     private SenderFields() {}

@@ -4,8 +4,9 @@ import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 
 /**
- * Keeps a bad message from using up the delivery attempts of others. The source counts a failed batch as a delivery of all its
- * messages, so those of a batch that may have failed for one of them are retried one at a time. Confined to the flow's thread.
+ * Keeps a bad message from using up the delivery attempts of others. The source counts a failed batch as a delivery of
+ * all its messages, so those of a batch that may have failed for one of them are retried one at a time. Confined to the
+ * flow's thread.
  */
 final class BatchLimit {
     /** A broker's restart can cause one failure, but hardly so many in a row. */
@@ -38,7 +39,9 @@ final class BatchLimit {
         return singlesLeft > 0 ? 1 : batchSize;
     }
 
-    /** A source that delays redeliveries returns a failed batch later, and among new messages. It must not form again. */
+    /**
+     * A source that delays redeliveries returns a failed batch later, and among new messages. It must not form again.
+     */
     boolean endsBatch(Message message) throws JMSException {
         return status.hasFailedAtMessage() && message.getJMSRedelivered();
     }

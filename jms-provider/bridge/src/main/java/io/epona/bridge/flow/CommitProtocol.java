@@ -18,7 +18,9 @@ interface CommitProtocol {
 
     default void beginBatch() {}
 
-    /** May follow {@link #beginTarget}, if the source's messages join the transaction only when they are acknowledged. */
+    /**
+     * May follow {@link #beginTarget}, if the source's messages join the transaction only when they are acknowledged.
+     */
     default void beginSource(ProviderSession source) throws XAException {}
 
     /** Throws if the source has rolled back its open branch, as it does at its transaction timeout. Optional. */
@@ -36,8 +38,8 @@ interface CommitProtocol {
     void rollbackSource(ProviderSession source) throws JMSException, XAException;
 
     /**
-     * Called before {@link #secureTarget} is repeated. While this flow was disconnected, another process may have taken it over
-     * and moved the batch.
+     * Called before {@link #secureTarget} is repeated. While this flow was disconnected, another process may have taken
+     * it over and moved the batch.
      */
     default void checkSource(ProviderSession source) throws XAException {}
 

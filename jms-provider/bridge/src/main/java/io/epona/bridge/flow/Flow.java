@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAException;
 
 /**
- * Moves the messages of one destination, in order, and retries after any failure. Its client id keeps a second process from
- * running the same flow. Runs on one thread; {@link #stop} and {@link #status} are for any.
+ * Moves the messages of one destination, in order, and retries after any failure. Its client id keeps a second process
+ * from running the same flow. Runs on one thread; {@link #stop} and {@link #status} are for any.
  */
 public final class Flow {
     private static final AsyncLogger LOG = AsyncLogger.of(Flow.class);
@@ -73,7 +73,8 @@ public final class Flow {
     /**
      * Blocks until the flow is stopped, or the source has had no message for a while.
      *
-     * @param idleNs {@link Long#MAX_VALUE} for a flow that never ends by itself, even if it has {@linkplain FlowStatus#haltReason halted}
+     * @param idleNs {@link Long#MAX_VALUE} for a flow that never ends by itself, even if it has
+     *     {@linkplain FlowStatus#haltReason halted}
      * @return false if it was stopped, or has halted
      * @throws IllegalArgumentException if the source rejects the selector
      */
@@ -187,8 +188,8 @@ public final class Flow {
     }
 
     /**
-     * Sends each message as soon as it is received, so that both brokers work at once. The next batch cannot begin before this one
-     * is committed: the source's commit covers all that its session has received.
+     * Sends each message as soon as it is received, so that both brokers work at once. The next batch cannot begin
+     * before this one is committed: the source's commit covers all that its session has received.
      */
     private List<BatchEntry> receiveAndSend(FlowSource source) throws JMSException {
         List<BatchEntry> batch = new ArrayList<>();
@@ -205,8 +206,8 @@ public final class Flow {
     }
 
     /**
-     * Keeps the batch while the target fails. Returning it would count as a delivery each time, and the source would end up
-     * dead-lettering it.
+     * Keeps the batch while the target fails. Returning it would count as a delivery each time, and the source would
+     * end up dead-lettering it.
      */
     private void sendInNewTransaction(List<BatchEntry> batch) {
         retryTarget(inNewTransaction(batch));
@@ -237,9 +238,9 @@ public final class Flow {
     }
 
     /**
-     * Adds the batch's deletion and its parked copies to the source's transaction. Artemis hides a message until it restarts if that
-     * is acknowledged in a branch that has timed out. So its branch begins only here, after the waits for the target, and is checked
-     * after parking, which a full queue blocks.
+     * Adds the batch's deletion and its parked copies to the source's transaction. Artemis hides a message until it
+     * restarts if that is acknowledged in a branch that has timed out. So its branch begins only here, after the waits
+     * for the target, and is checked after parking, which a full queue blocks.
      */
     private void release(List<BatchEntry> batch, FlowSource source, ProviderSession connection)
             throws JMSException, XAException, MessageStaysException {

@@ -32,7 +32,10 @@ public record FlowEnds(DestinationName source, DestinationName target) {
         return Wildcards.isPattern(source.name());
     }
 
-    /** The queue of the source's broker for the messages that cannot be converted. Artemis would split its name at {@code ::}. */
+    /**
+     * The queue of the source's broker for the messages that cannot be converted. Artemis would split its name at
+     * {@code ::}.
+     */
     public DestinationName parked() {
         return DestinationName.queue(PARKED_PREFIX + source.name().replace("::", "."));
     }

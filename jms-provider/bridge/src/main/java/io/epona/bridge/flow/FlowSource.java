@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Receives a flow's messages in batches, and decides whether a batch may leave the source. <b>A message is deleted only if the
- * target has all of it, or an intact copy is parked.</b> Confined to the flow's thread.
+ * Receives a flow's messages in batches, and decides whether a batch may leave the source. <b>A message is deleted only
+ * if the target has all of it, or an intact copy is parked.</b> Confined to the flow's thread.
  */
 final class FlowSource {
     private static final long POLL_MS = 500;
@@ -49,7 +49,8 @@ final class FlowSource {
     }
 
     /**
-     * Adds the next message to a batch, unless that is complete. An empty one is complete if no message arrives for a while.
+     * Adds the next message to a batch, unless that is complete. An empty one is complete if no message arrives for a
+     * while.
      *
      * @param batch empty, or as the last call has left it
      * @return whether it has added a message
@@ -73,7 +74,10 @@ final class FlowSource {
         return false;
     }
 
-    /** Leaves the time that the target took to begin the batch out of its limit, or a distant target would get batches of one. */
+    /**
+     * Leaves the time that the target took to begin the batch out of its limit, or a distant target would get batches
+     * of one.
+     */
     void onTargetBegun() {
         batchStartNs = System.nanoTime();
     }
@@ -123,8 +127,8 @@ final class FlowSource {
     }
 
     /**
-     * Adds the batch's deletion to the source's transaction, after {@link #parkUnsent}. The caller commits it once the target's
-     * transaction is durable.
+     * Adds the batch's deletion to the source's transaction, after {@link #parkUnsent}. The caller commits it once the
+     * target's transaction is durable.
      */
     void acknowledge() throws JMSException {
         feed.acknowledge();

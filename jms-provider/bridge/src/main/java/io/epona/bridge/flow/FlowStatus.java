@@ -46,7 +46,10 @@ public final class FlowStatus {
         haltReason = reason;
     }
 
-    /** Why the flow has halted at a message that it can neither move nor park. That one and those behind it stay in the source. */
+    /**
+     * Why the flow has halted at a message that it can neither move nor park. That one and those behind it stay in the
+     * source.
+     */
     public Optional<String> haltReason() {
         return Optional.ofNullable(haltReason);
     }
@@ -55,7 +58,10 @@ public final class FlowStatus {
         hasFailedAtMessage = true;
     }
 
-    /** Whether receiving or parking a message has ever failed. That costs delivery attempts, so the source may have given it up. */
+    /**
+     * Whether receiving or parking a message has ever failed. That costs delivery attempts, so the source may have
+     * given it up.
+     */
     public boolean hasFailedAtMessage() {
         return hasFailedAtMessage;
     }

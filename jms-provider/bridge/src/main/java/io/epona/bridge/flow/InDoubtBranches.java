@@ -14,8 +14,8 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * Finds a broker's XA branches that stay prepared. No count of a queue has the messages that such a branch has sent, some
- * brokers also hide those that it has received, and XA does not tell which queues it has used.
+ * Finds a broker's XA branches that stay prepared. No count of a queue has the messages that such a branch has sent,
+ * some brokers also hide those that it has received, and XA does not tell which queues it has used.
  */
 public final class InDoubtBranches {
     /** A transaction manager that is running completes a branch much sooner. */

@@ -6,12 +6,12 @@ import jakarta.jms.MessageFormatException;
 import java.util.UUID;
 
 /**
- * Recognizes the messages that bridges pass around in a loop, by a path that each flow extends. An entry has the id of the
- * flow's source, and that of its incarnation.
+ * Recognizes the messages that bridges pass around in a loop, by a path that each flow extends. An entry has the id of
+ * the flow's source, and that of its incarnation.
  *
- * <p>Between queues, a message may return: an operator reverses a bridge to go back, and starts it again later. It is in a
- * loop once the same incarnation takes it a second time. A topic's subscribers already have a message that returns, so a flow with
- * a topic rejects the first return.
+ * <p>Between queues, a message may return: an operator reverses a bridge to go back, and starts it again later. It is
+ * in a loop once the same incarnation takes it a second time. A topic's subscribers already have a message that
+ * returns, so a flow with a topic rejects the first return.
  */
 final class LoopDetector {
     private static final int INCARNATION_LENGTH = 8;

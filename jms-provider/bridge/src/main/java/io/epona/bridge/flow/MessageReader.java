@@ -95,8 +95,8 @@ final class MessageReader {
     }
 
     /**
-     * A message id alone is not enough: a broker keeps it when it moves or copies a message, which may then come twice. Neither is
-     * an enqueue id, which starts again in a broker without its data.
+     * A message id alone is not enough: a broker keeps it when it moves or copies a message, which may then come twice.
+     * Neither is an enqueue id, which starts again in a broker without its data.
      */
     private String duplicateId(Message message, String messageId, MessageBody body) throws JMSException {
         String enqueueId = settings.source().enqueueId(message);
@@ -109,7 +109,9 @@ final class MessageReader {
                 + ends.source() + (enqueueId != null && timestampMs == 0 ? " " + body.contentHash() : "");
     }
 
-    /** JMS does not tell which form was set. Clients return the bytes as null, or as text with replacement characters. */
+    /**
+     * JMS does not tell which form was set. Clients return the bytes as null, or as text with replacement characters.
+     */
     private static Object correlationId(Message message) throws JMSException {
         String text = message.getJMSCorrelationID();
         try {

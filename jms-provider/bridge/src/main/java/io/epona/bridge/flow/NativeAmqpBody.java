@@ -18,8 +18,8 @@ import org.apache.qpid.protonj2.types.messaging.Data;
 import org.apache.qpid.protonj2.types.messaging.Properties;
 
 /**
- * Finds the body of an AMQP message that ActiveMQ Classic has stored in its native form: a bytes message of all encoded sections, with
- * copies of the headers and properties. Only Classic would unwrap that for its AMQP consumers.
+ * Finds the body of an AMQP message that ActiveMQ Classic has stored in its native form: a bytes message of all encoded
+ * sections, with copies of the headers and properties. Only Classic would unwrap that for its AMQP consumers.
  */
 final class NativeAmqpBody {
     /** The boolean property that marks such a message. */

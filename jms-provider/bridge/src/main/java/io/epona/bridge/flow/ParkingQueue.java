@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 
 /**
- * The queue of the source's broker for the messages that a flow cannot move. A park that fails takes its transaction with it, so the
- * queue is checked beforehand, by a send that is rolled back. Confined to the flow's thread.
+ * The queue of the source's broker for the messages that a flow cannot move. A park that fails takes its transaction
+ * with it, so the queue is checked beforehand, by a send that is rolled back. Confined to the flow's thread.
  */
 final class ParkingQueue {
     private static final AsyncLogger LOG = AsyncLogger.of(ParkingQueue.class);

@@ -15,7 +15,10 @@ final class PropertyMapping {
     private static final String CONTENT_ENCODING = "JMS_AMQP_CONTENT_ENCODING";
     private static final String REPLY_TO_GROUP_ID = "JMS_AMQP_REPLY_TO_GROUP_ID";
 
-    /** They describe the delivery, its storage or its encoding, or would make the target delay the message again, drop it, or replace its sender. */
+    /**
+     * They describe the delivery, its storage or its encoding, or would make the target delay the message again, drop
+     * it, or replace its sender.
+     */
     private static final Set<String> LEFT_OUT = Set.of(
             "JMSXDeliveryCount",
             "JMSXGroupFirstForConsumer",

@@ -14,8 +14,8 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * XA without a log. The source is prepared first and committed first, so the brokers' own records hold the decision: a batch
- * commits if it is prepared at the target, and otherwise rolls back.
+ * XA without a log. The source is prepared first and committed first, so the brokers' own records hold the decision: a
+ * batch commits if it is prepared at the target, and otherwise rolls back.
  *
  * <p>The flow's client id ensures that no earlier connection can still prepare a branch. Confined to the flow's thread.
  */

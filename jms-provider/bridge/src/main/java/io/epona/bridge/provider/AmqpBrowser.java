@@ -26,7 +26,9 @@ import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.messaging.Target;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
 
-/** Browses a queue of Artemis with AMQP, which shows a message as it was sent. It settles nothing. One thread at a time. */
+/**
+ * Browses a queue of Artemis with AMQP, which shows a message as it was sent. It settles nothing. One thread at a time.
+ */
 final class AmqpBrowser implements AutoCloseable {
     private static final Symbol SELECTOR = Symbol.valueOf("apache.org:selector-filter:string");
     private static final int MAX_FRAME_SIZE = 64 * 1024;
@@ -52,7 +54,8 @@ final class AmqpBrowser implements AutoCloseable {
     /**
      * Logs in as the core session has.
      *
-     * @param queue {@code address::queue}. With the capability {@code queue}, the broker also lets a subscription be browsed.
+     * @param queue {@code address::queue}. With the capability {@code queue}, the broker also lets a subscription be
+     *     browsed.
      */
     void open(Object coreSession, String queue, String filter) throws JMSException, IOException {
         channel.connect(coreSession);

@@ -52,8 +52,8 @@ public final class AmqpSections {
     }
 
     /**
-     * The annotations, application properties and footer in the envelope that Epona's gateway has written, as properties. A value may
-     * be of a type that JMS does not allow.
+     * The annotations, application properties and footer in the envelope that Epona's gateway has written, as
+     * properties. A value may be of a type that JMS does not allow.
      */
     static Map<String, Object> propertiesOf(byte[] envelope) throws MessageFormatException {
         ByteBuffer in = ByteBuffer.wrap(envelope);

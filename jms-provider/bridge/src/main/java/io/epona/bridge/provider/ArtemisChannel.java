@@ -16,8 +16,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A second connection to the acceptor of a core session, for another protocol. The client's own connector opens it, so the TLS
- * options of the URL apply. One thread at a time.
+ * A second connection to the acceptor of a core session, for another protocol. The client's own connector opens it, so
+ * the TLS options of the URL apply. One thread at a time.
  */
 final class ArtemisChannel implements AutoCloseable {
     private static final String REMOTING = ClientPackages.ARTEMIS + "spi.core.remoting.";

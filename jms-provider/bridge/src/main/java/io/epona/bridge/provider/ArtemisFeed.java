@@ -15,7 +15,10 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Receives through Artemis's core API, because its JMS consumer fails the whole transaction at a body that it cannot decode. */
+/**
+ * Receives through Artemis's core API, because its JMS consumer fails the whole transaction at a body that it cannot
+ * decode.
+ */
 final class ArtemisFeed implements MessageFeed {
     private static final AsyncLogger LOG = AsyncLogger.of(ArtemisFeed.class);
     private static final String NEEDS_AMQP =
@@ -36,8 +39,8 @@ final class ArtemisFeed implements MessageFeed {
     private long receivedCount;
 
     /**
-     * Acknowledged together at the end of a batch, so that the broker handles them in bulk while the target commits. Those that are
-     * left out of the transaction return to the queue without a failed delivery.
+     * Acknowledged together at the end of a batch, so that the broker handles them in bulk while the target commits.
+     * Those that are left out of the transaction return to the queue without a failed delivery.
      */
     private final List<Object> unacknowledged = new ArrayList<>();
 
@@ -120,7 +123,10 @@ final class ArtemisFeed implements MessageFeed {
         return false;
     }
 
-    /** Returns the messages in flight to the queue, where the check can see them. Closing a consumer counts no failed delivery. */
+    /**
+     * Returns the messages in flight to the queue, where the check can see them. Closing a consumer counts no failed
+     * delivery.
+     */
     private void requeueAndCheck(long id, int effort) throws JMSException {
         Object coreSession = call(session, "getCoreSession");
         Object former = consumer;

@@ -19,7 +19,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 
-/** Reads Artemis's core messages. Its JMS client shows only what a JMS producer could have written, and hides the rest. */
+/**
+ * Reads Artemis's core messages. Its JMS client shows only what a JMS producer could have written, and hides the rest.
+ */
 final class ArtemisMessages {
     /** Receiving, converting and sending a body each take a copy. */
     static final long MAX_BODY_SIZE = Runtime.getRuntime().maxMemory() / 4;
@@ -27,7 +29,10 @@ final class ArtemisMessages {
     /** A browser skips a message that the broker cannot convert, and reports the end of the queue instead. */
     static final int MAX_SKIPS_IN_A_ROW = 20;
 
-    /** The body section that the broker has converted from AMQP for this delivery. Absent if the body is the encoded section. */
+    /**
+     * The body section that the broker has converted from AMQP for this delivery. Absent if the body is the encoded
+     * section.
+     */
     static final String AMQP_ENCODING = "JMS_AMQP_ORIGINAL_ENCODING";
 
     /** The field of an object message that holds the serialized object. */
@@ -43,7 +48,10 @@ final class ArtemisMessages {
 
     private static final String AMQP_MESSAGE_ID = "NATIVE_MESSAGE_ID";
 
-    /** A message that was sent with AMQP has one of these, unless it has neither a header nor an id, and an encoded body. */
+    /**
+     * A message that was sent with AMQP has one of these, unless it has neither a header nor an id, and an encoded
+     * body.
+     */
     private static final List<String> AMQP_MARKERS = List.of(AMQP_ENCODING, AMQP_MESSAGE_ID, "JMS_AMQP_HEADER");
 
     private static final String AMQP_JMS_TYPE = "JMS_AMQP_MA_x-opt-jms-msg-type";
@@ -105,8 +113,8 @@ final class ArtemisMessages {
     }
 
     /**
-     * A JMS message of the core message's type if that accounts for every byte of the body, and otherwise a plain message. Sending
-     * either sends the same bytes.
+     * A JMS message of the core message's type if that accounts for every byte of the body, and otherwise a plain
+     * message. Sending either sends the same bytes.
      *
      * @throws JMSException if the body has not arrived
      */

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Looks up the queues of Artemis. Its JMS client creates any queue that it does not find on the address of that name, and the broker
- * confirms a send that reaches no queue.
+ * Looks up the queues of Artemis. Its JMS client creates any queue that it does not find on the address of that name,
+ * and the broker confirms a send that reaches no queue.
  */
 final class ArtemisQueues {
     private ArtemisQueues() {}
@@ -41,8 +41,8 @@ final class ArtemisQueues {
     }
 
     /**
-     * Fails if the broker purges the source whenever it has no consumer. Closing a consumer or even a browser would then delete its
-     * messages, including a batch that is not committed.
+     * Fails if the broker purges the source whenever it has no consumer. Closing a consumer or even a browser would
+     * then delete its messages, including a batch that is not committed.
      *
      * @param subscription the name of the durable subscription, if the source is a topic
      */

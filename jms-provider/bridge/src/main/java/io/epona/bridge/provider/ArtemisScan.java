@@ -10,9 +10,9 @@ import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 
 /**
- * Finds the AMQP messages of a queue that Artemis cannot convert for its own client, such as those with a nested map. The broker closes
- * a consumer that meets one, and counts a failed delivery for every message in flight. A browser merely skips it, so these are the
- * messages that management lists and a browser lacks.
+ * Finds the AMQP messages of a queue that Artemis cannot convert for its own client, such as those with a nested map.
+ * The broker closes a consumer that meets one, and counts a failed delivery for every message in flight. A browser
+ * merely skips it, so these are the messages that management lists and a browser lacks.
  *
  * @param filter the consumer's; null for none
  */

@@ -11,9 +11,10 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds the AMQP messages at the head of a queue whose body has several sections. Artemis gives its own client only the first, and no
- * sign of the others. An AMQP browser gets them all, but not the broker's id of the message, so the check browses with both protocols,
- * and matches the messages by a checksum of their first section. If two have the same one, and either has more, neither is complete.
+ * Finds the AMQP messages at the head of a queue whose body has several sections. Artemis gives its own client only the
+ * first, and no sign of the others. An AMQP browser gets them all, but not the broker's id of the message, so the check
+ * browses with both protocols, and matches the messages by a checksum of their first section. If two have the same one,
+ * and either has more, neither is complete.
  *
  * <p>No browser shows a message that is in flight, so the caller must hold none that it wants checked. Nor may
  * another consumer: the AMQP browser would miss its message, and could take a later one with the same first section for
@@ -21,8 +22,8 @@ import java.util.Set;
  */
 final class ArtemisSectionCheck {
     /**
-     * In a filter, every AMQP message has a group sequence, whereas a core message has it under another name. Core messages must not
-     * reach the AMQP browser: the broker would dead-letter one that it cannot convert.
+     * In a filter, every AMQP message has a group sequence, whereas a core message has it under another name. Core
+     * messages must not reach the AMQP browser: the broker would dead-letter one that it cannot convert.
      */
     private static final String STORED_AS_AMQP = "JMSXGroupSeq IS NOT NULL";
 
@@ -142,7 +143,10 @@ final class ArtemisSectionCheck {
         return new Window(checksums, count);
     }
 
-    /** By checksum, whether a message has more sections. Ends once it has seen each checksum as often as the window has it. */
+    /**
+     * By checksum, whether a message has more sections. Ends once it has seen each checksum as often as the window has
+     * it.
+     */
     private Map<Long, Boolean> browseAmqp(Window window, int effort) throws JMSException, IOException {
         Map<Long, Integer> missing = new HashMap<>();
         window.checksums().values().forEach(checksum -> missing.merge(checksum, 1, Integer::sum));

@@ -7,8 +7,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Decodes the strings of properties and map bodies. Classic's client writes them in Java's modified UTF-8 but reads them as standard
- * UTF-8, which garbles NUL and supplementary characters such as emoji.
+ * Decodes the strings of properties and map bodies. Classic's client writes them in Java's modified UTF-8 but reads
+ * them as standard UTF-8, which garbles NUL and supplementary characters such as emoji.
  */
 final class ClassicStrings {
     private static final String REPLACEMENT = "\uFFFD";

@@ -51,7 +51,9 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         return true;
     }
 
-    /** Each connection has its own runtime, whose close does not wait for a prepared branch, and so frees the client id. */
+    /**
+     * Each connection has its own runtime, whose close does not wait for a prepared branch, and so frees the client id.
+     */
     @Override
     public ProviderSession connect(boolean isXa, String clientId) throws JMSException {
         String url = settings.url() + (settings.url().contains("?") ? "&" : "?") + UriOption.REPLACE_SUBSCRIPTIONS.key()
@@ -222,8 +224,8 @@ record EponaProvider(ProviderSettings settings) implements Provider {
     }
 
     /**
-     * The two settings in effect on each shard that may get the messages. An older broker shows at most those that are the
-     * destination's own properties.
+     * The two settings in effect on each shard that may get the messages. An older broker shows at most those that are
+     * the destination's own properties.
      */
     private List<Map<String, String>> duplicateDetection(DestinationName destination) throws JMSException {
         List<DuplicateDetectionRow> rows = read(ReportType.DUPLICATE_DETECTION, destination);

@@ -10,8 +10,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Presents an object of {@code javax.jms} through the interfaces of {@code jakarta.jms}, or the other way round. The two
- * APIs differ only in their package. Arguments, results and exceptions are adapted in turn.
+ * Presents an object of {@code javax.jms} through the interfaces of {@code jakarta.jms}, or the other way round. The
+ * two APIs differ only in their package. Arguments, results and exceptions are adapted in turn.
  */
 final class JavaxAdapter implements InvocationHandler {
     private static final String JAVAX = "javax.jms.";

@@ -8,7 +8,8 @@ public interface MessageFeed {
     /**
      * @param timeoutMs 0 for no wait; a browser never waits
      * @return null if there is no message, or the earlier ones must be acknowledged first
-     * @throws UndeliverableMessageException if the next message is not to be had. The earlier ones can still be committed.
+     * @throws UndeliverableMessageException if the next message is not to be had. The earlier ones can still be
+     *     committed.
      */
     Message receive(long timeoutMs) throws JMSException;
 

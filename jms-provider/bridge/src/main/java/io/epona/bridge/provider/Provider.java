@@ -36,8 +36,8 @@ public interface Provider {
      *
      * @param subscription the name of the durable subscription, if the source is a topic
      * @param selector null for none
-     * @throws UndeliverableMessageException if the source is known to have messages that would make the consumer fail, or to be
-     *     purged when the consumer closes
+     * @throws UndeliverableMessageException if the source is known to have messages that would make the consumer fail,
+     *     or to be purged when the consumer closes
      */
     default MessageFeed consume(Session session, DestinationName source, String subscription, String selector)
             throws JMSException {
@@ -53,7 +53,8 @@ public interface Provider {
     }
 
     /**
-     * Fails if a queue's name is known to be wrong. A missing queue passes if the broker may have deleted it for being empty.
+     * Fails if a queue's name is known to be wrong. A missing queue passes if the broker may have deleted it for being
+     * empty.
      */
     default void checkSourceQueue(Session session, String queue) throws JMSException {}
 
@@ -72,7 +73,10 @@ public interface Provider {
         return Optional.empty();
     }
 
-    /** Why each of the messages that a browser has skipped would be {@linkplain #parkUndeliverable parked by the broker}. */
+    /**
+     * Why each of the messages that a browser has skipped would be
+     * {@linkplain #parkUndeliverable parked by the broker}.
+     */
     default List<String> findSkipped(MessageFeed browser) throws JMSException {
         return List.of();
     }
@@ -126,7 +130,9 @@ public interface Provider {
         return properties;
     }
 
-    /** Sets a property of a new message, if possible also one whose name JMS does not allow, such as {@code x-trace-id}. */
+    /**
+     * Sets a property of a new message, if possible also one whose name JMS does not allow, such as {@code x-trace-id}.
+     */
     default void setProperty(Message message, String name, Object value) throws JMSException {
         message.setObjectProperty(name, value);
     }
@@ -147,8 +153,8 @@ public interface Provider {
     void setSerializedObject(ObjectMessage message, byte[] bytes) throws JMSException;
 
     /**
-     * Tells apart the messages of a queue that have the same {@code JMSMessageID}, and stays the same in a redelivery. Null
-     * if the client has no such id.
+     * Tells apart the messages of a queue that have the same {@code JMSMessageID}, and stays the same in a redelivery.
+     * Null if the client has no such id.
      */
     default String enqueueId(Message message) throws JMSException {
         return null;
@@ -170,7 +176,9 @@ public interface Provider {
         throw new JMSException("this provider cannot list its queues: name each one, without wildcards");
     }
 
-    /** The number of a queue's messages that no browser shows, because they are delayed or in flight; empty if unknown. */
+    /**
+     * The number of a queue's messages that no browser shows, because they are delayed or in flight; empty if unknown.
+     */
     default OptionalLong hiddenCount(String queue) throws JMSException {
         return OptionalLong.empty();
     }
@@ -185,12 +193,17 @@ public interface Provider {
         return false;
     }
 
-    /** Whether received messages join a transaction only at {@link MessageFeed#acknowledge}, so that it need not begin earlier. */
+    /**
+     * Whether received messages join a transaction only at {@link MessageFeed#acknowledge}, so that it need not begin
+     * earlier.
+     */
     default boolean defersAcknowledgements() {
         return false;
     }
 
-    /** Whether the broker rolls back an unprepared XA branch only if its connection fails, and not if that is closed. */
+    /**
+     * Whether the broker rolls back an unprepared XA branch only if its connection fails, and not if that is closed.
+     */
     default boolean keepsOpenBranchOnClose() {
         return false;
     }
@@ -221,7 +234,10 @@ public interface Provider {
         return false;
     }
 
-    /** The property of an application by which a destination drops duplicates, or {@link #UNKNOWN_ID_KEY} if it may be any. */
+    /**
+     * The property of an application by which a destination drops duplicates, or {@link #UNKNOWN_ID_KEY} if it may be
+     * any.
+     */
     default Optional<String> findApplicationIdKey(DestinationName destination) throws JMSException {
         return Optional.empty();
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Loads another provider's client. It shares only the JDK, the Jakarta Messaging API and the logging API with the bridge, so
- * that their libraries do not conflict.
+ * Loads another provider's client. It shares only the JDK, the Jakarta Messaging API and the logging API with the
+ * bridge, so that their libraries do not conflict.
  */
 final class ProviderClassLoader extends URLClassLoader {
     private static final List<String> SHARED = List.of("jakarta.jms.", "org.slf4j.");

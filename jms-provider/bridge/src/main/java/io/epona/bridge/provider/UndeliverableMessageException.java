@@ -2,7 +2,10 @@ package io.epona.bridge.provider;
 
 import jakarta.jms.JMSException;
 
-/** The bridge cannot receive messages of a queue, so only {@link Provider#parkUndeliverable} can get them out of the way. */
+/**
+ * The bridge cannot receive messages of a queue, so only {@link Provider#parkUndeliverable} can get them out of the
+ * way.
+ */
 public final class UndeliverableMessageException extends JMSException {
     private static final long serialVersionUID = 1L;
 

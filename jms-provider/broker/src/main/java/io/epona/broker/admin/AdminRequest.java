@@ -51,7 +51,10 @@ public final class AdminRequest {
         return isCurrent() && connection.clientSocket() != null;
     }
 
-    /** Checks a permission in the validation phase, and that the client would not act on one shard's part of a destination. */
+    /**
+     * Checks a permission in the validation phase, and that the client would not act on one shard's part of a
+     * destination.
+     */
     void require(Permission permission, PermissionScope scope) throws RequestRejectedException {
         check(() -> {
             authorizer().require(permission, scope);

@@ -50,8 +50,8 @@ import java.util.function.LongSupplier;
  * the client continues. A long queue therefore blocks no other client, and no state is kept between requests.
  *
  * <p>In-flight messages, including those locked by XA branches, are skipped and counted. Expired messages are left to
- * {@link ExpiredMessageHandler}, which may have to dead-letter them. A request waits for a handover's open transfer, whose messages the client
- * then finds here or on their target.
+ * {@link ExpiredMessageHandler}, which may have to dead-letter them. A request waits for a handover's open transfer,
+ * whose messages the client then finds here or on their target.
  */
 public final class BulkMessageOperations {
     /** The maximum number of pending requests, across all clients. */
@@ -65,7 +65,10 @@ public final class BulkMessageOperations {
     /** The polling interval while a queue awaits its consumers from before a restart, or the outcome of a transfer. */
     private static final long HOLDER_CHECK_MS = 20;
 
-    /** Longer than a supervisor needs to take over a handover whose command has died. The transfer then counts as in flight. */
+    /**
+     * Longer than a supervisor needs to take over a handover whose command has died. The transfer then counts as in
+     * flight.
+     */
     private static final long TRANSFER_WAIT_NS = TimeUnit.SECONDS.toNanos(10);
 
     private final DestinationRegistry destinations;
@@ -167,7 +170,10 @@ public final class BulkMessageOperations {
         }
     }
 
-    /** Returns 0 for none. A shard has one transfer at a time, so a move to another shard waits for any, unless its client carries that. */
+    /**
+     * Returns 0 for none. A shard has one transfer at a time, so a move to another shard waits for any, unless its
+     * client carries that.
+     */
     private long awaitedTransfer(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue) {
         if (!mover.isLeaving(bulkRequest)) {
             return handover.transferOf(queue.number());

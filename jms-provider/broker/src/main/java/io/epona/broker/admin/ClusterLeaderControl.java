@@ -24,7 +24,8 @@ public final class ClusterLeaderControl {
     }
 
     /**
-     * Checks a request to step down. It names a term, because a client resends it to the next leader if the response is lost.
+     * Checks a request to step down. It names a term, because a client resends it to the next leader if the response is
+     * lost.
      *
      * @return false if that term has ended, so that nothing is left to do
      */

@@ -17,8 +17,8 @@ import io.epona.protocol.ErrorCode;
 import java.util.List;
 
 /**
- * Deletes queues, topics and durable subscriptions. Deleting a destination in use requires force: its messages are dropped, even those in
- * flight, and its consumers' clients reconnect. Event loop only.
+ * Deletes queues, topics and durable subscriptions. Deleting a destination in use requires force: its messages are
+ * dropped, even those in flight, and its consumers' clients reconnect. Event loop only.
  */
 public final class DestinationDeleter {
     private final DestinationRegistry destinations;

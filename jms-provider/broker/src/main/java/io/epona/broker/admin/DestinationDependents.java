@@ -21,8 +21,8 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Knows what still depends on a destination that has no messages and no consumers, so that its deletion would lose a message,
- * admit a duplicate or fail a client. Valid for one task of the event loop.
+ * Knows what still depends on a destination that has no messages and no consumers, so that its deletion would lose a
+ * message, admit a duplicate or fail a client. Valid for one task of the event loop.
  */
 public final class DestinationDependents {
     private final XaBranchStore branches;
@@ -66,7 +66,9 @@ public final class DestinationDependents {
                 || awaited().contains(destination);
     }
 
-    /** The deletion would forget the gap that a move has left, although the former shard still retains those messages. */
+    /**
+     * The deletion would forget the gap that a move has left, although the former shard still retains those messages.
+     */
     private boolean hasHistoryElsewhere(String name, boolean isQueue) {
         return destinations.shards().map() != null
                 && history.gaps().lastMissing(isQueue, name.getBytes(StandardCharsets.UTF_8)) > 0;

@@ -24,11 +24,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Deletes the queues and topics that were created on first use, once they have been empty and unused for their idle time.
- * Event loop only.
+ * Deletes the queues and topics that were created on first use, once they have been empty and unused for their idle
+ * time. Event loop only.
  *
- * <p>It polls their activity counters, so sends and consumers pay nothing for it. The idle time runs on the event loop's
- * monotonic clock, and starts again after a restart or a failover.
+ * <p>It polls their activity counters, so sends and consumers pay nothing for it. The idle time runs on the event
+ * loop's monotonic clock, and starts again after a restart or a failover.
  */
 public final class IdleDestinationSweeper implements DestinationListener {
     private static final AsyncLogger LOGGER = AsyncLogger.of(IdleDestinationSweeper.class);
@@ -73,7 +73,9 @@ public final class IdleDestinationSweeper implements DestinationListener {
 
         long idleSinceNs;
 
-        /** Whether it has been idle for long enough, but could not be deleted. Its idle time starts again once it can. */
+        /**
+         * Whether it has been idle for long enough, but could not be deleted. Its idle time starts again once it can.
+         */
         boolean isKept;
 
         Candidate(int number) {

@@ -86,8 +86,8 @@ public final class ShardMapHandler {
     }
 
     /**
-     * Replaces the task of shard 0, or accepts the last request again. It also raises the map's version, so a client that still works on
-     * the former task loses its next compare-and-set.
+     * Replaces the task of shard 0, or accepts the last request again. It also raises the map's version, so a client
+     * that still works on the former task loses its next compare-and-set.
      */
     public void setTask(AdminRequest request, long mapVersion, String text) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.BROKER);
@@ -105,7 +105,8 @@ public final class ShardMapHandler {
             }
             if (task instanceof ShardTask.Cancel && map.moving().phase() != MovePhase.ASSIGNED) {
                 // All clients would repeat a retreat that is rejected, while the senders stay paused.
-                ShardRule pausing = pausesSenders(map) ? map.moving() : map.moving().retreat();
+                ShardRule pausing =
+                        pausesSenders(map) ? map.moving() : map.moving().retreat();
                 request.check(() -> checkPartitionable(map.with(pausing.retreat())));
             }
             adopt(request, 0, map.withVersion(mapVersion + 1), task);

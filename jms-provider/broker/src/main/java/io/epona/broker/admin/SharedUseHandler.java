@@ -17,7 +17,10 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.SharedUse;
 import io.epona.protocol.wire.DestinationKind;
 
-/** Applies what another shard tells about a partitioned destination. The client that relays it gets no response. Event loop only. */
+/**
+ * Applies what another shard tells about a partitioned destination. The client that relays it gets no response. Event
+ * loop only.
+ */
 public final class SharedUseHandler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SharedUseHandler.class);
 

@@ -20,7 +20,9 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.DefinitionChange;
 
-/** Creates, purges and deletes single durable subscriptions, for a user who administers their topic. Event loop only. */
+/**
+ * Creates, purges and deletes single durable subscriptions, for a user who administers their topic. Event loop only.
+ */
 public final class SubscriptionAdminHandler {
     private final DestinationRegistry destinations;
     private final SubscriptionCatchUpCoordinator catchUp;
@@ -52,9 +54,11 @@ public final class SubscriptionAdminHandler {
     }
 
     /**
-     * Repairs an interrupted redefinition, unless an application has opened the subscription since the supervisor has read its stamp.
+     * Repairs an interrupted redefinition, unless an application has opened the subscription since the supervisor has
+     * read its stamp.
      *
-     * @param isUnconfirmed whether, by the current map, no call can have confirmed the present definition. Otherwise it must have no messages
+     * @param isUnconfirmed whether, by the current map, no call can have confirmed the present definition. Otherwise it
+     *     must have no messages
      */
     public void replace(AdminRequest request, Definition wanted, long useStamp, boolean isUnconfirmed)
             throws RequestRejectedException {

@@ -44,8 +44,8 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Drives the lifecycle of the broker's {@linkplain CoreComponents components}. After construction and setup, all methods run on the
- * event loop unless they say otherwise.
+ * Drives the lifecycle of the broker's {@linkplain CoreComponents components}. After construction and setup, all
+ * methods run on the event loop unless they say otherwise.
  *
  * <p>In a duty cycle, client frames arrive and change the state. {@link #endCycle} then flushes the effects to the
  * journal, delivers messages and sends responses. Work that waits for the disk continues in {@link #onDurable}.
@@ -153,8 +153,8 @@ public final class BrokerCore {
     /**
      * Sets the function that reloads users and permissions at an administrator's request.
      *
-     * @param reloader must not block; calls its second argument on any thread, with null on success and otherwise the error
-     *     text
+     * @param reloader must not block; calls its second argument on any thread, with null on success and otherwise the
+     *     error text
      */
     public void setReloader(BiConsumer<ReloadOrigin, Consumer<String>> reloader) {
         access.setReloader(reloader);
@@ -180,7 +180,10 @@ public final class BrokerCore {
         leadership.attach(agreement);
     }
 
-    /** Skips the message numbers that a former leader, whose clock shows this time, may have assigned. Before {@link #start}. */
+    /**
+     * Skips the message numbers that a former leader, whose clock shows this time, may have assigned. Before
+     * {@link #start}.
+     */
     public void resumeNumbersAfter(long timeMs) {
         numbers.advanceTo(timeMs);
     }
@@ -207,7 +210,9 @@ public final class BrokerCore {
         return acceptor.accept(socket);
     }
 
-    /** Whether this shard's standby may still take its last shutdown for the end of its log, which clients must pass on. */
+    /**
+     * Whether this shard's standby may still take its last shutdown for the end of its log, which clients must pass on.
+     */
     public boolean isBeyondSeal() {
         return siteStore.cutState().seal().exists();
     }
@@ -258,8 +263,8 @@ public final class BrokerCore {
     }
 
     /**
-     * Recomputes references and counters, between two duty cycles, and returns how they differ from the live values: empty if
-     * the state is consistent. Takes time in proportion to the number of messages.
+     * Recomputes references and counters, between two duty cycles, and returns how they differ from the live values:
+     * empty if the state is consistent. Takes time in proportion to the number of messages.
      */
     public List<String> audit() {
         return check.run(references -> {

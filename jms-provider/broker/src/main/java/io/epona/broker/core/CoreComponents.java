@@ -110,7 +110,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
-/** Finishes recovery, and wires the broker's components together. {@link BrokerCore} takes those that it drives, at construction. */
+/**
+ * Finishes recovery, and wires the broker's components together. {@link BrokerCore} takes those that it drives, at
+ * construction.
+ */
 final class CoreComponents {
     final Journal journal;
     final IndexedJournal indexedJournal;

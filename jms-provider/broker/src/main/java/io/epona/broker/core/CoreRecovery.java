@@ -22,8 +22,8 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The state of a core whose journal has been read, but which has not started. A standby stays at this stage, and applies the primary's records as if recovery
- * went on. Confined to the thread that starts the broker.
+ * The state of a core whose journal has been read, but which has not started. A standby stays at this stage, and
+ * applies the primary's records as if recovery went on. Confined to the thread that starts the broker.
  */
 public final class CoreRecovery {
     private static final AsyncLogger LOGGER = AsyncLogger.of(CoreRecovery.class);
@@ -61,7 +61,10 @@ public final class CoreRecovery {
         return !handler.hasEffects();
     }
 
-    /** Gives the broker a second site. The core may be built once the agent's phase is {@code SERVING}. See {@link SiteAgent} for the parameters. */
+    /**
+     * Gives the broker a second site. The core may be built once the agent's phase is {@code SERVING}. See
+     * {@link SiteAgent} for the parameters.
+     */
     public SiteAgent openSite(
             SiteSettings siteSettings, IntSupplier commonVersion, LongSupplier nanoTime, LongSupplier randomIds)
             throws JournalOpenException {
@@ -89,7 +92,10 @@ public final class CoreRecovery {
         return state.site();
     }
 
-    /** @throws JournalOpenException if the journal is a standby's or a fenced site's, whose messages the primary delivers */
+    /**
+     * @throws JournalOpenException if the journal is a standby's or a fenced site's, whose messages the primary
+     *     delivers
+     */
     void finish() throws JournalOpenException {
         SiteState siteState = state.siteState();
         SiteRole role = siteState.role();

@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The work that ends each iteration of the event loop, in its required order: flush effects to the journal, confirm what
- * is durable, dispatch messages, release backpressure and do some maintenance. Event loop only.
+ * The work that ends each iteration of the event loop, in its required order: flush effects to the journal, confirm
+ * what is durable, dispatch messages, release backpressure and do some maintenance. Event loop only.
  */
 final class DutyCycle {
     /**
@@ -190,8 +190,8 @@ final class DutyCycle {
     }
 
     /**
-     * Whether there are unflushed effects, and nobody waits for them. In a cluster that also holds while responses wait for earlier
-     * batches: a flush would cost a round of Raft, behind which the next send would queue.
+     * Whether there are unflushed effects, and nobody waits for them. In a cluster that also holds while responses wait
+     * for earlier batches: a flush would cost a round of Raft, behind which the next send would queue.
      */
     private boolean areEffectsLazy() {
         return effects.areAllDeferrable()

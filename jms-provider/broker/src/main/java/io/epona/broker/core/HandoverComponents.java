@@ -1,6 +1,5 @@
 package io.epona.broker.core;
 
-import io.epona.broker.admin.handover.TransferStore;
 import io.epona.broker.admin.handover.HandoverProgress;
 import io.epona.broker.admin.handover.HandoverSource;
 import io.epona.broker.admin.handover.HandoverTarget;
@@ -10,6 +9,7 @@ import io.epona.broker.admin.handover.HoldRelease;
 import io.epona.broker.admin.handover.HoldSurvey;
 import io.epona.broker.admin.handover.OpenWork;
 import io.epona.broker.admin.handover.ScheduleHandover;
+import io.epona.broker.admin.handover.TransferStore;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;

@@ -8,8 +8,8 @@ import io.epona.logging.AsyncLogger;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Fits the memory of queues into the heap budget: compacts sparse chunks, counts the queue cache, gives deliveries the room
- * that is left, and retries what had to wait for heap or disk space. Event loop only.
+ * Fits the memory of queues into the heap budget: compacts sparse chunks, counts the queue cache, gives deliveries the
+ * room that is left, and retries what had to wait for heap or disk space. Event loop only.
  */
 final class QueueMemoryControl implements HeapBudget.Census {
     private static final AsyncLogger LOGGER = AsyncLogger.of(QueueMemoryControl.class);

@@ -5,7 +5,10 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 
-/** This table maps each queue, topic and durable subscription that counts against a quota to the user who created it. Event loop only. */
+/**
+ * This table maps each queue, topic and durable subscription that counts against a quota to the user who created it.
+ * Event loop only.
+ */
 public final class DestinationCreators {
     /** The creator of a destination that counts against no quota. */
     public static final String NONE = "";

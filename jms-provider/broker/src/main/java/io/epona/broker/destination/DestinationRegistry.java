@@ -308,8 +308,8 @@ public final class DestinationRegistry {
     }
 
     /**
-     * The durable subscription with exactly this key. A request that may be resent must not guess the client id: once it
-     * has deleted one subscription, it would find another.
+     * The durable subscription with exactly this key. A request that may be resent must not guess the client id: once
+     * it has deleted one subscription, it would find another.
      *
      * @param isVisible whether the error may name another subscription to this topic
      */

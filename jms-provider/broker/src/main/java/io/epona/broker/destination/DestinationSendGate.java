@@ -118,7 +118,9 @@ public final class DestinationSendGate {
         return isRetired || !isPaused() && firstAt(maxMessages, maxBytes) == null;
     }
 
-    /** Whether the destination is neither paused nor at a limit. After an overrun it may be open without having room. */
+    /**
+     * Whether the destination is neither paused nor at a limit. After an overrun it may be open without having room.
+     */
     public boolean hasRoom() {
         return isRetired || !isPaused() && fullQueue() == null;
     }

@@ -111,7 +111,9 @@ public final class SendDestination {
         duplicateDetection = detection;
     }
 
-    /** The destinations that store a message that no route takes. Always the same list, so that a send allocates none. */
+    /**
+     * The destinations that store a message that no route takes. Always the same list, so that a send allocates none.
+     */
     public List<SendDestination> alone() {
         return alone;
     }
@@ -156,8 +158,8 @@ public final class SendDestination {
 
     /**
      * Whether its deletion rolls back the transactions that have sent to it. That of a temporary destination does not:
-     * a reply to a requester that has gone is dropped, as it would be just after the commit. A rollback would make every
-     * retry of the request fail alike.
+     * a reply to a requester that has gone is dropped, as it would be just after the commit. A rollback would make
+     * every retry of the request fail alike.
      */
     public boolean failsTransactions() {
         return isDeleted && !TemporaryDestinations.isTemporary(text);

@@ -105,7 +105,10 @@ public final class Topic {
         return index.chooseKeys(filter.selector());
     }
 
-    /** The subscriptions whose filters may admit a message, in the order of {@link #subscriptions}. Valid until the next call. */
+    /**
+     * The subscriptions whose filters may admit a message, in the order of {@link #subscriptions}. Valid until the next
+     * call.
+     */
     List<MessageQueue> candidates(StoredMessage message) {
         boolean hasKeys = index != null
                 && index.fieldCount() > 0

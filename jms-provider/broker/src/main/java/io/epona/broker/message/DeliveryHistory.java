@@ -1,8 +1,9 @@
 package io.epona.broker.message;
 
 /**
- * Packs the earlier deliveries of a queue entry into an int: their count, and whether the first has only marked the message as
- * redelivered. All others are failures. A plain count is therefore a valid history, and a reader that ignores the flag sees the right count.
+ * Packs the earlier deliveries of a queue entry into an int: their count, and whether the first has only marked the
+ * message as redelivered. All others are failures. A plain count is therefore a valid history, and a reader that
+ * ignores the flag sees the right count.
  */
 public final class DeliveryHistory {
     /** The count saturates at this value. */

@@ -10,8 +10,8 @@ import org.agrona.DirectBuffer;
 /**
  * Refers to the body of a long message, which the journal has in records of its own.
  *
- * <p>The message is stored as its <em>head</em>: a well-formed message with the same headers and properties, a flag, and
- * this reference in place of the body. Queues, transactions and history treat a head like any message.
+ * <p>The message is stored as its <em>head</em>: a well-formed message with the same headers and properties, a flag,
+ * and this reference in place of the body. Queues, transactions and history treat a head like any message.
  *
  * @param id {@link #DISCARDED} if the body was not stored
  * @param checksum the CRC-32C of the body

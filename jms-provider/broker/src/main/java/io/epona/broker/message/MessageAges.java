@@ -8,18 +8,22 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Relates message numbers to ages. A number is normally its message's {@linkplain MessageNumbers arrival time}. Numbers never go back,
- * however, so after the clock was set back they are ahead of it, and would make every message look new until it catches up.
- * Meanwhile this class samples the last number by the monotonic clock.
+ * Relates message numbers to ages. A number is normally its message's {@linkplain MessageNumbers arrival time}. Numbers
+ * never go back, however, so after the clock was set back they are ahead of it, and would make every message look new
+ * until it catches up. Meanwhile this class samples the last number by the monotonic clock.
  *
- * <p>A sample proves a minimum age, whether the clock was wrong before the step or is wrong after it. No message therefore
- * counts as older because the clock was set back. Event loop only.
+ * <p>A sample proves a minimum age, whether the clock was wrong before the step or is wrong after it. No message
+ * therefore counts as older because the clock was set back. Event loop only.
  */
 public final class MessageAges {
-    /** A burst of over a thousand messages per millisecond takes coarse numbers up to about this far ahead of the clock. */
+    /**
+     * A burst of over a thousand messages per millisecond takes coarse numbers up to about this far ahead of the clock.
+     */
     public static final long BURST_MS = 100;
 
-    /** Samples are thinned out to gaps of this fraction of their age, which leaves fewer than the limit for a century. */
+    /**
+     * Samples are thinned out to gaps of this fraction of their age, which leaves fewer than the limit for a century.
+     */
     private static final int PRECISION = 64;
 
     private static final int SAMPLE_LIMIT = 4_096;

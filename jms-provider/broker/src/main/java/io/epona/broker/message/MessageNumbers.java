@@ -3,9 +3,9 @@ package io.epona.broker.message;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The two scales of message numbers. A <em>coarse</em> number is an arrival time in microseconds since 1970. Once more than a
- * million messages arrive per second, a broker changes to <em>fine</em> numbers: 10^17 plus that time in units of 10 ns. The
- * ranges are disjoint, so a number shows its scale, and every fine one follows every coarse one.
+ * The two scales of message numbers. A <em>coarse</em> number is an arrival time in microseconds since 1970. Once more
+ * than a million messages arrive per second, a broker changes to <em>fine</em> numbers: 10^17 plus that time in units
+ * of 10 ns. The ranges are disjoint, so a number shows its scale, and every fine one follows every coarse one.
  */
 public final class MessageNumbers {
     /** Numbers have at most this many bits, fine ones until the year 2120. */

@@ -67,7 +67,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.agrona.DirectBuffer;
 
-/** Applies effects to the broker's state. Effects record absolute state, not deltas, so applying one twice is harmless. */
+/**
+ * Applies effects to the broker's state. Effects record absolute state, not deltas, so applying one twice is harmless.
+ */
 final class EffectApplier implements EffectHandler {
     private final DestinationRegistry destinations;
     private final DuplicateSendDetector duplicateDetector;

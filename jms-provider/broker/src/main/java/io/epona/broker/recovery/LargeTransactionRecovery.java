@@ -143,7 +143,10 @@ public final class LargeTransactionRecovery implements EffectHandler.LargeTransa
         }
     }
 
-    /** A rollback has no record. But compaction copies the messages of an open transaction, so one without any in the log has ended. */
+    /**
+     * A rollback has no record. But compaction copies the messages of an open transaction, so one without any in the
+     * log has ended.
+     */
     void forgetBefore(long position) {
         lastPositions.forEach((number, last) -> {
             if (last < position) {

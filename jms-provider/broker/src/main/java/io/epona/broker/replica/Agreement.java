@@ -79,7 +79,9 @@ public interface Agreement extends AutoCloseable {
         return "";
     }
 
-    /** How many bytes the journals of all nodes can grow before there is a {@link #shortage}. Any thread; never blocks. */
+    /**
+     * How many bytes the journals of all nodes can grow before there is a {@link #shortage}. Any thread; never blocks.
+     */
     default long journalRoom() {
         return Long.MAX_VALUE;
     }
@@ -95,8 +97,8 @@ public interface Agreement extends AutoCloseable {
     }
 
     /**
-     * Whether compaction can propose more without leaving a member behind the Raft log, as short as that is on a full disk. False
-     * only for a bounded time after a member has last advanced. Any thread; never blocks.
+     * Whether compaction can propose more without leaving a member behind the Raft log, as short as that is on a full
+     * disk. False only for a bounded time after a member has last advanced. Any thread; never blocks.
      */
     default boolean hasLogRoomForCopies() {
         return true;
@@ -130,8 +132,8 @@ public interface Agreement extends AutoCloseable {
     }
 
     /**
-     * Asks the leader to change the members. The request is lost with its leadership, until {@link #memberChange} shows the target.
-     * Any thread; never blocks.
+     * Asks the leader to change the members. The request is lost with its leadership, until {@link #memberChange} shows
+     * the target. Any thread; never blocks.
      *
      * @param version of the {@link MemberChange} on which the request is based
      * @param target in the form of {@code cluster.members}; empty to cancel the change that is under way
@@ -162,8 +164,8 @@ public interface Agreement extends AutoCloseable {
         void onTerm(long term, boolean isLeader);
 
         /**
-         * An early notice that a batch is committed, so that a leader can confirm it without a further thread handoff. It is
-         * optional, and {@link #onBatch} follows. Any thread; never blocks.
+         * An early notice that a batch is committed, so that a leader can confirm it without a further thread handoff.
+         * It is optional, and {@link #onBatch} follows. Any thread; never blocks.
          */
         default void onCommitted(Place batchId) {
             // A member without clients can wait for the batch itself.
@@ -194,7 +196,10 @@ public interface Agreement extends AutoCloseable {
          */
         void onSnapshot(long logPosition);
 
-        /** The disk needs the space of the Raft log before a snapshot. Repeated until {@link #syncedLogPosition} reaches it. */
+        /**
+         * The disk needs the space of the Raft log before a snapshot. Repeated until {@link #syncedLogPosition} reaches
+         * it.
+         */
         default void requestSync(long snapshot) {
             // A member without a journal has nothing to sync.
         }

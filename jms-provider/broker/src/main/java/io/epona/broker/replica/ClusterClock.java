@@ -6,11 +6,13 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The wall clock of a replicated broker: the local clock while it agrees with the median of the members' clocks, and that
- * median otherwise. One wrong clock therefore has no effect, and nothing remains of wrong clocks once they are corrected.
+ * The wall clock of a replicated broker: the local clock while it agrees with the median of the members' clocks, and
+ * that median otherwise. One wrong clock therefore has no effect, and nothing remains of wrong clocks once they are
+ * corrected.
  *
- * <p>Members that have been down since this node started, and those of earlier releases, report no clock. If that leaves a
- * tie, the former leader's time decides it, or else the earlier clock: a message that expires late is not lost.
+ * <p>Members that have been down since this node started, and those of earlier releases, report no clock. If that
+ * leaves a tie, the former leader's time decides it, or else the earlier clock: a message that expires late is not
+ * lost.
  *
  * <p>The consensus thread reports the leader's time and failovers; any thread reads the time.
  */

@@ -3,8 +3,8 @@ package io.epona.broker.replica;
 import io.epona.journal.Journal;
 
 /**
- * The disk space of the leader's journal, limited by that of the other nodes. The methods answer those of {@link Journal} with
- * the same names. Confined to the journal's owner.
+ * The disk space of the leader's journal, limited by that of the other nodes. The methods answer those of
+ * {@link Journal} with the same names. Confined to the journal's owner.
  */
 final class ClusterJournalSpace {
     /**
@@ -13,8 +13,8 @@ final class ClusterJournalSpace {
     private static final int DROP_ROOM_DIVISOR = 4;
 
     /**
-     * This fraction of the wanted free space does not count as room. Copies pass through the Raft log, and followers drop
-     * their segments later, so a burst is rejected some time before a node is full.
+     * This fraction of the wanted free space does not count as room. Copies pass through the Raft log, and followers
+     * drop their segments later, so a burst is rejected some time before a node is full.
      */
     private static final int REPLICATION_ROOM_DIVISOR = 4;
 
@@ -72,8 +72,8 @@ final class ClusterJournalSpace {
     }
 
     /**
-     * Follows the nodes' reports; called in each duty cycle. A leader that is elected on a full cluster grants the spares only for a
-     * deficit that no earlier leader can have caused. Otherwise each failover would grant them again.
+     * Follows the nodes' reports; called in each duty cycle. A leader that is elected on a full cluster grants the
+     * spares only for a deficit that no earlier leader can have caused. Otherwise each failover would grant them again.
      */
     void update() {
         long common = consensus.journalCapacity();

@@ -71,11 +71,12 @@ public record ClusterView(
      * @param activeEffectsVersion 0 if that is not known
      * @param isEncrypted whether the traffic with it is; for the node itself, whether it accepts no other traffic
      * @param alarm empty unless it keeps committed data that the quorum lacks; then the directory of that data
-     * @param lagMs the time since it had last acknowledged all of the leader's log and answered a full-size datagram; for the
-     *     leader, since a quorum had; 0 if that is not known
+     * @param lagMs the time since it had last acknowledged all of the leader's log and answered a full-size datagram;
+     *     for the leader, since a quorum had; 0 if that is not known
      * @param echoAgesMs for each member that it probes, the time since that one answered a full-size datagram on each
      *     probed port, as of its last response
-     * @param reloadError why it cannot load a changed file, and so may not start again; empty if it can, or is unreachable
+     * @param reloadError why it cannot load a changed file, and so may not start again; empty if it can, or is
+     *     unreachable
      */
     public record Member(
             int node,
@@ -148,7 +149,10 @@ public record ClusterView(
         return fitness.getOrDefault(member.node(), Fitness.FIT);
     }
 
-    /** Whether this member is the leader, and one that may succeed it {@linkplain Fitness#hasOtherFiles has other files}. */
+    /**
+     * Whether this member is the leader, and one that may succeed it
+     * {@linkplain Fitness#hasOtherFiles has other files}.
+     */
     public boolean risksLockoutWithout(int number) {
         return members.get(number).role() == Role.LEADER
                 && fitness.values().stream().anyMatch(Fitness::hasOtherFiles);
@@ -201,7 +205,9 @@ public record ClusterView(
         return remainingWithout(number) >= quorum();
     }
 
-    /** Whether this member {@linkplain #canStop can stop} without locking clients out, and its files let it start again. */
+    /**
+     * Whether this member {@linkplain #canStop can stop} without locking clients out, and its files let it start again.
+     */
     public boolean canRestart(int number) {
         return canStop(number)
                 && !risksLockoutWithout(number)
@@ -209,8 +215,9 @@ public record ClusterView(
     }
 
     /**
-     * How many members still replicate if this one stops. If it is the leader, any follower may be elected, even a lagging one, so
-     * the one that is connected to the fewest counts. One that cannot listen does not count, since it exits if it is elected.
+     * How many members still replicate if this one stops. If it is the leader, any follower may be elected, even a
+     * lagging one, so the one that is connected to the fewest counts. One that cannot listen does not count, since it
+     * exits if it is elected.
      */
     public int remainingWithout(int number) {
         boolean isLeader = members.get(number).role() == Role.LEADER;

@@ -3,9 +3,9 @@ package io.epona.broker.replica;
 import io.epona.journal.Journal;
 
 /**
- * Fsyncs a node's journal in the background, in small increments. No confirmation waits for these fsyncs, but confirmations
- * wait for those of the Raft log, which queue behind them: syncing a whole segment at once would stall the cluster for as long
- * as the disk takes to write it. Confined to the thread that applies committed batches.
+ * Fsyncs a node's journal in the background, in small increments. No confirmation waits for these fsyncs, but
+ * confirmations wait for those of the Raft log, which queue behind them: syncing a whole segment at once would stall
+ * the cluster for as long as the disk takes to write it. Confined to the thread that applies committed batches.
  */
 final class IncrementalJournalSync {
     private static final int INCREMENT = 1024 * 1024;

@@ -326,7 +326,10 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
                 && follower.journal().isSaturated();
     }
 
-    /** A leader has appended the batch already. Twice the size allows for record headers, and the unused end of a segment. */
+    /**
+     * A leader has appended the batch already. Twice the size allows for record headers, and the unused end of a
+     * segment.
+     */
     @Override
     public synchronized boolean hasRoomFor(int length) {
         return follower == null

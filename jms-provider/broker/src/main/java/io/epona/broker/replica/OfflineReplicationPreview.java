@@ -9,7 +9,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.agrona.DirectBuffer;
 
-/** Tells how far an {@link OfflineReplicationApplier} would get, and changes nothing. The journal may be open. Not thread-safe. */
+/**
+ * Tells how far an {@link OfflineReplicationApplier} would get, and changes nothing. The journal may be open. Not
+ * thread-safe.
+ */
 public final class OfflineReplicationPreview {
     private final ReplicationBatchReader reader = new ReplicationBatchReader();
     private LastCommittedJournalBatch head = LastCommittedJournalBatch.START;

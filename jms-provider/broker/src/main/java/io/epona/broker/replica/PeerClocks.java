@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * The wall clocks of the other members, as they were last measured. Each is kept as its difference from this machine's
- * monotonic clock, so it runs on while its member is down, and a step of the local wall clock does not move it. Immutable.
+ * monotonic clock, so it runs on while its member is down, and a step of the local wall clock does not move it.
+ * Immutable.
  */
 public final class PeerClocks {
     /** Clocks that differ by no more than this agree. */
@@ -29,7 +30,8 @@ public final class PeerClocks {
     }
 
     /**
-     * The median of these clocks and the local one. A minority of wrong clocks cannot move it outside the range of the others.
+     * The median of these clocks and the local one. A minority of wrong clocks cannot move it outside the range of the
+     * others.
      *
      * @param tieBreakerMs decides between the two middle clocks of an even number
      */

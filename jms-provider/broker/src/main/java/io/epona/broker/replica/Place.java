@@ -1,6 +1,8 @@
 package io.epona.broker.replica;
 
-/** A {@link BatchId} in the signatures of {@link Agreement}, which applications implement, and of {@code BrokerNode}. */
+/**
+ * A {@link BatchId} in the signatures of {@link Agreement}, which applications implement, and of {@code BrokerNode}.
+ */
 public record Place(long term, long sequence) implements Comparable<Place> {
     /** Before all batches. */
     public static final Place START = of(BatchId.START);

@@ -140,8 +140,8 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     /**
-     * A reader that meets damage skips or quarantines it. Replicating that would drop the intact copies on the other nodes, so
-     * nothing is proposed or delivered from then on, and the node resyncs.
+     * A reader that meets damage skips or quarantines it. Replicating that would drop the intact copies on the other
+     * nodes, so nothing is proposed or delivered from then on, and the node resyncs.
      */
     private void failOverIfDamaged() {
         if (isDamaged()) {

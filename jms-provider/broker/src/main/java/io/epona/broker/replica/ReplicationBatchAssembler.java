@@ -74,7 +74,10 @@ public final class ReplicationBatchAssembler {
         return complete;
     }
 
-    /** A batch in its fragments. Joining those of a large one takes too long for the thread that sends Raft's heartbeats. */
+    /**
+     * A batch in its fragments. Joining those of a large one takes too long for the thread that sends Raft's
+     * heartbeats.
+     */
     public record Fragments(List<byte[]> contents) {
         /** The length of the batch. */
         public int length() {

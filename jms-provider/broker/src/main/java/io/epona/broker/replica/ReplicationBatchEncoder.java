@@ -18,7 +18,9 @@ final class ReplicationBatchEncoder {
     static final int DROPPED_SEQUENCE_OFFSET = 16;
     static final int HEADER_LENGTH = 24;
 
-    /** A longer body stays in the journal's buffer until {@link #take}, which saves allocating and copying it once more. */
+    /**
+     * A longer body stays in the journal's buffer until {@link #take}, which saves allocating and copying it once more.
+     */
     private static final int MAX_COPIED_LENGTH = 4 * 1024;
 
     /** A body that belongs at an offset of {@link #records}. */

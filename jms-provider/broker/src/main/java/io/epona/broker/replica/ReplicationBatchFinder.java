@@ -8,9 +8,9 @@ import io.epona.journal.JournalSegment;
 import java.util.Optional;
 
 /**
- * Stands in for the {@link ReplicationBatchIndex} before the checkpoint from which a node has recovered, by reading the first
- * commit record of a segment. Otherwise followers would keep every segment until the leader had dropped all up to that
- * checkpoint, and fill their disks with compaction's copies. Confined to the journal's owner.
+ * Stands in for the {@link ReplicationBatchIndex} before the checkpoint from which a node has recovered, by reading the
+ * first commit record of a segment. Otherwise followers would keep every segment until the leader had dropped all up to
+ * that checkpoint, and fill their disks with compaction's copies. Confined to the journal's owner.
  */
 final class ReplicationBatchFinder {
     private final Journal journal;

@@ -11,8 +11,9 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The first record of a batch, which chains it to the batches before. A follower applies a batch only if its own journal has the
- * history that the leader's has. The link is not stored; {@link LastCommittedJournalBatch} keeps its outcome.
+ * The first record of a batch, which chains it to the batches before. A follower applies a batch only if its own
+ * journal has the history that the leader's has. The link is not stored; {@link LastCommittedJournalBatch} keeps its
+ * outcome.
  *
  * @param previousHash of the leader's journal before this batch
  * @param checksum CRC-32C of the batch without this record

@@ -9,8 +9,8 @@ import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
 /**
- * The records behind the last complete batch of a journal that was just opened. After a crash they are the start of the next
- * batch, which the Raft log delivers again. Any others were written outside the cluster.
+ * The records behind the last complete batch of a journal that was just opened. After a crash they are the start of the
+ * next batch, which the Raft log delivers again. Any others were written outside the cluster.
  */
 final class UncommittedJournalTail {
     /** More records than any batch has, and few enough that their checksums fit into the heap. */

@@ -25,7 +25,8 @@ import io.epona.protocol.Protocol;
  * @param queueMemory how the entries of queues are stored and paged
  * @param wholeFrameLimit a message that is sent in a longer frame gets an external body; only tests lower it
  * @param duplicateIdLimit how many duplicate ids all destinations remember together
- * @param isShardRequired whether sends, consumers, browsers and XA recovery are rejected while the broker is not a shard
+ * @param isShardRequired whether sends, consumers, browsers and XA recovery are rejected while the broker is not a
+ *     shard
  */
 public record CoreSettings(
         Limits limits,
@@ -55,7 +56,9 @@ public record CoreSettings(
     /** The maximum number of sessions, and of consumers, per connection. */
     public static final int MAX_PER_CONNECTION = 10_000;
 
-    /** A client normally receives a rejection at once; a resume repeats only those that may have been lost in transit. */
+    /**
+     * A client normally receives a rejection at once; a resume repeats only those that may have been lost in transit.
+     */
     public static final int REJECTION_LIMIT = 32_768;
     /** The default of {@code resumeGraceMs}. */
     public static final int DEFAULT_GRACE_MS = 5_000;

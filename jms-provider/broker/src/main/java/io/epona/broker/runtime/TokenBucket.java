@@ -1,8 +1,9 @@
 package io.epona.broker.runtime;
 
 /**
- * A token bucket: tokens accrue at a steady rate, up to a capacity. In any interval, a caller that takes only available tokens gets
- * at most {@code capacity + rate × interval}. One that takes more goes into debt, which the next tokens repay.
+ * A token bucket: tokens accrue at a steady rate, up to a capacity. In any interval, a caller that takes only available
+ * tokens gets at most {@code capacity + rate × interval}. One that takes more goes into debt, which the next tokens
+ * repay.
  *
  * <p>Times are those of a monotonic clock, such as {@link BrokerEventLoop#nanoTime}. Confined to one thread.
  */

@@ -1,8 +1,9 @@
 package io.epona.broker.session;
 
 /**
- * How long a consumer's oldest delivery has been overdue, as far as the broker can tell from the settlements. The time begins when a delivery
- * becomes the oldest, and again with each settlement that it may have had to wait for in a prefetch buffer. Event loop only.
+ * How long a consumer's oldest delivery has been overdue, as far as the broker can tell from the settlements. The time
+ * begins when a delivery becomes the oldest, and again with each settlement that it may have had to wait for in a
+ * prefetch buffer. Event loop only.
  */
 final class AckTimeoutClock {
     private final long deliveryId;
@@ -27,7 +28,9 @@ final class AckTimeoutClock {
         return deliveryId;
     }
 
-    /** Adds the time since the last call, unless the session has meanwhile settled a delivery that may have been ahead. */
+    /**
+     * Adds the time since the last call, unless the session has meanwhile settled a delivery that may have been ahead.
+     */
     void advance(long intervalMs, long newSettledCount) {
         long settled = newSettledCount - settledCount;
         settledCount = newSettledCount;

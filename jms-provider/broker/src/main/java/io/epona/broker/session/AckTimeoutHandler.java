@@ -29,7 +29,10 @@ public final class AckTimeoutHandler {
         this.responses = responses;
     }
 
-    /** Stops delivery to a stalled or recalled consumer until its next grant of credit, and requeues what was on its way. */
+    /**
+     * Stops delivery to a stalled or recalled consumer until its next grant of credit, and requeues what was on its
+     * way.
+     */
     public void suspend(
             BrokerConnection connection,
             int number,
@@ -64,7 +67,9 @@ public final class AckTimeoutHandler {
         deliveries.onIsolationGranted(connection.consumers().isolationTurn());
     }
 
-    /** Requeues the deliveries that a client has taken from its application. A resuming client may repeat the request. */
+    /**
+     * Requeues the deliveries that a client has taken from its application. A resuming client may repeat the request.
+     */
     public void timeOut(BrokerConnection connection, long request, int number, List<DeliveryIdRange> ranges) {
         BrokerConsumer consumer = connection.consumers().find(number);
         if (consumer != null) {
@@ -80,8 +85,8 @@ public final class AckTimeoutHandler {
     }
 
     /**
-     * Like {@link #timeOut}, for what a {@link DeliveryRecall} has asked for. The application has not failed, so no attempt is counted.
-     * Nor does the redelivery delay apply, which would let the held messages overtake.
+     * Like {@link #timeOut}, for what a {@link DeliveryRecall} has asked for. The application has not failed, so no
+     * attempt is counted. Nor does the redelivery delay apply, which would let the held messages overtake.
      */
     public void onRecalled(BrokerConnection connection, long request, int number, List<DeliveryIdRange> ranges) {
         BrokerConsumer consumer = connection.consumers().find(number);

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which message an acknowledgement timeout counts against, for the clients that do not say what their application has received.
- * Event loop only.
+ * Decides which message an acknowledgement timeout counts against, for the clients that do not say what their
+ * application has received. Event loop only.
  *
- * <p>A session works in the order of delivery, so only its oldest unsettled delivery can be the cause. But a client library may reconnect
- * while its application still hangs, and prefetch one message after the other. So each client keeps its <em>suspect</em>,
- * and no other message counts until that client settles messages again.
+ * <p>A session works in the order of delivery, so only its oldest unsettled delivery can be the cause. But a client
+ * library may reconnect while its application still hangs, and prefetch one message after the other. So each client
+ * keeps its <em>suspect</em>, and no other message counts until that client settles messages again.
  */
 final class AckTimeoutSuspects {
     private static final int MAX_CLIENTS = 1_024;
@@ -64,7 +64,10 @@ final class AckTimeoutSuspects {
         return suspect.equals(oldest) ? RedeliveryCause.SUSPECTED : RedeliveryCause.STRANDED;
     }
 
-    /** Drops a client's suspect once all its consumers of that queue have settled a message. The hung one may be any of them. */
+    /**
+     * Drops a client's suspect once all its consumers of that queue have settled a message. The hung one may be any of
+     * them.
+     */
     void forgetIfRecovered(BrokerConnection connection) {
         Client client = byClient.isEmpty() || !connection.isGateway() ? null : clientOf(connection);
         Suspect suspect = client == null ? null : byClient.get(client);

@@ -22,11 +22,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Finds the consumers and XA branches that exceed an acknowledgement timeout. It samples them periodically, so a delivery needs no timestamp,
- * and has no timer while no destination has a timeout. Event loop only.
+ * Finds the consumers and XA branches that exceed an acknowledgement timeout. It samples them periodically, so a
+ * delivery needs no timestamp, and has no timer while no destination has a timeout. Event loop only.
  *
- * <p>Only a client knows whether a delivery is with its application or in its prefetch buffer. So a current JMS client is asked to apply the
- * timeout itself. For any other, an {@link AckTimeoutClock} infers it.
+ * <p>Only a client knows whether a delivery is with its application or in its prefetch buffer. So a current JMS client
+ * is asked to apply the timeout itself. For any other, an {@link AckTimeoutClock} infers it.
  */
 public final class AckTimeoutSweeper implements DestinationListener {
     private static final int SAMPLES_PER_TIMEOUT = 8;
@@ -99,7 +99,10 @@ public final class AckTimeoutSweeper implements DestinationListener {
         schedule();
     }
 
-    /** Returns 0 for none. Nobody else could take over the messages of a temporary queue or an unshared non-durable subscription. */
+    /**
+     * Returns 0 for none. Nobody else could take over the messages of a temporary queue or an unshared non-durable
+     * subscription.
+     */
     private long timeoutMs(MessageQueue queue) {
         QueueName name = queue.fullName();
         boolean isPrivate =
@@ -144,8 +147,8 @@ public final class AckTimeoutSweeper implements DestinationListener {
     }
 
     /**
-     * An overdue delivery may only wait in the prefetch buffer behind the session's oldest, so the timeout of that one decides if it has any.
-     * Returns null until that has passed.
+     * An overdue delivery may only wait in the prefetch buffer behind the session's oldest, so the timeout of that one
+     * decides if it has any. Returns null until that has passed.
      */
     private BrokerConsumer timedOutOf(BrokerSession session, BrokerConsumer overdue) {
         BrokerConsumer first = AckTimeoutSuspects.firstOf(session);
@@ -165,8 +168,9 @@ public final class AckTimeoutSweeper implements DestinationListener {
     }
 
     /**
-     * How many deliveries the application may process before a consumer's oldest. A gateway's client may serve all its consumers with one
-     * thread, in the order of arrival. An older JMS client reorders by priority, but a session that settles anything does not hang.
+     * How many deliveries the application may process before a consumer's oldest. A gateway's client may serve all its
+     * consumers with one thread, in the order of arrival. An older JMS client reorders by priority, but a session that
+     * settles anything does not hang.
      */
     private static long aheadCount(BrokerConnection connection, BrokerConsumer consumer, long inFlightCount) {
         if (connection.isGateway()) {
@@ -191,7 +195,10 @@ public final class AckTimeoutSweeper implements DestinationListener {
         return false;
     }
 
-    /** An older client with {@code DUPS_OK_ACKNOWLEDGE} may only have batched its acknowledgements. A resume flushes them. */
+    /**
+     * An older client with {@code DUPS_OK_ACKNOWLEDGE} may only have batched its acknowledgements. A resume flushes
+     * them.
+     */
     private void onOverdue(BrokerConnection connection, BrokerConsumer consumer) {
         long timeoutMs = timeoutMs(consumer.queue());
         if (!connection.isGateway() && clocks.get(consumer).tryForceResume()) {
@@ -220,8 +227,9 @@ public final class AckTimeoutSweeper implements DestinationListener {
     }
 
     /**
-     * A branch has the messages of its ended parts. Those of an active part are still their consumer's. Only the client knows how long the
-     * branch's thread has waited for a broker, so its report lowers the age. That report answers the previous sweep, whose age therefore decides.
+     * A branch has the messages of its ended parts. Those of an active part are still their consumer's. Only the client
+     * knows how long the branch's thread has waited for a broker, so its report lowers the age. That report answers the
+     * previous sweep, whose age therefore decides.
      */
     private void sweepBranches(long elapsedMs) {
         Map<XaBranch, Long> former = branchAgesMs;
@@ -248,7 +256,9 @@ public final class AckTimeoutSweeper implements DestinationListener {
         }
     }
 
-    /** The timeout begins again after a reconnect, as that of a consumer does. The grace period bounds the wait for it. */
+    /**
+     * The timeout begins again after a reconnect, as that of a consumer does. The grace period bounds the wait for it.
+     */
     private void checkBranchAges(BrokerConnection connection, Map<Long, List<XaBranch>> byProducer) {
         for (BrokerSession session : connection.sessions()) {
             List<XaBranch> timed = byProducer.getOrDefault(session.producerId(), List.of());
@@ -260,7 +270,10 @@ public final class AckTimeoutSweeper implements DestinationListener {
         }
     }
 
-    /** A local transaction has a branch only once the application has committed it. That may wait for a destination of another shard. */
+    /**
+     * A local transaction has a branch only once the application has committed it. That may wait for a destination of
+     * another shard.
+     */
     private static boolean isTimed(XaBranch branch) {
         return branch.isActive() && !XidFormat.isCrossShard(branch.xid());
     }

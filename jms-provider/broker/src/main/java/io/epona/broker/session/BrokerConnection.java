@@ -116,8 +116,8 @@ public final class BrokerConnection implements SendingClient {
 
     /**
      * Charges an object that lives as long as this connection to the heap budget, and rejects it if it exceeds the
-     * reserve. During a resume the application already uses the object, and further frames for it are on their way, so the
-     * whole resume is rejected instead, and the client retries it.
+     * reserve. During a resume the application already uses the object, and further frames for it are on their way, so
+     * the whole resume is rejected instead, and the client retries it.
      */
     void admit(long bytes) throws RequestRejectedException {
         try {
@@ -158,7 +158,10 @@ public final class BrokerConnection implements SendingClient {
         return isResuming;
     }
 
-    /** Lets a gateway pass on the last sends of a client whose socket has ended, without waiting for the user's send rate. */
+    /**
+     * Lets a gateway pass on the last sends of a client whose socket has ended, without waiting for the user's send
+     * rate.
+     */
     public void onClientGone() {
         if (!isGateway()) {
             throw new ProtocolViolationException(
@@ -169,8 +172,9 @@ public final class BrokerConnection implements SendingClient {
     }
 
     /**
-     * Whether sends are accepted at once, and paid for afterwards. The acknowledgements and commits of a resuming client wait for its
-     * resend. One that has gone keeps its deliveries and its place in the quotas until its last send is stored.
+     * Whether sends are accepted at once, and paid for afterwards. The acknowledgements and commits of a resuming
+     * client wait for its resend. One that has gone keeps its deliveries and its place in the quotas until its last
+     * send is stored.
      */
     boolean maySendAhead() {
         return isResuming || isClientGone;
@@ -399,7 +403,12 @@ public final class BrokerConnection implements SendingClient {
 
     /** @param sendTimeoutMs the send timeout, see {@link io.epona.broker.destination.flow.BlockedSendQueue#begin} */
     public void openSession(
-            long request, int number, long producerId, long sendTimeoutMs, long lastSequenceBeforeRestart, boolean isEarly)
+            long request,
+            int number,
+            long producerId,
+            long sendTimeoutMs,
+            long lastSequenceBeforeRestart,
+            boolean isEarly)
             throws RequestRejectedException {
         BrokerSession session = sessions.get(number);
         if (session == null) {

@@ -196,7 +196,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         return progress;
     }
 
-    /** Whether a message of a higher priority waited with the oldest delivery when the application took its next one. */
+    /**
+     * Whether a message of a higher priority waited with the oldest delivery when the application took its next one.
+     */
     boolean mayOldestBeOvertaken() {
         return consumer.isOldestOutranked(progress.leftCount());
     }
@@ -276,7 +278,10 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         encoding = new DeliveryEncoding(options.acceptsBatches());
     }
 
-    /** Handles {@code StartFetch}. What a non-durable subscription has not sent slows its publishers, and is lost in a restart. */
+    /**
+     * Handles {@code StartFetch}. What a non-durable subscription has not sent slows its publishers, and is lost in a
+     * restart.
+     */
     public void startFetch(int firstRation, long nextDeliveryId, long[] cachedNumbers) {
         new PrefetchRecall(queue()).beginSlowStart(consumer, subscription == null ? firstRation : 0);
         encoding.setCached(nextDeliveryId > consumer.lastDeliveryId() ? cachedNumbers : new long[0]);
@@ -320,7 +325,10 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         }
     }
 
-    /** Requeues or dead-letters any in-flight deliveries in the inclusive range, which the application failed to process. */
+    /**
+     * Requeues or dead-letters any in-flight deliveries in the inclusive range, which the application failed to
+     * process.
+     */
     public void fail(long from, long to, RedeliveryCause cause) {
         if (consumer.hasAnyInFlight(from, to)) {
             requeue(from, to, cause);
@@ -370,7 +378,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
                         consumer, from, to, progress, !connection.consumers().hadSeveralWithSuspects());
     }
 
-    /** Requeues what a gateway's client has released. Qpid JMS releases all that it has prefetched after each rollback. */
+    /**
+     * Requeues what a gateway's client has released. Qpid JMS releases all that it has prefetched after each rollback.
+     */
     public void release(long from, long to) {
         fail(
                 from,

@@ -85,8 +85,8 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     }
 
     /**
-     * Applies reloaded users and permissions. The destinations that are still permitted stay known, since the client goes on
-     * sending to them without confirmations, and a later reload must find them.
+     * Applies reloaded users and permissions. The destinations that are still permitted stay known, since the client
+     * goes on sending to them without confirmations, and a later reload must find them.
      *
      * @return whether the client may still send to every destination that it has used
      */
@@ -202,7 +202,9 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         }
     }
 
-    /** Rejects the request unless the client administers every queue. Permission rules take a queue's name literally. */
+    /**
+     * Rejects the request unless the client administers every queue. Permission rules take a queue's name literally.
+     */
     public void requireAllQueues(String pattern) throws RequestRejectedException {
         if (!access.users().mayAdministerAllQueues(user)) {
             String reason = "a route to a queue pattern requires administer on queue://#, with no exception";
@@ -272,7 +274,9 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         }
     }
 
-    /** Rejects a request for something that outlives the client, and exceeds the heap budget or a full disk's reserve. */
+    /**
+     * Rejects a request for something that outlives the client, and exceeds the heap budget or a full disk's reserve.
+     */
     public void checkRoomFor(long bytes) throws RequestRejectedException {
         reserve.admitDefinition();
         heap.charge(HeapBudget.Use.STORAGE, bytes);
@@ -329,7 +333,10 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         }
     }
 
-    /** Creates this shard's part of a destination for a consumer or browser. Its home shard checks whether it may be created. */
+    /**
+     * Creates this shard's part of a destination for a consumer or browser. Its home shard checks whether it may be
+     * created.
+     */
     void createIfHomeElsewhere(DestinationRegistry destinations, String name, boolean isQueue)
             throws RequestRejectedException {
         if (shards.isHomeElsewhere(name, isQueue)

@@ -24,7 +24,10 @@ final class ConnectionHeapEstimator {
         }
     }
 
-    /** Temporary destinations and non-durable subscriptions are counted with the other destinations, which have no owner. */
+    /**
+     * Temporary destinations and non-durable subscriptions are counted with the other destinations, which have no
+     * owner.
+     */
     private static void attributeDestinations(BrokerConnection connection, HeapBudget.Tally tally) {
         for (OwnedTemporaryDestination temporary : connection.temporaries()) {
             tally.attributeToGateway(ObjectSizeEstimates.ofDestination(temporary.name()));

@@ -219,7 +219,9 @@ public final class ConnectionRegistry implements JournaledState {
         return quotas;
     }
 
-    /** Returns the user of a connection, attached or detached; null if there is no such connection, or it is anonymous. */
+    /**
+     * Returns the user of a connection, attached or detached; null if there is no such connection, or it is anonymous.
+     */
     public User userOf(ConnectionId id) {
         BrokerConnection connection = byId.get(id);
         return connection == null ? null : connection.user();
@@ -247,7 +249,9 @@ public final class ConnectionRegistry implements JournaledState {
                 promotions);
     }
 
-    /** Any client can claim the name, so the room is bounded: each shard's supervisor, and that of its former leader. */
+    /**
+     * Any client can claim the name, so the room is bounded: each shard's supervisor, and that of its former leader.
+     */
     private boolean isSupervisor(ClientSocket socket, String name) {
         ShardMap map = destinations.shards().map();
         return map != null
@@ -303,8 +307,8 @@ public final class ConnectionRegistry implements JournaledState {
     }
 
     /**
-     * Disconnects a client that has lost consumers or permissions. One that cannot resume is closed in the next duty cycle:
-     * requeuing its messages now could dead-letter them to a queue that the caller is deleting.
+     * Disconnects a client that has lost consumers or permissions. One that cannot resume is closed in the next duty
+     * cycle: requeuing its messages now could dead-letter them to a queue that the caller is deleting.
      */
     void interrupt(BrokerConnection connection, ErrorCode code, String reason) {
         disconnect(connection, code, reason);

@@ -18,8 +18,8 @@ import java.util.Set;
 
 /**
  * Records in the journal the durable queues from which one connection may have unacknowledged messages. After a crash
- * the broker reserves the messages of these queues until that connection resumes, and {@linkplain RedeliveryFlags flags}
- * them if it does not. Event loop only.
+ * the broker reserves the messages of these queues until that connection resumes, and
+ * {@linkplain RedeliveryFlags flags} them if it does not. Event loop only.
  */
 public final class ConsumedQueueRecorder {
     private static final long NOWHERE = -1;
@@ -33,7 +33,10 @@ public final class ConsumedQueueRecorder {
     private final DestinationRegistry destinations;
     private final BrokerEventLoop loop;
 
-    /** By queue: the consumers that may hold messages, open ones and closed ones with unsettled deliveries, and unprepared XA branches. */
+    /**
+     * By queue: the consumers that may hold messages, open ones and closed ones with unsettled deliveries, and
+     * unprepared XA branches.
+     */
     private final Int2IntCounterMap holdersByQueue = new Int2IntCounterMap(0);
 
     /** By queue: the position of the journal record that attaches the connection to it. */
@@ -51,7 +54,10 @@ public final class ConsumedQueueRecorder {
     /** The attached queues from which an XA branch has consumed. */
     private final Set<MessageQueue> keptForBranches = new HashSet<>();
 
-    /** The reserved queues whose deliveries a resuming client has claimed for an XA branch, which may complete before the resume does. */
+    /**
+     * The reserved queues whose deliveries a resuming client has claimed for an XA branch, which may complete before
+     * the resume does.
+     */
     private final Set<MessageQueue> claimedForBranches = new HashSet<>();
 
     /** Whether the broker has closed the connection without the client's knowledge. */
@@ -145,7 +151,8 @@ public final class ConsumedQueueRecorder {
     /**
      * Ends the reservations from before a restart, and detaches from the queues that the client has not reopened.
      *
-     * @param hadShortLived whether the client may just be between two consumers. Its queues then get no flag, as if it had reopened one
+     * @param hadShortLived whether the client may just be between two consumers. Its queues then get no flag, as if it
+     *     had reopened one
      */
     void releaseReservations(boolean hadShortLived) {
         detachedWhileAwaited.clear();

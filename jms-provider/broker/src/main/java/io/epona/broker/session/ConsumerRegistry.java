@@ -15,7 +15,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** The consumers of one connection, by number. A closed consumer stays until its deliveries are settled. Event loop only. */
+/**
+ * The consumers of one connection, by number. A closed consumer stays until its deliveries are settled. Event loop
+ * only.
+ */
 public final class ConsumerRegistry {
 
     /** A release that follows a rollback within this time belongs to it. */

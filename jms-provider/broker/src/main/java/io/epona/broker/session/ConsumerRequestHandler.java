@@ -198,8 +198,8 @@ public final class ConsumerRequestHandler {
 
     /**
      * Delivery starts once the connection's attachment to the queue is durable, so that its messages are reserved for
-     * it after a crash. For an empty queue the response itself need not wait, and nothing does for a new consumer if the
-     * connection was attached before.
+     * it after a crash. For an empty queue the response itself need not wait, and nothing does for a new consumer if
+     * the connection was attached before.
      */
     private void respond(BrokerConnection connection, BrokerConsumer consumer, LongArrayList rejected) {
         int generation = consumer.generation();
@@ -248,8 +248,8 @@ public final class ConsumerRequestHandler {
     }
 
     /**
-     * The consumer of a subscription or an exclusive queue, or one under a quota, keeps others out merely by being open. In a queue with a
-     * limit, its message takes up room until the acknowledgement arrives.
+     * The consumer of a subscription or an exclusive queue, or one under a quota, keeps others out merely by being
+     * open. In a queue with a limit, its message takes up room until the acknowledgement arrives.
      */
     private boolean mayCloseEarly(BrokerConnection connection, MessageQueue queue) {
         return !queue.fullName().isTopic()

@@ -4,8 +4,9 @@ import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
- * Orders one consumer's deliveries among those of its session, since delivery ids count per consumer. A <em>turn</em> is a run of the
- * session's deliveries to one consumer, so a session with one consumer records only one. Event loop only.
+ * Orders one consumer's deliveries among those of its session, since delivery ids count per consumer. A <em>turn</em>
+ * is a run of the session's deliveries to one consumer, so a session with one consumer records only one. Event loop
+ * only.
  */
 final class DeliveryOrder {
     private static final int MIN_CAPACITY = 16;

@@ -10,8 +10,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Recalls a message in flight that a move waits for. A prefetched one is returned at once. If the application has received it, it may in
- * turn wait for one that the move holds. Only the client knows whether its application waits or works, so it decides. Event loop only.
+ * Recalls a message in flight that a move waits for. A prefetched one is returned at once. If the application has
+ * received it, it may in turn wait for one that the move holds. Only the client knows whether its application waits or
+ * works, so it decides. Event loop only.
  */
 public final class DeliveryRecall {
     /** Longer than the usual timeout after which an application settles an incomplete batch. */

@@ -15,8 +15,8 @@ import io.epona.protocol.wire.DestinationKind;
 import java.util.BitSet;
 
 /**
- * Finds the kind of a destination, and tells a client beforehand whether it may send there. Creates nothing. Gateways cache
- * the kinds, so they are notified when one may have changed. Event loop only.
+ * Finds the kind of a destination, and tells a client beforehand whether it may send there. Creates nothing. Gateways
+ * cache the kinds, so they are notified when one may have changed. Event loop only.
  */
 public final class DestinationCheckHandler implements DestinationListener {
     private static final int HASH_MASK = 0xFFFF;

@@ -17,7 +17,8 @@ import java.util.List;
 
 /**
  * Commits the local (non-XA) transactions of one session: its sends and acknowledgements are appended as one atomic
- * group. A commit is ordered with the session's sends, and blocks like them on a full destination or a held key. Event loop only.
+ * group. A commit is ordered with the session's sends, and blocks like them on a full destination or a held key. Event
+ * loop only.
  */
 public final class LocalTransactionCommitter {
     /** The session's unacknowledged deliveries, of which a transaction consumes some. */
@@ -120,9 +121,9 @@ public final class LocalTransactionCommitter {
     }
 
     /**
-     * A transaction of only non-persistent messages is confirmed before its commit record is durable, since a crash loses them anyway. It
-     * cannot be duplicated: its sends are withheld from consumers until that record is durable, so a replay either finds the record or
-     * repeats sends that nobody has received.
+     * A transaction of only non-persistent messages is confirmed before its commit record is durable, since a crash
+     * loses them anyway. It cannot be duplicated: its sends are withheld from consumers until that record is durable,
+     * so a replay either finds the record or repeats sends that nobody has received.
      */
     private void apply(long sequence, Collection<DeliveryIdRange> ranges) {
         deliveries.setCommitBlocked(false);

@@ -12,11 +12,12 @@ import io.epona.protocol.shard.ShardPromotion;
 import java.time.Instant;
 
 /**
- * Rejects a resume across a forced promotion by a client before wire version 27. Such a client would not report the loss to its application,
- * would resend messages that the old site may have delivered, and would claim deliveries by message numbers that may have been reused. Event loop only.
+ * Rejects a resume across a forced promotion by a client before wire version 27. Such a client would not report the
+ * loss to its application, would resend messages that the old site may have delivered, and would claim deliveries by
+ * message numbers that may have been reused. Event loop only.
  *
- * <p>Its connections that were opened after the promotion must still resume after a restart. Each is therefore journaled as an
- * internal producer, whose sequence is the time of the promotion.
+ * <p>Its connections that were opened after the promotion must still resume after a restart. Each is therefore
+ * journaled as an internal producer, whose sequence is the time of the promotion.
  */
 public final class PromotionGuard {
     /** Derives the internal producer's id from the connection's. */
@@ -47,7 +48,8 @@ public final class PromotionGuard {
     /**
      * Admits a new connection, or checks that a resuming one was admitted.
      *
-     * @param isShardLink whether the client may be connecting to a further shard for the first time, which looks like a resume
+     * @param isShardLink whether the client may be connecting to a further shard for the first time, which looks like a
+     *     resume
      */
     public void onHello(ConnectionId connection, int version, boolean isResuming, boolean isShardLink) {
         if (!isResuming) {

@@ -21,8 +21,9 @@ import java.util.ArrayDeque;
 import java.util.function.Consumer;
 
 /**
- * Serves the browsers of queues and durable subscriptions. Each request carries the cursor of the previous response, so the broker keeps no state between
- * requests. Requests are served one at a time, each in its own event loop task and with a bounded number of messages.
+ * Serves the browsers of queues and durable subscriptions. Each request carries the cursor of the previous response, so
+ * the broker keeps no state between requests. Requests are served one at a time, each in its own event loop task and
+ * with a bounded number of messages.
  */
 public final class QueueBrowseHandler {
     /** The maximum number of pending requests, across all clients. */

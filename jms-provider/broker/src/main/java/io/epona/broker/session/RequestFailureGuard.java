@@ -7,11 +7,13 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 
 /**
- * Runs the steps of a request that change nothing: all of a read-only request, and the validation phase of any other. An
- * unexpected exception in such a step rejects the request with {@link ErrorCode#INTERNAL_ERROR}, and is logged and counted.
+ * Runs the steps of a request that change nothing: all of a read-only request, and the validation phase of any other.
+ * An unexpected exception in such a step rejects the request with {@link ErrorCode#INTERNAL_ERROR}, and is logged and
+ * counted.
  *
- * <p>Everything else is fail-stop: an exception outside these steps, an {@link Error}, and an exception in a step that has
- * written to the journal after all. Decode the frame first, so that a truncated one is not taken for a bug. Event loop only.
+ * <p>Everything else is fail-stop: an exception outside these steps, an {@link Error}, and an exception in a step that
+ * has written to the journal after all. Decode the frame first, so that a truncated one is not taken for a bug. Event
+ * loop only.
  */
 public final class RequestFailureGuard {
     private static final AsyncLogger LOGGER = AsyncLogger.of(RequestFailureGuard.class);

@@ -71,8 +71,8 @@ final class ResumedDeliveryClaims {
     }
 
     /**
-     * Notes that the session has lost its socket while in an XA branch. If the branch's end was lost with it and the branch has
-     * been rolled back since, the client does not claim what the branch had consumed.
+     * Notes that the session has lost its socket while in an XA branch. If the branch's end was lost with it and the
+     * branch has been rolled back since, the client does not claim what the branch had consumed.
      */
     void onBranchInterrupted() {
         mayOmitConsumed = true;
@@ -146,8 +146,8 @@ final class ResumedDeliveryClaims {
     }
 
     /**
-     * The deliveries up to this id may have been counted for the rollback that their client is about to repeat: 1. The broker requeues
-     * them. 2. Its response is lost. 3. The client resumes, claims them, and rolls back again.
+     * The deliveries up to this id may have been counted for the rollback that their client is about to repeat: 1. The
+     * broker requeues them. 2. Its response is lost. 3. The client resumes, claims them, and rolls back again.
      */
     long countedTo() {
         return countedTo;

@@ -45,7 +45,9 @@ final class SendAdmission {
     /** The destinations that stored the previous send: its own, or the targets of its routes. */
     private List<SendDestination> lastTargets = List.of();
 
-    /** Whether a run of this batch did not fit. Collecting the rest again for each message would take quadratic time. */
+    /**
+     * Whether a run of this batch did not fit. Collecting the rest again for each message would take quadratic time.
+     */
     private boolean isShortOfRoom;
 
     /**
@@ -140,7 +142,10 @@ final class SendAdmission {
         return holds.arrival();
     }
 
-    /** A transaction waits for held keys at its commit. An unconfirmed send does not: it would be lost if its session closed meanwhile. */
+    /**
+     * A transaction waits for held keys at its commit. An unconfirmed send does not: it would be lost if its session
+     * closed meanwhile.
+     */
     private DestinationSendGate keyGate(SendBatch batch, SentMessage message, List<SendDestination> targets) {
         return batch.mode() == SendMode.CONFIRMED
                 ? holds.gateFor(targets, message, confirmer.producerId(), batch.arrival())
@@ -178,7 +183,9 @@ final class SendAdmission {
         }
     }
 
-    /** Nobody would learn of the rejection of an unconfirmed send, so it is stored whether its id can be checked or not. */
+    /**
+     * Nobody would learn of the rejection of an unconfirmed send, so it is stored whether its id can be checked or not.
+     */
     private void checkDuplicateId(SendMode mode, SendDestination target, SentMessage message)
             throws RequestRejectedException {
         if (mode != SendMode.UNCONFIRMED && countIds(target, message) > 0) {
@@ -203,7 +210,10 @@ final class SendAdmission {
         }
     }
 
-    /** The first message, and those after it that are like it, pass the checks, and start below the destination's limits. */
+    /**
+     * The first message, and those after it that are like it, pass the checks, and start below the destination's
+     * limits.
+     */
     private Run collect(
             SendBatch batch,
             int maxCount,

@@ -10,9 +10,9 @@ import java.util.List;
 
 /**
  * Lets a blocked send into a full queue from which its own connection consumes, if the acknowledgements that would make
- * room {@linkplain GatewayClient#acknowledgesAfterSends wait for that send}. Each unacknowledged delivery makes room for
- * one message. The send waits for a moment first, so that a queue that drains anyway keeps its limit, and its producers
- * their turns. Event loop only.
+ * room {@linkplain GatewayClient#acknowledgesAfterSends wait for that send}. Each unacknowledged delivery makes room
+ * for one message. The send waits for a moment first, so that a queue that drains anyway keeps its limit, and its
+ * producers their turns. Event loop only.
  */
 final class SendDeadlockBreaker {
     private static final long CHECK_MS = 50;

@@ -32,11 +32,11 @@ import java.util.List;
 /**
  * Processes the messages that one session sends: check, admit, append, confirm. Event loop only.
  *
- * <p>A frame is checked and parsed in one pass. {@link SendAdmission} then cuts it into runs, and each run is appended and
- * confirmed as a whole. The outcome is that of sending the messages one by one; a single message is a batch of one.
+ * <p>A frame is checked and parsed in one pass. {@link SendAdmission} then cuts it into runs, and each run is appended
+ * and confirmed as a whole. The outcome is that of sending the messages one by one; a single message is a batch of one.
  *
- * <p>Sends are processed in arrival order. If a destination is full or paused, or a key is held, that send and all later sends and
- * commits of the session wait in {@link BlockedSendQueue}.
+ * <p>Sends are processed in arrival order. If a destination is full or paused, or a key is held, that send and all
+ * later sends and commits of the session wait in {@link BlockedSendQueue}.
  */
 public final class SendPipeline {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SendPipeline.class);
@@ -148,7 +148,9 @@ public final class SendPipeline {
         }
     }
 
-    /** Adds an intact message to the batch. A forged one is rejected only when it is due, since outcomes are in order. */
+    /**
+     * Adds an intact message to the batch. A forged one is rejected only when it is due, since outcomes are in order.
+     */
     private void add(StoredMessage message) {
         if (verifier == null) {
             received.add(message);
@@ -197,7 +199,8 @@ public final class SendPipeline {
             return null;
         }
         boolean isResent = mode == SendMode.CONFIRMED && sequence <= lastSequenceBeforeRestart;
-        int maxCount = isResent ? 1 + (int) Math.min(batch.size() - 1, lastSequenceBeforeRestart - sequence) : batch.size();
+        int maxCount =
+                isResent ? 1 + (int) Math.min(batch.size() - 1, lastSequenceBeforeRestart - sequence) : batch.size();
         boolean isDiskFull = throttle.isDiskFull();
         Run run;
         try {
@@ -230,7 +233,9 @@ public final class SendPipeline {
         credit.replenish(length);
     }
 
-    /** Appends a run, and confirms it once the append has reached the run's durability level. Its credit returns then. */
+    /**
+     * Appends a run, and confirms it once the append has reached the run's durability level. Its credit returns then.
+     */
     private void appendAndConfirm(Run run, SendBatch batch, boolean isResent) {
         SendDestination destination = run.destination();
         List<SendDestination> targets = run.targets();
@@ -262,7 +267,9 @@ public final class SendPipeline {
         returnCredit(SendMode.TRANSACTED, run.length());
     }
 
-    /** Backpressure is all that bounds unconfirmed sends, so it sees the limits and the subscribers after each message. */
+    /**
+     * Backpressure is all that bounds unconfirmed sends, so it sees the limits and the subscribers after each message.
+     */
     private void appendUnconfirmed(Run run, SendBatch batch) {
         for (int i = 0; i < run.count(); i++) {
             publishUnconfirmed(run.destination(), run.targets(), batch.get(i));
@@ -298,9 +305,9 @@ public final class SendPipeline {
     }
 
     /**
-     * A rejected transacted send marks its transaction rollback-only, unless it is a reply to a requester that has gone: see
-     * {@link SendDestination#failsTransactions}. A gateway has all its sends confirmed, so such a reply is dropped for it
-     * if it is non-persistent, as a JMS client's unconfirmed one is.
+     * A rejected transacted send marks its transaction rollback-only, unless it is a reply to a requester that has
+     * gone: see {@link SendDestination#failsTransactions}. A gateway has all its sends confirmed, so such a reply is
+     * dropped for it if it is non-persistent, as a JMS client's unconfirmed one is.
      */
     private void reject(
             long sequence, SendMode mode, SentMessage message, RequestRejectedException reason, boolean isDiskFull) {

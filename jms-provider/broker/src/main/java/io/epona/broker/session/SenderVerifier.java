@@ -22,8 +22,8 @@ import java.util.function.IntSupplier;
 /**
  * Decides the {@code JMSXUserID} of what one connection sends. Event loop only.
  *
- * <p>It is decided once, when a message or a schedule enters the broker. Every later copy keeps the properties, so nothing else
- * needs to know the sender.
+ * <p>It is decided once, when a message or a schedule enters the broker. Every later copy keeps the properties, so
+ * nothing else needs to know the sender.
  */
 public final class SenderVerifier {
     private final ConnectionAuthorizer authorizer;
@@ -35,7 +35,8 @@ public final class SenderVerifier {
     }
 
     /**
-     * Returns a message as it is to be stored. Its checksum must have been verified, since a stamped copy has a new one.
+     * Returns a message as it is to be stored. Its checksum must have been verified, since a stamped copy has a new
+     * one.
      *
      * @param isRejectable false if the client awaits no outcome. Its call has returned, so it is better to correct a
      *     false name than to lose the message

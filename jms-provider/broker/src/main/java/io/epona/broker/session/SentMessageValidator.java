@@ -12,8 +12,8 @@ import io.epona.protocol.message.OmittedMessage;
 import io.epona.protocol.message.SenderStamper;
 
 /**
- * Checks the checksum and length of the messages that clients send. Of a compressed one it checks the declared length only: decompressing every
- * message would cost the event loop too much. Event loop only.
+ * Checks the checksum and length of the messages that clients send. Of a compressed one it checks the declared length
+ * only: decompressing every message would cost the event loop too much. Event loop only.
  */
 final class SentMessageValidator {
     private final int limit;
@@ -68,7 +68,8 @@ final class SentMessageValidator {
     /**
      * Rejects a message whose client did not know the limit: it is older, or sent it to another broker first.
      *
-     * @param growth what the broker has added, which does not count. Nor does the stamp that an imported message already has
+     * @param growth what the broker has added, which does not count. Nor does the stamp that an imported message
+     *     already has
      */
     void checkLimit(StoredMessage message, int growth) throws RequestRejectedException {
         int length = plainLength(message) - growth;

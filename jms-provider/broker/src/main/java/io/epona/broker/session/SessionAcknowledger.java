@@ -13,7 +13,10 @@ import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collection;
 
-/** Settles the deliveries of one session: acknowledges them, requeues them or moves them to an XA branch. Event loop only. */
+/**
+ * Settles the deliveries of one session: acknowledges them, requeues them or moves them to an XA branch. Event loop
+ * only.
+ */
 public final class SessionAcknowledger implements LocalTransactionCommitter.UnacknowledgedDeliveries {
     private final Int2ObjectHashMap<BrokerConsumer> consumers = new Int2ObjectHashMap<>();
     private final ConsumerRegistry connectionConsumers;

@@ -5,8 +5,9 @@ import io.epona.protocol.ErrorCode;
 import java.util.function.BooleanSupplier;
 
 /**
- * The sessions that the broker has admitted in advance on a connection's socket, so that the client need not wait when it opens one.
- * Each open earns a permit, so their number grows while the client has to wait. They count against the heap budget. Event loop only.
+ * The sessions that the broker has admitted in advance on a connection's socket, so that the client need not wait when
+ * it opens one. Each open earns a permit, so their number grows while the client has to wait. They count against the
+ * heap budget. Event loop only.
  */
 public final class SessionPermits {
     private static final int LIMIT = 16;

@@ -29,8 +29,8 @@ import java.util.function.Consumer;
  * send to this shard's slots. Any other may use only destinations that lie entirely on this shard, so that it never
  * mistakes a partition for the whole destination.
  *
- * <p>During a move, such a client consumes from the shard that had the destination until the move ends, since that waits for the backlog
- * there. It sends to the new shard once the slots are assigned. Event loop only.
+ * <p>During a move, such a client consumes from the shard that had the destination until the move ends, since that
+ * waits for the backlog there. It sends to the new shard once the slots are assigned. Event loop only.
  */
 public final class ShardAccess {
     /** The reason for ending a connection that {@link #cannotFollow}. */
@@ -84,7 +84,8 @@ public final class ShardAccess {
 
     /**
      * Rejects a client whose map expects another shard, or another deployment, at this broker's address. A shard that
-     * {@linkplain ShardMembership#isRestored was restored} counts as down for it too, so that its sends wait instead of failing.
+     * {@linkplain ShardMembership#isRestored was restored} counts as down for it too, so that its sends wait instead of
+     * failing.
      */
     public static void requireShard(ShardMembership shards, long mapId, int shard, long version) {
         ShardMap map = shards.map();
@@ -109,8 +110,8 @@ public final class ShardAccess {
     }
 
     /**
-     * Whether a client must not learn the current map. An older one takes a shard with a new address for a new shard, and restarts its
-     * sessions' sequences there, so that its sends would be confirmed and discarded as duplicates.
+     * Whether a client must not learn the current map. An older one takes a shard with a new address for a new shard,
+     * and restarts its sessions' sequences there, so that its sends would be confirmed and discarded as duplicates.
      *
      * @param version of the map that the client has
      */
@@ -118,7 +119,10 @@ public final class ShardAccess {
         return protocolVersion < Protocol.READDRESS_VERSION && version < shards.addressesSince();
     }
 
-    /** Rejects a request while the broker {@linkplain ShardMembership#isMissing lacks the map}, and would pass for the whole deployment. */
+    /**
+     * Rejects a request while the broker {@linkplain ShardMembership#isMissing lacks the map}, and would pass for the
+     * whole deployment.
+     */
     void checkJoined() throws RequestRejectedException {
         if (shards.isMissing()) {
             throw new RequestRejectedException(ErrorCode.WRONG_SHARD, ShardMembership.MISSING);
@@ -133,7 +137,10 @@ public final class ShardAccess {
         }
     }
 
-    /** From now on, the client may change all definitions of this restored shard, and none once that has been reconciled. */
+    /**
+     * From now on, the client may change all definitions of this restored shard, and none once that has been
+     * reconciled.
+     */
     public void becomeReconciler() {
         isReconciler = true;
     }
@@ -164,14 +171,19 @@ public final class ShardAccess {
         }
     }
 
-    /** The rule of a message's destination; null if the broker is no shard. A malformed message is rejected elsewhere. */
+    /**
+     * The rule of a message's destination; null if the broker is no shard. A malformed message is rejected elsewhere.
+     */
     ShardRule ruleFor(SentMessage message) {
         return shards.map() == null || !message.isWellFormed()
                 ? null
                 : shards.map().ruleFor(message.destinationName(), message.isForQueue());
     }
 
-    /** Rejects a message, from the session with this producer id, that its {@linkplain #ruleFor rule} puts on another shard. */
+    /**
+     * Rejects a message, from the session with this producer id, that its {@linkplain #ruleFor rule} puts on another
+     * shard.
+     */
     void checkSend(SentMessage message, ShardRule rule, long producerId, DuplicateFilter duplicates)
             throws RequestRejectedException {
         if (!accepts(rule, message, producerId, duplicates)) {
@@ -199,7 +211,10 @@ public final class ShardAccess {
                 : rule.owner(ShardRule.slotOfProducer(producerId)) == shards.shard();
     }
 
-    /** Rejects a destination for which this shard accepts no message. For a client that routes, that depends on the message. */
+    /**
+     * Rejects a destination for which this shard accepts no message. For a client that routes, that depends on the
+     * message.
+     */
     void checkSend(String name, boolean isQueue) throws RequestRejectedException {
         checkServing();
         if (!isRouting && shards.map() != null) {
@@ -291,8 +306,9 @@ public final class ShardAccess {
     }
 
     /**
-     * Tells the other shards of a destination that it exists, and who has created it. Their next sender would otherwise need the permission
-     * and the quota to create it again. The supervisors relay that too, since the client may be old, or end while a shard is down.
+     * Tells the other shards of a destination that it exists, and who has created it. Their next sender would otherwise
+     * need the permission and the quota to create it again. The supervisors relay that too, since the client may be
+     * old, or end while a shard is down.
      */
     public void shareCreation(String name, boolean isQueue, String creator) {
         int owners = shards.map() == null ? 0 : shards.map().shardsOf(name, isQueue);

@@ -94,7 +94,8 @@ public final class XaRequestExecutor {
     private void respond(BrokerConnection connection, BrokerSession session, long request, XaBranchResult result) {
         if (request != NO_REQUEST) {
             long backupGeneration = branches.backupGuard().generation();
-            connection.write(socket -> frames.branchResponse(socket, request, session.number(), result, backupGeneration));
+            connection.write(
+                    socket -> frames.branchResponse(socket, request, session.number(), result, backupGeneration));
         }
     }
 
@@ -106,7 +107,10 @@ public final class XaRequestExecutor {
         }
     }
 
-    /** Takes a client's report of how much of its acknowledgement timeout a branch has used. The session may have closed since. */
+    /**
+     * Takes a client's report of how much of its acknowledgement timeout a branch has used. The session may have closed
+     * since.
+     */
     public void onAge(BrokerConnection connection, int sessionNumber, BranchXid xid, long ageMs) {
         BrokerSession session = connection.findSession(sessionNumber);
         XaBranch branch = branches.store().find(xid);
@@ -122,7 +126,10 @@ public final class XaRequestExecutor {
         complete(connection, session, request, requested, loop.nanoTime());
     }
 
-    /** Waits for a limited time if parts of the branch are missing, or it has sent to a full or paused destination or a held key. */
+    /**
+     * Waits for a limited time if parts of the branch are missing, or it has sent to a full or paused destination or a
+     * held key.
+     */
     private void complete(
             BrokerConnection connection,
             BrokerSession session,

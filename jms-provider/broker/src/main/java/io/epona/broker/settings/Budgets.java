@@ -1,8 +1,8 @@
 package io.epona.broker.settings;
 
 /**
- * How much of its process a broker uses at most. Near a budget it slows down or rejects producers, new destinations and new
- * connections; consumers and administrators keep working.
+ * How much of its process a broker uses at most. Near a budget it slows down or rejects producers, new destinations and
+ * new connections; consumers and administrators keep working.
  *
  * @param heap bytes for backlogs, messages in memory, destinations, transactions and clients, by the broker's estimate.
  *     Consumers and administrators have a reserve of five sixteenths on top
@@ -35,8 +35,8 @@ public record Budgets(long heap, long directMemory, int openFiles) {
     }
 
     /**
-     * The defaults: half of the heap, the JVM's limit of direct memory, and the descriptors that are free now but for an
-     * eighth of the limit, which is left to the rest of the process.
+     * The defaults: half of the heap, the JVM's limit of direct memory, and the descriptors that are free now but for
+     * an eighth of the limit, which is left to the rest of the process.
      */
     public static Budgets ofProcess() {
         long files = ProcessLimits.maxOpenFiles();

@@ -4,7 +4,8 @@ import io.epona.broker.settings.key.AllowedValues;
 import io.epona.broker.settings.key.DestinationKey;
 
 /**
- * How fast the consumers of a queue, or of each subscription to a topic, receive messages, and how long they may keep them.
+ * How fast the consumers of a queue, or of each subscription to a topic, receive messages, and how long they may keep
+ * them.
  *
  * @param deliveryRate the most messages per second that they receive together; 0 for no limit
  * @param ackTimeoutMs how long a message may stay unacknowledged before it is redelivered; 0 for no limit

@@ -145,7 +145,9 @@ public record DeliveryPolicy(
         return queueOf(expiryQueue, destination);
     }
 
-    /** The queue that a pattern such as {@code DLQ.*} names for a destination. A name that gets too long is truncated. */
+    /**
+     * The queue that a pattern such as {@code DLQ.*} names for a destination. A name that gets too long is truncated.
+     */
     public static String queueOf(String pattern, String destination) {
         int at = pattern.indexOf(PLACEHOLDER);
         String name = at < 0 ? pattern : pattern.substring(0, at) + destination + pattern.substring(at + 1);

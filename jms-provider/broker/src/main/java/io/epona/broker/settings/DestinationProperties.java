@@ -16,8 +16,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * The properties set on one destination, with the keys of {@link DeliveryPolicy}, {@link DestinationLimits} and {@link
- * Retention}. They override the rule that matches its name, key by key. A pause and a {@link Route} exist only as such properties.
+ * The properties set on one destination, with the keys of {@link DeliveryPolicy}, {@link DestinationLimits} and
+ * {@link Retention}. They override the rule that matches its name, key by key. A pause and a {@link Route} exist only
+ * as such properties.
  *
  * @param values sorted by key
  */

@@ -11,7 +11,8 @@ import io.epona.protocol.Protocol;
  *     if there is none. 0 means 1 MiB, or half of {@code memory} without a journal
  * @param connections the maximum number of client connections
  * @param messageSize the maximum size of a message that a client sends, with headers and properties and before
- *     compression: 64 KiB to 128 MiB. Above the default of 16 MiB, the broker needs 6 times as much heap and direct memory
+ *     compression: 64 KiB to 128 MiB. Above the default of 16 MiB, the broker needs 6 times as much heap and direct
+ *     memory
  */
 public record Limits(long memory, long producerWindow, long transaction, int connections, int messageSize) {
     private static final int MIN_MESSAGE_SIZE = 64 * 1024;

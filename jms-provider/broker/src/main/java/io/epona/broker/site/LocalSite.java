@@ -13,8 +13,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * This process's part of a site. It outlives the brokers and agents that run in it, and is what the link to the other site and the operator's commands call.
- * Thread-safe.
+ * This process's part of a site. It outlives the brokers and agents that run in it, and is what the link to the other
+ * site and the operator's commands call. Thread-safe.
  */
 public final class LocalSite implements AutoCloseable {
     /**
@@ -132,7 +132,8 @@ public final class LocalSite implements AutoCloseable {
     /**
      * Calls the agent on its thread, and waits for the result.
      *
-     * @return empty if there is no agent, as on a cluster's follower and during recovery, or it has not responded within 10 s
+     * @return empty if there is no agent, as on a cluster's follower and during recovery, or it has not responded
+     *     within 10 s
      */
     public <T> Optional<T> call(SiteAgentRunner.Call<T> call) throws RequestRejectedException {
         SiteAgentRunner current = runner;
@@ -178,8 +179,9 @@ public final class LocalSite implements AutoCloseable {
     }
 
     /**
-     * Returns for how many milliseconds a node that is being stopped should stay in its cluster, because the leader needs its followers to commit
-     * the mark that ends its log. Meanwhile the node announces its stop, and runs no agent if it is elected.
+     * Returns for how many milliseconds a node that is being stopped should stay in its cluster, because the leader
+     * needs its followers to commit the mark that ends its log. Meanwhile the node announces its stop, and runs no
+     * agent if it is elected.
      */
     public synchronized long beginLinger(Supplier<NodeStop> stop) {
         notice = stop;

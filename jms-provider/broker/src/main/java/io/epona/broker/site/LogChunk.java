@@ -14,7 +14,12 @@ import java.util.zip.CRC32C;
  * @param hasMore whether the primary has further durable records
  */
 public record LogChunk(
-        SiteRequest.Fetch start, LogOffset end, long bootstrapSequence, ByteBuffer records, int checksum, boolean hasMore) {
+        SiteRequest.Fetch start,
+        LogOffset end,
+        long bootstrapSequence,
+        ByteBuffer records,
+        int checksum,
+        boolean hasMore) {
     /** Returns a view of the records that has its own buffer position. */
     @Override
     public ByteBuffer records() {

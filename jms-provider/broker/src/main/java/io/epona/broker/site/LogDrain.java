@@ -65,7 +65,9 @@ final class LogDrain {
         }
     }
 
-    /** Prepares the drain of a leader that is not stopping itself, but could not commit its {@link ShutdownSeal} later. */
+    /**
+     * Prepares the drain of a leader that is not stopping itself, but could not commit its {@link ShutdownSeal} later.
+     */
     void beforeQuorumLoss() {
         LOGGER.info("leader stops serving and ships the end of its log, the nodes of its quorum are shutting down");
         isBeforeQuorumLoss = true;

@@ -84,7 +84,9 @@ final class LogReceiver {
 
     /** Whether a chunk begins the bootstrap again, which cannot be applied on top of the part that the journal has. */
     boolean restartsBootstrap(LogChunk chunk) {
-        return isBootstrapping() && hasPartialBootstrap && chunk.start().received().equals(LogOffset.NONE);
+        return isBootstrapping()
+                && hasPartialBootstrap
+                && chunk.start().received().equals(LogOffset.NONE);
     }
 
     /**

@@ -15,7 +15,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** On the primary: reads the durable log for the standby, one bounded chunk at a time. Confined to the journal's owner. */
+/**
+ * On the primary: reads the durable log for the standby, one bounded chunk at a time. Confined to the journal's owner.
+ */
 final class LogShipper {
     /** The lower limit of a chunk's size budget. It is small because clients wait while a chunk is read. */
     private static final int MIN_CHUNK_LENGTH = 128 * 1024;

@@ -13,10 +13,11 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Writes the primary's marks. A mark joins the flush of the duty cycle that writes it, and needs no timer, since each request of the standby causes
- * a duty cycle. Confined to the journal's owner.
+ * Writes the primary's marks. A mark joins the flush of the duty cycle that writes it, and needs no timer, since each
+ * request of the standby causes a duty cycle. Confined to the journal's owner.
  *
- * <p>While the standby is away, shipping is <em>suspended</em>, and each mark names the last one that was shipped. The loss report rejects a higher one.
+ * <p>While the standby is away, shipping is <em>suspended</em>, and each mark names the last one that was shipped. The
+ * loss report rejects a higher one.
  */
 final class MarkWriter {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -55,7 +55,10 @@ final class PartnerSite {
         nodeStoppedNs = heardNs;
     }
 
-    /** Notes the status in a request or response. Returns a problem if that is not from this site's partner, and so is ignored. */
+    /**
+     * Notes the status in a request or response. Returns a problem if that is not from this site's partner, and so is
+     * ignored.
+     */
     SiteProblem onStatus(SiteStatus heard, SiteState own) {
         SiteProblem mismatch = mismatch(heard.state(), own);
         if (mismatch.exists()) {

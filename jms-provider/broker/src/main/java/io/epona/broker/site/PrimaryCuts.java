@@ -17,7 +17,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** On a shard's primary: writes the marks of cuts, and tells the standby which one is released. Confined to the journal's owner. */
+/**
+ * On a shard's primary: writes the marks of cuts, and tells the standby which one is released. Confined to the
+ * journal's owner.
+ */
 public final class PrimaryCuts {
     /** The maximum number of XA branches at a cut, whose hashes must fit into a frame. */
     private static final int MAX_BRANCHES = 40_000;

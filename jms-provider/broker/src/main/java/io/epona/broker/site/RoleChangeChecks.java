@@ -8,7 +8,10 @@ import io.epona.protocol.ErrorCode;
 
 /** The preconditions of an operator's commands to a {@link SiteAgent}. Confined to the journal's owner. */
 final class RoleChangeChecks {
-    /** Clients wait while the standby catches up, so a switchover starts only below this lag, and is cancelled after twice as long. */
+    /**
+     * Clients wait while the standby catches up, so a switchover starts only below this lag, and is cancelled after
+     * twice as long.
+     */
     static final long MAX_SWITCHOVER_LAG_MS = 5_000;
 
     private final SiteStore store;

@@ -26,7 +26,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** The part of a {@link SiteAgent} for a broker that is one of several shards, whose roles change together. Confined to the journal's owner. */
+/**
+ * The part of a {@link SiteAgent} for a broker that is one of several shards, whose roles change together. Confined to
+ * the journal's owner.
+ */
 final class ShardSite {
     private static final AsyncLogger LOGGER = AsyncLogger.of(ShardSite.class);
     private static final long CUT_TIMEOUT_MS = 15_000;

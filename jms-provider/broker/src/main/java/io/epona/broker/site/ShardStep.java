@@ -4,7 +4,10 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.shard.ShardCut;
 import java.util.List;
 
-/** One shard's part in a change of the roles of all shards. Each step is done on all shards before the next. The ordinals are sent. */
+/**
+ * One shard's part in a change of the roles of all shards. Each step is done on all shards before the next. The
+ * ordinals are sent.
+ */
 public enum ShardStep {
     /** Returns the status of the addressed site. */
     STATUS,

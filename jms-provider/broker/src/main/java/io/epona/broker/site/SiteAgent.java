@@ -26,11 +26,13 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Decides the role of a site, for one opening of its journal; in a cluster, on the leader. It has no thread and no socket: it is given the other site's
- * messages and the operator's commands, and its {@linkplain #phase phase} tells the broker what to do. Confined to the journal's owner.
+ * Decides the role of a site, for one opening of its journal; in a cluster, on the leader. It has no thread and no
+ * socket: it is given the other site's messages and the operator's commands, and its {@linkplain #phase phase} tells
+ * the broker what to do. Confined to the journal's owner.
  *
- * <p>A switchover cannot leave two primaries, because the old one writes the next epoch itself, after its core has stopped, and names the standby
- * in it. Only {@link #promote} can, until the sites meet and the earlier epoch is fenced.
+ * <p>A switchover cannot leave two primaries, because the old one writes the next epoch itself, after its core has
+ * stopped, and names the standby in it. Only {@link #promote} can, until the sites meet and the earlier epoch is
+ * fenced.
  */
 public final class SiteAgent {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SiteAgent.class);
@@ -278,7 +280,10 @@ public final class SiteAgent {
         return Math.max(clock.time(), epoch().startedMs() + 1);
     }
 
-    /** Called once the core can write nothing more: in the phase {@link SitePhase#STOPPING}, or else for a graceful shutdown. */
+    /**
+     * Called once the core can write nothing more: in the phase {@link SitePhase#STOPPING}, or else for a graceful
+     * shutdown.
+     */
     public void onCoreStopped() {
         marks.resumeShipping();
         if (phase == SitePhase.SERVING || drain.isBeforeQuorumLoss()) {
@@ -497,7 +502,10 @@ public final class SiteAgent {
         }
     }
 
-    /** Starts a switchover, on the primary. It has succeeded once the epoch rises, and was cancelled if this site serves again. */
+    /**
+     * Starts a switchover, on the primary. It has succeeded once the epoch rises, and was cancelled if this site serves
+     * again.
+     */
     public void switchOver() throws RequestRejectedException {
         shard.requireAlone();
         checks.checkSwitchover(status());
@@ -514,7 +522,10 @@ public final class SiteAgent {
         }
     }
 
-    /** Makes this site the primary without the other one, whose records after this site's last mark are lost. A site without a role begins a deployment. */
+    /**
+     * Makes this site the primary without the other one, whose records after this site's last mark are lost. A site
+     * without a role begins a deployment.
+     */
     public void promote() throws RequestRejectedException {
         if (role() == SiteRole.NONE) {
             checks.requireSilentPrimary();

@@ -17,8 +17,8 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongPredicate;
 
 /**
- * Runs the calls to one {@link SiteAgent} on whichever thread owns the journal: the one that starts the broker, then the event loop, and last the
- * one that stops the broker. Thread-safe.
+ * Runs the calls to one {@link SiteAgent} on whichever thread owns the journal: the one that starts the broker, then
+ * the event loop, and last the one that stops the broker. Thread-safe.
  */
 public final class SiteAgentRunner implements AutoCloseable {
     private static final long IDLE_MS = 100;

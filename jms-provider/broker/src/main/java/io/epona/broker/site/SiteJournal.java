@@ -11,7 +11,10 @@ import io.epona.logging.AsyncLogger;
 import java.util.ArrayDeque;
 import java.util.Queue;
 
-/** Writes a site's state, and knows which state and which mark a crash or failover cannot undo. Confined to the journal's owner. */
+/**
+ * Writes a site's state, and knows which state and which mark a crash or failover cannot undo. Confined to the
+ * journal's owner.
+ */
 final class SiteJournal {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SiteJournal.class);
 

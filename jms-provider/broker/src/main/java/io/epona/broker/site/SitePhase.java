@@ -12,7 +12,10 @@ public enum SitePhase {
     SERVING,
     /** The core must stop, for a switchover, a fence or the end of a quorum, and the journal must stay open. */
     STOPPING,
-    /** The core has stopped, and the standby has yet to acknowledge the last mark. The switchover can still be cancelled. */
+    /**
+     * The core has stopped, and the standby has yet to acknowledge the last mark. The switchover can still be
+     * cancelled.
+     */
     SEALED,
     /** The site has given up its role, and waits briefly until that is durable and the other site has taken over. */
     DEMOTED,
@@ -22,7 +25,9 @@ public enum SitePhase {
     DISCARD,
     /** Like {@link #RESTART}, but the journal is first set aside for a new bootstrap. */
     RESEED,
-    /** The core has stopped for a shutdown, and the journal should stay open until the standby has the end of the log. */
+    /**
+     * The core has stopped for a shutdown, and the journal should stay open until the standby has the end of the log.
+     */
     DRAINING;
 
     /** Whether the agent has nothing left to do. */

@@ -7,7 +7,10 @@ import io.epona.broker.storage.site.SiteStore;
 import io.epona.protocol.shard.ShardCut;
 import io.epona.protocol.shard.ShardSets;
 
-/** On a standby: decides which shipped records must wait in the spool, and how far that may be applied. Confined to the journal's owner. */
+/**
+ * On a standby: decides which shipped records must wait in the spool, and how far that may be applied. Confined to the
+ * journal's owner.
+ */
 final class StandbyCuts {
     private final SiteStore store;
     private final SiteJournal siteJournal;

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * On the primary: measures the standby's lag, and pins the log that it still needs. The pin gives way at the lag limit and on a disk that
- * is filling up, so a standby never makes a client wait. Confined to the journal's owner.
+ * On the primary: measures the standby's lag, and pins the log that it still needs. The pin gives way at the lag limit
+ * and on a disk that is filling up, so a standby never makes a client wait. Confined to the journal's owner.
  */
 final class StandbyProgress {
     private static final long NONE = Long.MAX_VALUE;

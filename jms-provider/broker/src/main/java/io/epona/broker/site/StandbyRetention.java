@@ -10,8 +10,8 @@ import io.epona.journal.Journal;
 import java.util.Optional;
 
 /**
- * On the standby: drops the segments that the primary has dropped, and whose live records it has therefore copied and shipped. A drop waits for
- * the history to pass, unless the disk is filling up. Confined to the journal's owner.
+ * On the standby: drops the segments that the primary has dropped, and whose live records it has therefore copied and
+ * shipped. A drop waits for the history to pass, unless the disk is filling up. Confined to the journal's owner.
  */
 final class StandbyRetention {
     private final Journal journal;

@@ -8,8 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Verifies a standby's journal as a cluster's follower does: soon after the start, then daily at a limited rate, and at full speed on request. A replicated
- * journal learns of the damage from the read, and its node resyncs. Confined to the journal's owner.
+ * Verifies a standby's journal as a cluster's follower does: soon after the start, then daily at a limited rate, and at
+ * full speed on request. A replicated journal learns of the damage from the read, and its node resyncs. Confined to the
+ * journal's owner.
  */
 public final class StandbyScrub {
     private static final long FIRST_DELAY_NS = TimeUnit.SECONDS.toNanos(5);
@@ -18,7 +19,10 @@ public final class StandbyScrub {
     /** The bytes that one step verifies. The agent takes no call during a step. */
     private static final int STEP_LENGTH = 4 * 1024 * 1024;
 
-    /** A requested pass satisfies further requests for this multiple of its duration, so a command that could not wait for it succeeds when it is repeated. */
+    /**
+     * A requested pass satisfies further requests for this multiple of its duration, so a command that could not wait
+     * for it succeeds when it is repeated.
+     */
     private static final int VALIDITY_FACTOR = 60;
 
     private final Journal journal;

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/** The keys that a transaction sends to each destination. A message's key is its group or, if it has none, its session. */
+/**
+ * The keys that a transaction sends to each destination. A message's key is its group or, if it has none, its session.
+ */
 public final class SendKeys {
     /** Stands for every key of a destination. */
     private static final long ALL = MovingKeys.ANY_KEY;

@@ -137,8 +137,8 @@ public final class TransactionSendBuffer {
     }
 
     /**
-     * Charges the heap budget for the copies in subscriptions that the commit adds all at once. The transaction fails if they
-     * do not fit.
+     * Charges the heap budget for the copies in subscriptions that the commit adds all at once. The transaction fails
+     * if they do not fit.
      */
     public void chargeFanOut(boolean isConsuming) {
         if (failure == null && fanOutBytes > 0) {
@@ -289,7 +289,9 @@ public final class TransactionSendBuffer {
         }
     }
 
-    /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
+    /**
+     * A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null.
+     */
     private SendDestination deletedTarget() {
         for (int i = 0; i < targets.size(); i++) {
             if (targets.get(i).failsTransactions()) {

@@ -25,9 +25,9 @@ import java.util.WeakHashMap;
 import java.util.stream.Stream;
 
 /**
- * Keeps duplicate detection exact while a transaction is open during a move. It commits on the source, although the target already accepts
- * its keys. So the source tells the target its ids beforehand, and a send or commit that repeats one waits there until the source has told
- * the outcome. No other sender waits. Event loop only.
+ * Keeps duplicate detection exact while a transaction is open during a move. It commits on the source, although the
+ * target already accepts its keys. So the source tells the target its ids beforehand, and a send or commit that repeats
+ * one waits there until the source has told the outcome. No other sender waits. Event loop only.
  */
 public final class UndecidedIds {
     /** Only so many of the latest ids count, of a large transaction and in one copy to a target. */

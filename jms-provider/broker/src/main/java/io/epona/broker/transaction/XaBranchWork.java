@@ -122,7 +122,9 @@ public final class XaBranchWork {
         chunk.holdGroup(index);
     }
 
-    /** Takes over a connection's attachment to a queue, which is all that the journal knows of unprepared consumption. */
+    /**
+     * Takes over a connection's attachment to a queue, which is all that the journal knows of unprepared consumption.
+     */
     public void addAttachment(Runnable release) {
         attachments.add(release);
     }
@@ -166,7 +168,9 @@ public final class XaBranchWork {
         return memoryLength;
     }
 
-    /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
+    /**
+     * A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null.
+     */
     public SendDestination deletedTarget() {
         for (XaBranchSend send : sends) {
             if (send.sendDestination() != null && send.sendDestination().failsTransactions()) {
@@ -259,7 +263,9 @@ public final class XaBranchWork {
         sendingAfter = Long.MAX_VALUE;
     }
 
-    /** Notes that backpressure or an outage keeps the branch from committing, so that a rollback is no failed delivery. */
+    /**
+     * Notes that backpressure or an outage keeps the branch from committing, so that a rollback is no failed delivery.
+     */
     public void markUncounted() {
         isUncounted = true;
     }

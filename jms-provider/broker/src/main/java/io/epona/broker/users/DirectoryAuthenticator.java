@@ -21,8 +21,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs directory logins on threads of its own, which exit when idle. Logins with the same credentials share one lookup, so
- * that the connections of an application can all return at once after a failover. Thread-safe; no method blocks.
+ * Runs directory logins on threads of its own, which exit when idle. Logins with the same credentials share one lookup,
+ * so that the connections of an application can all return at once after a failover. Thread-safe; no method blocks.
  */
 public final class DirectoryAuthenticator {
     private static final AsyncLogger LOGGER = AsyncLogger.of(DirectoryAuthenticator.class);

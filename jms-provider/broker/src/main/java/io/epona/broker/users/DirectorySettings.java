@@ -15,8 +15,8 @@ import javax.naming.ldap.LdapName;
  *
  * @param ldap verifies passwords; null for none
  * @param oidc verifies tokens; null for none
- * @param rolesByGroup the roles of these groups, each given by its name or its DN. Any other group is the role of its own
- *     name, unless that is {@code admin}, {@code monitor} or not a valid role.
+ * @param rolesByGroup the roles of these groups, each given by its name or its DN. Any other group is the role of its
+ *     own name, unless that is {@code admin}, {@code monitor} or not a valid role.
  * @param cacheTime how long a verified password is accepted without asking the directory again
  */
 public record DirectorySettings(

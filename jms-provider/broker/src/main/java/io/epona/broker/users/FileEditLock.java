@@ -21,8 +21,9 @@ import java.util.concurrent.locks.ReentrantLock;
 /**
  * Excludes other threads and processes from editing a file. The operating system releases it if the process dies.
  *
- * <p>The lock is on an empty file beside it, {@code NAME.lock}: an edit replaces the file itself, and Windows cannot replace an
- * open file. The lock file is never deleted, or one process could lock the deleted file and another its successor.
+ * <p>The lock is on an empty file beside it, {@code NAME.lock}: an edit replaces the file itself, and Windows cannot
+ * replace an open file. The lock file is never deleted, or one process could lock the deleted file and another its
+ * successor.
  */
 public final class FileEditLock implements Closeable {
     private static final long TIMEOUT_MS = 60_000;
@@ -110,8 +111,8 @@ public final class FileEditLock implements Closeable {
     }
 
     /**
-     * Null, unless the lock file is not accessible and the lock is on the file itself. Then the file must be read and written
-     * through this channel only.
+     * Null, unless the lock file is not accessible and the lock is on the file itself. Then the file must be read and
+     * written through this channel only.
      */
     FileChannel lockedFile() {
         return isOnFileItself ? channel : null;

@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Writes to the {@link SecurityAuditLog} log which users and rules are in force, and each change of them. Any thread. */
+/**
+ * Writes to the {@link SecurityAuditLog} log which users and rules are in force, and each change of them. Any thread.
+ */
 public final class PermissionChangeAuditor {
     private static final int FINGERPRINT_LENGTH = 8;
 
@@ -66,7 +68,10 @@ public final class PermissionChangeAuditor {
         return String.join(",", user.roles());
     }
 
-    /** The first matching rule decides, so order matters: all between the first and the last difference counts as replaced. */
+    /**
+     * The first matching rule decides, so order matters: all between the first and the last difference counts as
+     * replaced.
+     */
     private static void noteRules(List<PermissionRule> before, List<PermissionRule> after, ReloadOrigin origin) {
         int common = Math.min(before.size(), after.size());
         int head = 0;

@@ -225,8 +225,8 @@ public final class PermissionRules {
 
     /**
      * Whether everybody who may send to a destination or receive from it may also create it, whatever their combination
-     * of roles. Errs towards false. An administrator of the broker does not count as a receiver, since a backup needs that
-     * permission on all topics.
+     * of roles. Errs towards false. An administrator of the broker does not count as a receiver, since a backup needs
+     * that permission on all topics.
      */
     boolean allowsUsersToCreate(PermissionScope destination) {
         Set<Permission> uses = EnumSet.of(Permission.SEND, Permission.RECEIVE);

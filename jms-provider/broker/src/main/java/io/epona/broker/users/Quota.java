@@ -9,7 +9,9 @@ public enum Quota {
     CONNECTIONS("connections", 0, QuantityUnit.NONE),
     /** Open consumers. */
     CONSUMERS("consumers", 0, QuantityUnit.NONE),
-    /** The queues, topics, durable subscriptions and temporary destinations that the user has created, while they exist. */
+    /**
+     * The queues, topics, durable subscriptions and temporary destinations that the user has created, while they exist.
+     */
     DESTINATIONS("destinations", 0, QuantityUnit.NONE),
     /** The size of the messages sent per second. A rate of 0 would block producers for ever. */
     SEND_RATE("sendBytesPerSecond", 1, QuantityUnit.BYTES);

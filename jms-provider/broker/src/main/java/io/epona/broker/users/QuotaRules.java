@@ -17,8 +17,8 @@ import java.util.StringJoiner;
 import java.util.regex.Pattern;
 
 /**
- * The rules of a quota file, one per line. For each quota, the first rule that matches the user and sets it decides. Immutable and
- * thread-safe.
+ * The rules of a quota file, one per line. For each quota, the first rule that matches the user and sets it decides.
+ * Immutable and thread-safe.
  *
  * <pre>
  * user:alice  connections=unlimited

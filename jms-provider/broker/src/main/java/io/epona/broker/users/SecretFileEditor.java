@@ -19,8 +19,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /**
- * Durably replaces the content of a secret file, and keeps its owner, group, mode and links, so that a service can still
- * read it after root has edited it. A new file is readable by its owner only. Concurrent edits take turns.
+ * Durably replaces the content of a secret file, and keeps its owner, group, mode and links, so that a service can
+ * still read it after root has edited it. A new file is readable by its owner only. Concurrent edits take turns.
  */
 final class SecretFileEditor {
     private static final Set<PosixFilePermission> PRIVATE = Set.copyOf(PosixFilePermissions.fromString("rw-------"));
@@ -39,8 +39,8 @@ final class SecretFileEditor {
     }
 
     /**
-     * Edits a file under its {@link FileEditLock}, and returns whether it was written. Atomic, unless the file has hard links,
-     * or this process may write it but not recreate it.
+     * Edits a file under its {@link FileEditLock}, and returns whether it was written. Atomic, unless the file has hard
+     * links, or this process may write it but not recreate it.
      */
     static boolean edit(Path file, Edit edit) throws IOException {
         Path target = followLinks(file.toAbsolutePath());

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 /**
  * A user account.
  *
- * @param verifier the SCRAM verifier of the password; for a directory user, a fingerprint of the credentials of the login
+ * @param verifier the SCRAM verifier of the password; for a directory user, a fingerprint of the credentials of the
+ *     login
  * @param roles the roles that determine the user's permissions; see {@link Users#decide}
  * @param source {@code SCRAM} for the users file, and otherwise the directory that knows the user
  */
@@ -42,7 +43,8 @@ public record User(String name, ScramVerifier verifier, Set<String> roles, Login
     }
 
     /**
-     * Whether two logins, each null if anonymous, are of the same user. A directory user is a new object after each lookup.
+     * Whether two logins, each null if anonymous, are of the same user. A directory user is a new object after each
+     * lookup.
      */
     public static boolean isSame(User one, User other) {
         return one == other

@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Verifies passwords or tokens outside the users file. The artifact {@code epona-directory} has the implementations for LDAP
- * and OpenID Connect. Must be thread-safe.
+ * Verifies passwords or tokens outside the users file. The artifact {@code epona-directory} has the implementations for
+ * LDAP and OpenID Connect. Must be thread-safe.
  */
 @FunctionalInterface
 public interface UserDirectory {
     /**
-     * Verifies a login. It may block, but must time out by itself. The messages of its exceptions are logged, and must not
-     * contain the secret.
+     * Verifies a login. It may block, but must time out by itself. The messages of its exceptions are logged, and must
+     * not contain the secret.
      *
      * @param user the name that the client claims; empty with a token
      * @param secret the password or token, never empty

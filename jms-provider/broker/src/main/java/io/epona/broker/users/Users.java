@@ -75,8 +75,8 @@ public final class Users {
     /**
      * Returns a configuration with these users.
      *
-     * @param permissionRules null for no rules: then every client may use every destination, and the role {@link User#ADMIN}
-     *     administers
+     * @param permissionRules null for no rules: then every client may use every destination, and the role
+     *     {@link User#ADMIN} administers
      */
     public static Users of(Collection<User> users, boolean isAnonymousAllowed, PermissionRules permissionRules) {
         return new Users(
@@ -129,7 +129,8 @@ public final class Users {
     }
 
     /**
-     * Whether no quota applies: to administrators of the broker, whom the shards' supervisors log in as, and to the broker's own monitor.
+     * Whether no quota applies: to administrators of the broker, whom the shards' supervisors log in as, and to the
+     * broker's own monitor.
      *
      * @param user null for an anonymous client
      */
@@ -156,7 +157,9 @@ public final class Users {
         return directory != null && directory.supports(mechanism);
     }
 
-    /** Returns the token in a password, if the broker accepts tokens. The name that comes with it must then be ignored. */
+    /**
+     * Returns the token in a password, if the broker accepts tokens. The name that comes with it must then be ignored.
+     */
     public Optional<String> tokenIn(String password) {
         return directory == null ? Optional.empty() : directory.tokenIn(password);
     }
@@ -266,7 +269,10 @@ public final class Users {
         return decide(user, Permission.ADMINISTER, PermissionScope.BROKER).isAllowed();
     }
 
-    /** Returns a user of the users file as it is now; empty if it was removed, or its password has changed, since the login. */
+    /**
+     * Returns a user of the users file as it is now; empty if it was removed, or its password has changed, since the
+     * login.
+     */
     public Optional<User> current(User loggedIn) {
         return Optional.ofNullable(user(loggedIn.name())).filter(now -> now.hasPasswordOf(loggedIn));
     }
@@ -331,24 +337,35 @@ public final class Users {
         return new AuthorizationDecision(!needsRole, 0, needsRole ? "role=" + User.ADMIN + " is needed" : "rules=none");
     }
 
-    /** Whether every client that may send to a destination or receive from it could also create it again by using it. */
+    /**
+     * Whether every client that may send to a destination or receive from it could also create it again by using it.
+     */
     public boolean mayAllUsersCreate(PermissionScope destination) {
         return permissionRules == null || permissionRules.allowsUsersToCreate(destination);
     }
 
-    /** Describes the first deny rule whose pattern is probably mistaken, and so protects nothing; empty if there is none. */
+    /**
+     * Describes the first deny rule whose pattern is probably mistaken, and so protects nothing; empty if there is
+     * none.
+     */
     public String suspectDenial() {
         return permissionRules == null ? "" : permissionRules.suspectDenial();
     }
 
-    /** The parts of {@link #accessHash}, as {@code setting=hash} with commas between them. They show which setting differs between shards. */
+    /**
+     * The parts of {@link #accessHash}, as {@code setting=hash} with commas between them. They show which setting
+     * differs between shards.
+     */
     public String accessHashesBySetting() {
         return "users=" + Objects.hash(isConfigured, namesAndRoles()) + ",rights="
                 + Objects.hash(hasRights(), ruleTexts()) + ",quotas="
                 + quotaTexts().hashCode() + ",anonymous=" + isAnonymousAllowed + ",verifySender=" + verifiesSenders;
     }
 
-    /** The hashes by which sites are compared. They cover the salted passwords too, because a client must be able to log in at either. */
+    /**
+     * The hashes by which sites are compared. They cover the salted passwords too, because a client must be able to log
+     * in at either.
+     */
     public Map<String, Integer> siteHashes() {
         List<String> verifiers =
                 sorted.stream().map(user -> user.verifier().text()).toList();
@@ -368,7 +385,10 @@ public final class Users {
         return rules().stream().map(rule -> rule.text().replaceAll("\\s+", " ")).toList();
     }
 
-    /** A hash of the names, roles, rules and quotas, by which shards are compared. It leaves out passwords, whose salts may differ. */
+    /**
+     * A hash of the names, roles, rules and quotas, by which shards are compared. It leaves out passwords, whose salts
+     * may differ.
+     */
     public int accessHash() {
         int hash = Objects.hash(isConfigured, isAnonymousAllowed, hasRights(), namesAndRoles(), ruleTexts());
         // Without verified senders and quotas, the hash is that of older releases.

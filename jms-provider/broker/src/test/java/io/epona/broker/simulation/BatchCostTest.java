@@ -21,7 +21,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The broker's costs for a batch of small messages, from the send to the acknowledgement. One thread, so the counts are exact. */
+/**
+ * The broker's costs for a batch of small messages, from the send to the acknowledgement. One thread, so the counts are
+ * exact.
+ */
 class BatchCostTest {
     private static final ModelDestinationName QUEUE = ModelDestinationName.queue("orders");
     private static final ModelDestinationName TOPIC = new ModelDestinationName("prices", true);
@@ -36,7 +39,9 @@ class BatchCostTest {
     private MeteredClient client;
     private long acknowledgement;
 
-    /** The counts are per batch. A subscription selects every other message; a delivery frame needs consecutive numbers. */
+    /**
+     * The counts are per batch. A subscription selects every other message; a delivery frame needs consecutive numbers.
+     */
     enum Workload {
         PLAIN(QUEUE, 1, BATCH_SIZE, 1, 190),
         TRANSACTED(QUEUE, 2, BATCH_SIZE, 1, 230),
@@ -182,7 +187,10 @@ class BatchCostTest {
         return IntStream.range(0, times.size()).mapToLong(times::count).sum();
     }
 
-    /** The room is in messages, and in bytes beyond a multiple of their size. One that starts below the limit is accepted. */
+    /**
+     * The room is in messages, and in bytes beyond a multiple of their size. One that starts below the limit is
+     * accepted.
+     */
     @ParameterizedTest
     @CsvSource({
         "maxMessages, 49, 0, 49",

@@ -147,7 +147,9 @@ final class BrokerSimulation implements FaultDriver {
         forgetEndedSubscriptions();
     }
 
-    /** Abandons all clients, and connects new ones to a site, except those whose client id may still be in use there. */
+    /**
+     * Abandons all clients, and connects new ones to a site, except those whose client id may still be in use there.
+     */
     void startClientsAt(SimulatedSite site) {
         broker.moveTo(site);
         backups.changeDirectory();

@@ -24,7 +24,9 @@ class CoreSimulationStandbyTest {
             CoreSimulationTest.OPERATIONS,
             Integer.getInteger("epona.shrinkRuns", CoreSimulationTest.SHRINK_TRIALS));
 
-    /** This trial bootstraps a compacted log, promotes it, restores its backup, and replays from before the bootstrap. */
+    /**
+     * This trial bootstraps a compacted log, promotes it, restores its backup, and replays from before the bootstrap.
+     */
     @Test
     @Full
     void shouldReportAHistoryGapInTheBackupOfABootstrappedSite() {

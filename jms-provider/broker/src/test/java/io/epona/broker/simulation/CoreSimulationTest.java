@@ -37,8 +37,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * The model-based test: random operations on the real core and the real journal over a simulated disk, checked after each one
- * against the reference model and by the broker's audit.
+ * The model-based test: random operations on the real core and the real journal over a simulated disk, checked after
+ * each one against the reference model and by the broker's audit.
  *
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} fresh ones for so long.
  */
@@ -52,10 +52,10 @@ class CoreSimulationTest {
 
     /**
      * The parts of a message, and the rejection of claimed deliveries, which {@code ResumeSimulationTest} and others
-     * cover. Fragments end in the transport and never reach the core; {@code ClientBrokerSimulationTest} and {@code
-     * FragmentTest} cover them. The model has one broker, so the frames of shards are left to {@code ClientBrokerSimulationTest} and
-     * {@code FuzzingClientsTest}. So are those of the acknowledgement timeout, which the real client applies, and those of a
-     * send rate quota.
+     * cover. Fragments end in the transport and never reach the core; {@code ClientBrokerSimulationTest} and
+     * {@code FragmentTest} cover them. The model has one broker, so the frames of shards are left to
+     * {@code ClientBrokerSimulationTest} and {@code FuzzingClientsTest}. So are those of the acknowledgement timeout,
+     * which the real client applies, and those of a send rate quota.
      */
     private static final Set<String> NOT_ON_THE_WIRE = Set.of(
             "Message",
@@ -200,8 +200,8 @@ class CoreSimulationTest {
     @Test
     @Extended
     void shouldShrinkALostMessageToAFewOperations() {
-        ModelTestRunner lossy =
-                new ModelTestRunner(this::lossyDriver, Set.of(ModelTestFeature.VIRTUAL_TIME), OPERATIONS, SHRINK_TRIALS);
+        ModelTestRunner lossy = new ModelTestRunner(
+                this::lossyDriver, Set.of(ModelTestFeature.VIRTUAL_TIME), OPERATIONS, SHRINK_TRIALS);
 
         String failure = assertThrows(AssertionError.class, () -> lossy.run(1)).getMessage();
 

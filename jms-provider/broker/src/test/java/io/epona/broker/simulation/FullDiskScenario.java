@@ -260,7 +260,9 @@ final class FullDiskScenario {
         ((SegmentJournal) journal()).pinSegments();
     }
 
-    /** Kills the broker while a queue has a consumer, and runs the new one for a part of that consumer's grace period. */
+    /**
+     * Kills the broker while a queue has a consumer, and runs the new one for a part of that consumer's grace period.
+     */
     void killAndAwaitConsumer() {
         simulation.broker.restart(RestartKind.KILL);
         simulation.broker.setPipelineHeld(false);
@@ -268,7 +270,10 @@ final class FullDiskScenario {
         simulation.broker.drainPipeline();
     }
 
-    /** Deletes a queue and compacts, while no dropped segment is removed. On a full disk, {@link #delayRemovals} cannot do that. */
+    /**
+     * Deletes a queue and compacts, while no dropped segment is removed. On a full disk, {@link #delayRemovals} cannot
+     * do that.
+     */
     void deleteWithoutRemovals(ModelDestinationName queue) {
         simulation.broker.setPipelineHeld(true);
         delete(queue);
@@ -316,7 +321,9 @@ final class FullDiskScenario {
         ledgerOf(queue).subList(0, ledgerOf(queue).size() - 1).clear();
     }
 
-    /** Commits a transaction that is too large for the memory, so that its messages are journaled without their queues. */
+    /**
+     * Commits a transaction that is too large for the memory, so that its messages are journaled without their queues.
+     */
     void commitLarge(ModelDestinationName destination, int length) {
         for (long total = 0; total < Limits.defaults().transactionMemory(true); total += 50L * length) {
             List<ModelMessage> messages = Stream.generate(() -> message(destination, length))
@@ -329,7 +336,10 @@ final class FullDiskScenario {
         assertTrue(clients.commit(TRANSACTED, List.of()).isAccepted());
     }
 
-    /** Alternates rejected commits with empty ones, so that each rejection is kept apart, until the client is paused for long. */
+    /**
+     * Alternates rejected commits with empty ones, so that each rejection is kept apart, until the client is paused for
+     * long.
+     */
     void commitUntilPaused() {
         AssertionError pause = assertThrows(AssertionError.class, () -> {
             for (int i = 0; i < 30_000; i++) {

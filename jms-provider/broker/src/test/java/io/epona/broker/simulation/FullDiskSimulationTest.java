@@ -18,7 +18,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever clients do, a broker that has filled its disk keeps running, restarts, can be emptied, and accepts sends again. */
+/**
+ * Whatever clients do, a broker that has filled its disk keeps running, restarts, can be emptied, and accepts sends
+ * again.
+ */
 class FullDiskSimulationTest {
     private static final ModelDestinationName KEPT = ModelDestinationName.queue("kept");
     private static final ModelDestinationName FORGOTTEN = ModelDestinationName.queue("forgotten");
@@ -112,7 +115,9 @@ class FullDiskSimulationTest {
         flowBesideBacklog(isFollowerSmall, length, segments, copies);
     }
 
-    /** @param maxCopies how many bytes compaction may copy per byte sent: twice the backlog over the room, plus a margin */
+    /**
+     * @param maxCopies how many bytes compaction may copy per byte sent: twice the backlog over the room, plus a margin
+     */
     private static void flowBesideBacklog(boolean isFollowerSmall, int length, int backlogSegments, int maxCopies) {
         FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 40, isFollowerSmall);
         disk.store(List.of(KEPT), length, (long) backlogSegments * SEGMENT_LENGTH);
@@ -375,7 +380,10 @@ class FullDiskSimulationTest {
         assertEquals(10, disk.exchangeNonPersistent(10));
     }
 
-    /** The first pass on a full disk measures the garbage. Depending on the disk's size, the sends or the first rollbacks start it. */
+    /**
+     * The first pass on a full disk measures the garbage. Depending on the disk's size, the sends or the first
+     * rollbacks start it.
+     */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seedsWithAnEarlyAndALatePass")
     @Extended

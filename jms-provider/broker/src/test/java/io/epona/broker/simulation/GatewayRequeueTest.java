@@ -20,7 +20,10 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Requeuing and dead-lettering of two deliveries to a gateway's client, on a queue that allows one delivery of each message. */
+/**
+ * Requeuing and dead-lettering of two deliveries to a gateway's client, on a queue that allows one delivery of each
+ * message.
+ */
 class GatewayRequeueTest {
     private static final ModelDestinationName ORDERS = ModelDestinationName.queue("orders");
     private static final ModelDestinationName DEAD = ModelDestinationName.queue("dead");

@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The conditions that keep a destination from being deleted, across restarts and failovers. The model-based test crosses these rules. */
+/**
+ * The conditions that keep a destination from being deleted, across restarts and failovers. The model-based test
+ * crosses these rules.
+ */
 class IdleDestinationsTest {
     private static final ModelDestinationName ORDERS = ModelDestinationName.queue("orders");
     private static final ModelDestinationName IDLE = ModelDestinationName.queue("idle");

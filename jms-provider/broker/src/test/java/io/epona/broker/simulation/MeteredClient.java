@@ -30,8 +30,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A client with one session, whose frames reach the core at once. It counts the core's frames without allocating, and runs the
- * event loop and the journal's writer itself, so that it can tell what the event loop allocates.
+ * A client with one session, whose frames reach the core at once. It counts the core's frames without allocating, and
+ * runs the event loop and the journal's writer itself, so that it can tell what the event loop allocates.
  */
 final class MeteredClient implements ClientSocket {
     private static final int ID = 1_000_000;

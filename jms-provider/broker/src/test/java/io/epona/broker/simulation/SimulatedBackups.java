@@ -51,7 +51,10 @@ final class SimulatedBackups implements BackupProgress {
         return new BackupWriter(disk.directory(), new WireBackupSource(wire, () -> churn(wire)), this).run();
     }
 
-    /** A pipeline that seldom gets a turn can be minutes behind. A backup that it has timed out must succeed once it has caught up. */
+    /**
+     * A pipeline that seldom gets a turn can be minutes behind. A backup that it has timed out must succeed once it has
+     * caught up.
+     */
     private BackupSummary writeOrRetry(WireConnection wire) throws IOException {
         try {
             return write(wire);

@@ -6,7 +6,9 @@ import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
 
-/** An event loop whose monotonic clock moves only when it is told to. It has nothing to do with the broker's wall clock. */
+/**
+ * An event loop whose monotonic clock moves only when it is told to. It has nothing to do with the broker's wall clock.
+ */
 final class SimulatedLoop implements BrokerEventLoop {
     /** Each reading advances the clock, so that busy waits terminate. */
     private static final long READING_NS = 2_000;

@@ -28,8 +28,9 @@ import java.util.function.Function;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The real core on the real journal, on one thread. Sockets, event loop, journal writer, segment pipeline and replication take
- * turns in an order that a seed decides, and the process can be ended between any two turns or disk operations.
+ * The real core on the real journal, on one thread. Sockets, event loop, journal writer, segment pipeline and
+ * replication take turns in an order that a seed decides, and the process can be ended between any two turns or disk
+ * operations.
  */
 final class SimulatedNode {
     /** On a full second, and shortly before a full minute. */
@@ -195,7 +196,8 @@ final class SimulatedNode {
     }
 
     /**
-     * Opens a socket. A certificate logs its client in without a frame, so a seed takes the same turns with and without logins.
+     * Opens a socket. A certificate logs its client in without a frame, so a seed takes the same turns with and without
+     * logins.
      *
      * @param client receives the broker's frames, in global order across all clients
      */

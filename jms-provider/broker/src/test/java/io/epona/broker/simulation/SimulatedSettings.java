@@ -143,7 +143,9 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                 random.nextInt(4) == 0 ? null : () -> new SimulatedScratchFile(space));
     }
 
-    /** A broker that is far beyond its memory keeps a replaced value over a restart, which the model does not predict. */
+    /**
+     * A broker that is far beyond its memory keeps a replaced value over a restart, which the model does not predict.
+     */
     private static int memory(BrokerSetup setup, SplittableRandom random) {
         boolean isKeyed = setup.has(ModelTestFeature.LAST_VALUES);
         boolean isBulky = setup.has(ModelTestFeature.LARGE_BODIES) || setup.has(ModelTestFeature.BYTE_LIMITS);

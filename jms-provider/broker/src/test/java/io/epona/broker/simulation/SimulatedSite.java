@@ -34,7 +34,10 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.agrona.concurrent.EpochClock;
 
-/** The disks and the process of a simulated broker or cluster. With site settings, it does what its agent's phase asks, like a {@code BrokerNode}. */
+/**
+ * The disks and the process of a simulated broker or cluster. With site settings, it does what its agent's phase asks,
+ * like a {@code BrokerNode}.
+ */
 final class SimulatedSite implements DurabilityListener {
     final SimulatedLoop loop = new SimulatedLoop();
     private final SimulatedSettings settings;

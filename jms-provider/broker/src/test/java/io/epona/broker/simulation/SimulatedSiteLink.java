@@ -15,7 +15,10 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
-/** The connection over which one site polls another. Messages keep their order, but may be late, lost, repeated or damaged. */
+/**
+ * The connection over which one site polls another. Messages keep their order, but may be late, lost, repeated or
+ * damaged.
+ */
 final class SimulatedSiteLink {
 
     private static final int MAX_RESPONSES = 4;
@@ -161,6 +164,11 @@ final class SimulatedSiteLink {
 
     static LogChunk withRecords(LogChunk chunk, byte[] records, int checksum) {
         return new LogChunk(
-                chunk.start(), chunk.end(), chunk.bootstrapSequence(), ByteBuffer.wrap(records), checksum, chunk.hasMore());
+                chunk.start(),
+                chunk.end(),
+                chunk.bootstrapSequence(),
+                ByteBuffer.wrap(records),
+                checksum,
+                chunk.hasMore());
     }
 }

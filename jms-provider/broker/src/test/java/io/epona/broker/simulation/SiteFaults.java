@@ -21,7 +21,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Injects overlapping faults and operator commands between any two turns of two sites, and checks their roles there. */
+/**
+ * Injects overlapping faults and operator commands between any two turns of two sites, and checks their roles there.
+ */
 final class SiteFaults {
     /** Many polls, since some are lost. */
     private static final long MEETING_NS = TimeUnit.SECONDS.toNanos(2);
@@ -74,7 +76,10 @@ final class SiteFaults {
         sites.setFaultPercent(random.nextInt(3) * 3);
     }
 
-    /** Repairs everything, and returns the primary once its standby follows. The operator acts only where the faults call for it. */
+    /**
+     * Repairs everything, and returns the primary once its standby follows. The operator acts only where the faults
+     * call for it.
+     */
     SimulatedSite converge() {
         isActive = false;
         sites.setFaultPercent(0);
@@ -106,7 +111,10 @@ final class SiteFaults {
         return sites.first.isServing() ? sites.first : sites.second;
     }
 
-    /** Whether this round may have lost confirmed work, or have two primaries. A site cannot know that its disk is an older copy. */
+    /**
+     * Whether this round may have lost confirmed work, or have two primaries. A site cannot know that its disk is an
+     * older copy.
+     */
     boolean mayHaveDiverged() {
         return isForced || isRolledBack;
     }

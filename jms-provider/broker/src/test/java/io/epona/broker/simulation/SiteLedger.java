@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Knows what each site's journal may contain, and what the primary's did at each mark. A transaction whose outcome is open leaves two possibilities. */
+/**
+ * Knows what each site's journal may contain, and what the primary's did at each mark. A transaction whose outcome is
+ * open leaves two possibilities.
+ */
 final class SiteLedger {
     private final Map<MarkId, Set<Contents>> atMarks = new HashMap<>();
 

@@ -36,7 +36,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 
-/** Two sites with small segments, and an application whose transactions consume from two queues and send to both. The second site starts down. */
+/**
+ * Two sites with small segments, and an application whose transactions consume from two queues and send to both. The
+ * second site starts down.
+ */
 final class SiteScenario {
     static final int SEGMENT_LENGTH = 64 * 1024;
 

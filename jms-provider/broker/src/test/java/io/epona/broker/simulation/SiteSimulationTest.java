@@ -19,7 +19,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.slf4j.LoggerFactory;
 
-/** Two sites under {@linkplain SiteFaults overlapping faults}. Whichever serves must have the contents that the {@link SiteLedger} expects. */
+/**
+ * Two sites under {@linkplain SiteFaults overlapping faults}. Whichever serves must have the contents that the
+ * {@link SiteLedger} expects.
+ */
 class SiteSimulationTest {
     private static final int SEED_COUNT = 20;
     private static final int ROUNDS = 4;

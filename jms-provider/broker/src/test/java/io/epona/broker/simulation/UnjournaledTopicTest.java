@@ -50,8 +50,9 @@ class UnjournaledTopicTest {
     }
 
     /**
-     * 1. A producer sends to a queue, and in a later segment to a topic, which journals a gap instead of the message. 2. It
-     * gets neither confirmation. 3. The first segment is dropped, and a node without a checkpoint takes over. 4. The producer resends.
+     * 1. A producer sends to a queue, and in a later segment to a topic, which journals a gap instead of the message.
+     * 2. It gets neither confirmation. 3. The first segment is dropped, and a node without a checkpoint takes over. 4.
+     * The producer resends.
      */
     @ParameterizedTest(name = "seed={0}")
     @MethodSource("seeds")

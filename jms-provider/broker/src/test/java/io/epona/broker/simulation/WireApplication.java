@@ -29,7 +29,10 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
-/** One incarnation of an application: a connection with a session of each mode, its consumers and temporary destinations. */
+/**
+ * One incarnation of an application: a connection with a session of each mode, its consumers and temporary
+ * destinations.
+ */
 final class WireApplication {
     final WireConnection wire;
     final Map<Integer, WireConsumer> consumers = new LinkedHashMap<>();
@@ -151,7 +154,8 @@ final class WireApplication {
     }
 
     /**
-     * The first half of resuming: connects, and states its temporary destinations, sessions, consumers and what they hold.
+     * The first half of resuming: connects, and states its temporary destinations, sessions, consumers and what they
+     * hold.
      *
      * @param settling deliveries whose acknowledgement is under way. The broker may refuse these, and no others
      */

@@ -141,7 +141,10 @@ final class WireConnection {
         return brokerIncarnation != formerIncarnation;
     }
 
-    /** Makes the subscription names of later frames those of a client id. Only a gateway may choose another than its own. */
+    /**
+     * Makes the subscription names of later frames those of a client id. Only a gateway may choose another than its
+     * own.
+     */
     void setSubscriptionScope(String scope) {
         if (!scope.equals(subscriptionScope)) {
             subscriptionScope = scope;

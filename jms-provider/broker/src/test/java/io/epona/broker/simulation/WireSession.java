@@ -39,7 +39,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** A session on the wire: its sequences, credit, and open transaction or branch, which it sends again when it is resumed. */
+/**
+ * A session on the wire: its sequences, credit, and open transaction or branch, which it sends again when it is
+ * resumed.
+ */
 final class WireSession {
     /** Loop time for which the broker may block a send. */
     static final int SEND_TIMEOUT_MS = 300;
@@ -356,8 +359,8 @@ final class WireSession {
     }
 
     /**
-     * Starts a branch early under the Xid of the one that has just been prepared, as another process might, and completes
-     * it. The model knows nothing of this, so it must change nothing.
+     * Starts a branch early under the Xid of the one that has just been prepared, as another process might, and
+     * completes it. The model knows nothing of this, so it must change nothing.
      */
     BrokerResponse completeDuplicate(BranchVerb verb) {
         int part = part() + 1;

@@ -35,8 +35,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Sends every verb to a branch in every role and state, on shard 1 of three. The branch has consumed one message and sent
- * one. A cell has the XA code of the response and, after a colon, the new {@link Situation} if it changes.
+ * Sends every verb to a branch in every role and state, on shard 1 of three. The branch has consumed one message and
+ * sent one. A cell has the XA code of the response and, after a colon, the new {@link Situation} if it changes.
  */
 @Extended
 class XaVerbTableTest {
@@ -91,7 +91,9 @@ class XaVerbTableTest {
     private static final ModelSessionId XA = new ModelSessionId(0, ModelSessionId.Mode.XA);
     private static final ModelSessionId OTHER = new ModelSessionId(1, ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
 
-    /** The branch as clients see it, the number of messages that each queue offers, and the requests that lead there. */
+    /**
+     * The branch as clients see it, the number of messages that each queue offers, and the requests that lead there.
+     */
     private enum Situation {
         ACTIVE("ACTIVE hidden", 0, 0),
         ABORTED("ROLLED_BACK hidden", 1, 0, "OPERATOR_ROLLBACK"),

@@ -33,7 +33,10 @@ final class BulkOperations {
         default void onUnfinished(AdminSession shard) throws JMSException {}
     }
 
-    /** Runs a bulk operation on one shard after the other, within one limit. A message that it has handled must no longer match. */
+    /**
+     * Runs a bulk operation on one shard after the other, within one limit. A message that it has handled must no
+     * longer match.
+     */
     MessagesHandled run(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
         return run(request.routing(), shards -> List.of(request), limit, progress);
     }
@@ -50,7 +53,10 @@ final class BulkOperations {
         return new MessagesHandled(first.count() + rest.count(), rest.leftInFlight());
     }
 
-    /** Like {@link #run}, for an operation after which the messages still match. Another pass finds them again, so only the last counts. */
+    /**
+     * Like {@link #run}, for an operation after which the messages still match. Another pass finds them again, so only
+     * the last counts.
+     */
     MessagesHandled runInPlace(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
         while (true) {
             ShardMap map = fanOut.map();
@@ -66,8 +72,8 @@ final class BulkOperations {
     }
 
     /**
-     * The sources of a handover come first, so that no message can pass from a shard that is still to come to one that is done. If a move
-     * begins meanwhile, that order may be wrong, and the shards need another pass.
+     * The sources of a handover come first, so that no message can pass from a shard that is still to come to one that
+     * is done. If a move begins meanwhile, that order may be wrong, and the shards need another pass.
      */
     private MessagesHandled pass(ShardRouting routing, Plan plan, long limit, LongConsumer progress)
             throws JMSException {

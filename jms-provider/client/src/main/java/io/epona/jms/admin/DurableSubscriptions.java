@@ -85,8 +85,8 @@ public final class DurableSubscriptions {
     }
 
     /**
-     * Reads the messages that a subscription has now, without consuming them, as a {@link jakarta.jms.QueueBrowser} does
-     * those of a queue. Requires the permission to receive from its topic.
+     * Reads the messages that a subscription has now, without consuming them, as a {@link jakarta.jms.QueueBrowser}
+     * does those of a queue. Requires the permission to receive from its topic.
      *
      * @param selector a message selector; empty for all
      * @return for one thread; it fetches the messages in batches, and throws {@link jakarta.jms.JMSRuntimeException} if
@@ -119,8 +119,8 @@ public final class DurableSubscriptions {
      *
      * @param isForced whether to delete it even if it has messages
      * @return the number of messages dropped
-     * @throws JMSException with code {@code EPONA-3001} if it has consumers or messages in flight, even if forced; or if
-     *     it has messages and is not forced
+     * @throws JMSException with code {@code EPONA-3001} if it has consumers or messages in flight, even if forced; or
+     *     if it has messages and is not forced
      */
     public long delete(String clientId, String name, boolean isForced) throws JMSException {
         // One shard would delete its part before another rejects that.

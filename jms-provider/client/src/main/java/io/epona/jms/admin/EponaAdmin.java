@@ -33,8 +33,8 @@ import java.util.function.LongConsumer;
  * broker requires authentication, the user needs the role {@code admin} or administrative permissions. A change is
  * durable when its method returns.
  *
- * <p>With shards, it acts on all of them and adds up their figures. It fails with code {@code EPONA-1020} while one is unreachable, unless
- * {@linkplain #allowPartialResults partial results} are allowed.
+ * <p>With shards, it acts on all of them and adds up their figures. It fails with code {@code EPONA-1020} while one is
+ * unreachable, unless {@linkplain #allowPartialResults partial results} are allowed.
  *
  * <p>Thread-safe. Methods block until the broker responds, through a reconnect too. If a response is lost with a
  * connection, some processed messages may not be counted, and a limit may be exceeded by up to a thousand.
@@ -214,7 +214,8 @@ public final class EponaAdmin implements AutoCloseable {
      *
      * @param version from that report; the call does nothing if the version has ended
      * @param target the new {@code cluster.members}, or an empty string to cancel the change that is under way
-     * @throws JMSException with code {@code EPONA-5003} if the change is invalid or unsafe, or the broker is not clustered
+     * @throws JMSException with code {@code EPONA-5003} if the change is invalid or unsafe, or the broker is not
+     *     clustered
      */
     public void changeMembers(long version, String target) throws JMSException {
         shards.call(BrokerRequests.changeMembers(version, target));

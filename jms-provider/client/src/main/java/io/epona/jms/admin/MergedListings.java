@@ -63,7 +63,10 @@ final class MergedListings {
         report(report.name(), about, report.reading(consumer));
     }
 
-    /** Passes rows on with the columns that the brokers have sent. A report that this release lacks is that of one broker. */
+    /**
+     * Passes rows on with the columns that the brokers have sent. A report that this release lacks is that of one
+     * broker.
+     */
     void report(String report, String about, Consumer<Map<String, Object>> consumer) throws JMSException {
         ReportType<?> type = ReportType.find(report).orElse(null);
         if (shards.isSingle() || type == null || type.sharding() == ReportType.Sharding.ONE_BROKER) {

@@ -18,7 +18,10 @@ import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Plans a move of messages between two queues, so that each arrives on the shard that has its key in the target. For one thread; methods block. */
+/**
+ * Plans a move of messages between two queues, so that each arrives on the shard that has its key in the target. For
+ * one thread; methods block.
+ */
 final class MessageMovePlan implements BulkOperations.Plan {
     private final ShardFanOut shards;
     private final MergedListings listings;

@@ -97,8 +97,8 @@ final class MessageRequests {
      * Starts a replay, runs one step of it, or releases its name.
      *
      * @param name under which the broker finds the replay again, empty for none
-     * @param cursor where to continue, with the replay number as its last message; {@link QueueCursor#START} starts a new
-     *     replay, or releases the name of any
+     * @param cursor where to continue, with the replay number as its last message; {@link QueueCursor#START} starts a
+     *     new replay, or releases the name of any
      */
     static AdminRequest<BulkStepResult> replay(
             Replay replay, String name, QueueCursor cursor, boolean isToBeForgotten) {

@@ -1,7 +1,8 @@
 package io.epona.jms.admin;
 
 /**
- * Takes the cuts of a deployment with standby sites. One thread, which is not the supervisor's, calls {@link #step} and then {@link #close}.
+ * Takes the cuts of a deployment with standby sites. One thread, which is not the supervisor's, calls {@link #step} and
+ * then {@link #close}.
  *
  * @deprecated The cutter is an internal part of {@code epona run}. This class forwards to it.
  */

@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Merges the shards' rows of one report, as the {@link Merged} annotations of its record say. It works on received rows, so
- * that the columns of a newer broker are kept. One thread.
+ * Merges the shards' rows of one report, as the {@link Merged} annotations of its record say. It works on received
+ * rows, so that the columns of a newer broker are kept. One thread.
  */
 final class ShardRowMerger {
     private final List<String> keyColumns = new ArrayList<>();

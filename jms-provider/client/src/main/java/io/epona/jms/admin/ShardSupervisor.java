@@ -4,7 +4,8 @@ import io.epona.protocol.shard.SupervisedShard;
 import jakarta.jms.JMSException;
 
 /**
- * Settles cross-shard commits, finishes interrupted moves and repairs definitions. One thread calls {@link #step} and then {@link #close}.
+ * Settles cross-shard commits, finishes interrupted moves and repairs definitions. One thread calls {@link #step} and
+ * then {@link #close}.
  *
  * @deprecated The supervisor is an internal part of {@code epona run}. This class forwards to it.
  */
@@ -33,7 +34,10 @@ public final class ShardSupervisor implements AutoCloseable {
                 local, isConfigured, uri -> connector.connect(uri).fanOut());
     }
 
-    /** Does the work that is due. Call it about once a second. It blocks for as long as a move takes, or until the thread is interrupted. */
+    /**
+     * Does the work that is due. Call it about once a second. It blocks for as long as a move takes, or until the
+     * thread is interrupted.
+     */
     public void step() {
         supervisor.step();
     }

@@ -24,9 +24,9 @@ import java.util.SortedMap;
 import java.util.function.Consumer;
 
 /**
- * Adds and drains the shards of a deployment, and places destinations on them. A change needs all shards and the permission to administer
- * the broker. It blocks until it is complete, and first finishes a move that was interrupted. If it fails, nothing is lost, and repeating
- * it continues where it stopped. Thread-safe, like {@link EponaAdmin}.
+ * Adds and drains the shards of a deployment, and places destinations on them. A change needs all shards and the
+ * permission to administer the broker. It blocks until it is complete, and first finishes a move that was interrupted.
+ * If it fails, nothing is lost, and repeating it continues where it stopped. Thread-safe, like {@link EponaAdmin}.
  */
 public final class Shards {
     private final ShardFanOut shards;
@@ -53,8 +53,9 @@ public final class Shards {
     }
 
     /**
-     * Returns a view whose {@link #add}, {@link #move} and {@link #drain} may leave connected consumers that cannot route without any shard
-     * that they can use. Otherwise such a change fails with code {@code EPONA-5003} before it starts, even if it is forced.
+     * Returns a view whose {@link #add}, {@link #move} and {@link #drain} may leave connected consumers that cannot
+     * route without any shard that they can use. Otherwise such a change fails with code {@code EPONA-5003} before it
+     * starts, even if it is forced.
      */
     public Shards allowingCutOff() {
         return new Shards(shards, true);
@@ -79,8 +80,8 @@ public final class Shards {
     }
 
     /**
-     * Lists the messages of a queue, one shard after the other. Unlike a {@link jakarta.jms.QueueBrowser}, it treats an unreachable shard
-     * as other listings do: see {@link EponaAdmin#allowPartialResults}.
+     * Lists the messages of a queue, one shard after the other. Unlike a {@link jakarta.jms.QueueBrowser}, it treats an
+     * unreachable shard as other listings do: see {@link EponaAdmin#allowPartialResults}.
      *
      * @param selector a message selector; empty for all
      */
@@ -123,10 +124,10 @@ public final class Shards {
     }
 
     /**
-     * Adds a broker or cluster without messages as a shard, and copies the definitions to it. It must have the users, roles and permissions
-     * of shard 0, and has no slots until a {@link #move}. If there are no shards yet, the broker that this connection's URI names becomes
-     * shard 0, under that address. It changes nothing if a shard's supervisor has settings with which it cannot
-     * log in to the new one, or the other way round.
+     * Adds a broker or cluster without messages as a shard, and copies the definitions to it. It must have the users,
+     * roles and permissions of shard 0, and has no slots until a {@link #move}. If there are no shards yet, the broker
+     * that this connection's URI names becomes shard 0, under that address. It changes nothing if a shard's supervisor
+     * has settings with which it cannot log in to the new one, or the other way round.
      *
      * @param address the URI under which all clients reach it, without options
      * @return its number; that of an existing shard if it has this address
@@ -136,32 +137,37 @@ public final class Shards {
     }
 
     /**
-     * Accepts that a shard has lost its data, and makes the new broker or cluster at its address that shard. This loses the shard's
-     * messages, and its part of every unfinished transaction. It does not finish an interrupted move. To replace shard 0, this
-     * connection must have reached another shard, and a broker must respond at every address. It changes nothing, and names them, while
-     * transactions that the shard has coordinated for two or more others are in doubt.
+     * Accepts that a shard has lost its data, and makes the new broker or cluster at its address that shard. This loses
+     * the shard's messages, and its part of every unfinished transaction. It does not finish an interrupted move. To
+     * replace shard 0, this connection must have reached another shard, and a broker must respond at every address. It
+     * changes nothing, and names them, while transactions that the shard has coordinated for two or more others are in
+     * doubt.
      */
     public void replace(int shard, MoveOptions options) throws JMSException {
         changes(options).replace(shard);
     }
 
     /**
-     * Gives shards that keep their data new addresses, at which they are already running. Connected clients follow. Every other shard
-     * must respond at its address in the map. It does not finish an interrupted move.
+     * Gives shards that keep their data new addresses, at which they are already running. Connected clients follow.
+     * Every other shard must respond at its address in the map. It does not finish an interrupted move.
      *
      * @param addresses by shard, the URI under which all clients reach it, without options
-     * @throws JMSException with code {@code EPONA-1019} if the broker at an address is not that shard; nothing has changed then
+     * @throws JMSException with code {@code EPONA-1019} if the broker at an address is not that shard; nothing has
+     *     changed then
      */
     public void readdress(Map<Integer, String> addresses) throws JMSException {
         changes(MoveOptions.DEFAULT).readdress(addresses);
     }
 
     /**
-     * Places destinations on one shard, or partitions them evenly over several. New messages go there at once, and stored ones
-     * follow. The new shards deliver the keys that they gain once the old ones have none of their messages left, which keeps each in order.
+     * Places destinations on one shard, or partitions them evenly over several. New messages go there at once, and
+     * stored ones follow. The new shards deliver the keys that they gain once the old ones have none of their messages
+     * left, which keeps each in order.
      *
-     * @param destinations {@code queue://pattern} or {@code topic://pattern}; it must equal that of a rule, or overlap with none
-     * @param isUnordered whether a session's messages without a group are spread over the shards, which gives up their order
+     * @param destinations {@code queue://pattern} or {@code topic://pattern}; it must equal that of a rule, or overlap
+     *     with none
+     * @param isUnordered whether a session's messages without a group are spread over the shards, which gives up their
+     *     order
      */
     public void move(String destinations, Collection<Integer> targets, boolean isUnordered, MoveOptions options)
             throws JMSException {
@@ -169,12 +175,13 @@ public final class Shards {
     }
 
     /**
-     * Cancels the move in progress, so that its destinations are on the shards that had them. A move that is already assigned is first
-     * finished and then reversed, which keeps each group in order. It also ends a {@link #drain}. If this call fails, the supervisor of
-     * shard 0 goes on, and so does a second call. Only a shard 0 of an older release needs {@link #resume} instead, as the error says.
+     * Cancels the move in progress, so that its destinations are on the shards that had them. A move that is already
+     * assigned is first finished and then reversed, which keeps each group in order. It also ends a {@link #drain}. If
+     * this call fails, the supervisor of shard 0 goes on, and so does a second call. Only a shard 0 of an older release
+     * needs {@link #resume} instead, as the error says.
      *
-     * @return the rule of the move's destinations, with the shards that have them now; for a drain without a move in progress, one with
-     *     empty destinations and the shard that stays
+     * @return the rule of the move's destinations, with the shards that have them now; for a drain without a move in
+     *     progress, one with empty destinations and the shard that stays
      * @throws jakarta.jms.IllegalStateException if neither a move nor a drain is in progress
      */
     public ShardStatus.Rule cancel(MoveOptions options) throws JMSException {
@@ -183,8 +190,9 @@ public final class Shards {
     }
 
     /**
-     * Finishes a change that was interrupted, if there is one. Before that, it gives each shard that was restored alone the map and the
-     * definitions of the others; if forced, without those that are down, provided that one with the current map responds.
+     * Finishes a change that was interrupted, if there is one. Before that, it gives each shard that was restored alone
+     * the map and the definitions of the others; if forced, without those that are down, provided that one with the
+     * current map responds.
      */
     public void resume(MoveOptions options) throws JMSException {
         changes(options).resume();
@@ -211,9 +219,10 @@ public final class Shards {
     }
 
     /**
-     * Moves a shard's slots to the other shards of each rule, or to shard 0, hands over its dead letters, and removes it once it is
-     * empty. It can then be stopped. Not even a forced drain removes a shard that has messages. If this call fails, the
-     * drain goes on, unless one of its moves was rejected, until it is {@linkplain #cancel cancelled} or slots are moved to the shard.
+     * Moves a shard's slots to the other shards of each rule, or to shard 0, hands over its dead letters, and removes
+     * it once it is empty. It can then be stopped. Not even a forced drain removes a shard that has messages. If this
+     * call fails, the drain goes on, unless one of its moves was rejected, until it is {@linkplain #cancel cancelled}
+     * or slots are moved to the shard.
      */
     public void drain(int shard, MoveOptions options) throws JMSException {
         changes(options).drain(shard);

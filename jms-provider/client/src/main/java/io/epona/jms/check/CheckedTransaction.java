@@ -31,7 +31,8 @@ public final class CheckedTransaction {
      * Call after the application's transaction has committed: releases the messages for delivery. Returns when that is
      * durable.
      *
-     * @throws JMSException with the code EPONA-4003 if the outcome is unknown; if the transaction is undecided, the broker requests a check later
+     * @throws JMSException with the code EPONA-4003 if the outcome is unknown; if the transaction is undecided, the
+     *     broker requests a check later
      */
     public void commit() throws JMSException {
         decide(BranchVerb.COMMIT);

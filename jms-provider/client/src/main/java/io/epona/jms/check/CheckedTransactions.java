@@ -108,7 +108,8 @@ public final class CheckedTransactions implements AutoCloseable {
      *
      * @param id identifies the application's transaction to the {@link TransactionChecker}; at most 64 bytes, and never
      *     reused
-     * @throws JMSException if the messages were not sent; then there is nothing to decide. With the code EPONA-4003 they may be prepared: roll the application's transaction back, and a check drops them
+     * @throws JMSException if the messages were not sent; then there is nothing to decide. With the code EPONA-4003
+     *     they may be prepared: roll the application's transaction back, and a check drops them
      */
     public CheckedTransaction prepare(String id, Sending sending) throws JMSException {
         BranchXid xid = BranchXid.of(

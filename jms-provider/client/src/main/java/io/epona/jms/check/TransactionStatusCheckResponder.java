@@ -27,7 +27,9 @@ final class TransactionStatusCheckResponder implements MessageListener {
 
     /** Completes transactions. */
     interface Decider {
-        /** @throws JMSException if it did not end as requested; the cause is the XAException, if the broker responded */
+        /**
+         * @throws JMSException if it did not end as requested; the cause is the XAException, if the broker responded
+         */
         void decide(BranchVerb verb, BranchXid xid) throws JMSException;
     }
 

@@ -16,8 +16,9 @@ public interface ConfiguredDestination extends Destination {
     EponaDestination destination();
 
     /**
-     * Returns the destination that the given one represents, usually itself. GlassFish, Payara and Liberty bind an object of their own
-     * provider for each {@code @JMSDestinationDefinition} that names no adapter; it stands for the destination of the same name.
+     * Returns the destination that the given one represents, usually itself. GlassFish, Payara and Liberty bind an
+     * object of their own provider for each {@code @JMSDestinationDefinition} that names no adapter; it stands for the
+     * destination of the same name.
      *
      * @throws jakarta.jms.InvalidDestinationException if it was configured without a valid name
      */

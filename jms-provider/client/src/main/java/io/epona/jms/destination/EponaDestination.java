@@ -34,8 +34,8 @@ public abstract sealed class EponaDestination implements Destination, Referencea
     /**
      * The destination that {@link #toString} describes.
      *
-     * @throws IllegalArgumentException if the text starts with neither {@code queue://} nor {@code topic://}, or the rest
-     *     is not a valid name
+     * @throws IllegalArgumentException if the text starts with neither {@code queue://} nor {@code topic://}, or the
+     *     rest is not a valid name
      */
     public static EponaDestination parse(String text) {
         if (text.startsWith(QUEUE_SCHEME)) {

@@ -10,7 +10,9 @@ public sealed class EponaTopic extends EponaDestination implements Topic permits
     private static final long serialVersionUID = 1L;
 
     private final boolean isPattern;
-    /** The start position of new subscriptions, in the syntax of {@link StartPosition#parse}; null for the current end. */
+    /**
+     * The start position of new subscriptions, in the syntax of {@link StartPosition#parse}; null for the current end.
+     */
     private final String from;
 
     /**

@@ -5,8 +5,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import javax.transaction.xa.XAException;
 
 /**
- * Remembers that a call of the current thread has failed under backpressure since it began its present work. A rollback of that work is
- * then no failed delivery. The thread is what connects the two, because a listener often sends on another session or connection.
+ * Remembers that a call of the current thread has failed under backpressure since it began its present work. A rollback
+ * of that work is then no failed delivery. The thread is what connects the two, because a listener often sends on
+ * another session or connection.
  */
 public final class Backpressure {
     private static final AtomicLong FAILURE_COUNT = new AtomicLong();
@@ -56,7 +57,10 @@ public final class Backpressure {
         return failure != null && failure > stamp;
     }
 
-    /** Called when the current thread receives the first message of a transaction or batch. Returns a stamp of that moment. */
+    /**
+     * Called when the current thread receives the first message of a transaction or batch. Returns a stamp of that
+     * moment.
+     */
     public static long onNewWork() {
         if (hasFailedWork()) {
             LAST_FAILURE.remove();

@@ -28,7 +28,10 @@ import jakarta.jms.TransactionRolledBackRuntimeException;
 public final class JmsExceptionFactory {
     private JmsExceptionFactory() {}
 
-    /** The checked exception for this code; its text starts with the code's label. The thread's {@link Backpressure} notes it. */
+    /**
+     * The checked exception for this code; its text starts with the code's label. The thread's {@link Backpressure}
+     * notes it.
+     */
     public static JMSException of(ErrorCode code, String text) {
         Backpressure.onError(code, text);
         String reason = code.label() + " " + text;

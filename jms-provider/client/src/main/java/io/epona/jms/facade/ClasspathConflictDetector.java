@@ -4,8 +4,8 @@ import io.epona.protocol.ErrorCode;
 import java.net.URL;
 
 /**
- * Detects {@code epona-client} and {@code epona-client-javax} on one class path. Their classes have the same names, so the order
- * of the class path would decide which API they implement, and the other API would fail with a linkage error.
+ * Detects {@code epona-client} and {@code epona-client-javax} on one class path. Their classes have the same names, so
+ * the order of the class path would decide which API they implement, and the other API would fail with a linkage error.
  */
 public final class ClasspathConflictDetector {
     /** Null if there is no conflict. */

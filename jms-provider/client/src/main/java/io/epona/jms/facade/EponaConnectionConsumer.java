@@ -45,7 +45,10 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
     /** The shard from which the next load comes. */
     private ShardConsumer due;
 
-    /** Whether the messages were recalled while the last load waited for the pool, which therefore has an idle session now. */
+    /**
+     * Whether the messages were recalled while the last load waited for the pool, which therefore has an idle session
+     * now.
+     */
     private boolean wasRecalled;
 
     /** Blocks until the broker has accepted the consumer. */

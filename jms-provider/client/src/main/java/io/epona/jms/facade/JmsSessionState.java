@@ -246,7 +246,10 @@ final class JmsSessionState {
         }
     }
 
-    /** How many calls of {@link #settle} can wait for the next holder of the lock without a delay on the wire. Lock held. */
+    /**
+     * How many calls of {@link #settle} can wait for the next holder of the lock without a delay on the wire. Lock
+     * held.
+     */
     int deferrableSettlements(ShardConsumer consumer) {
         int current = acknowledgeMode();
         return current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE
@@ -276,7 +279,10 @@ final class JmsSessionState {
         consumer.acknowledgeOnly(delivery);
     }
 
-    /** In the client and individual modes, acknowledges all consumed messages and by default blocks until that is durable. */
+    /**
+     * In the client and individual modes, acknowledges all consumed messages and by default blocks until that is
+     * durable.
+     */
     void acknowledge() throws JMSException {
         checkOpen();
         if (mode == Session.CLIENT_ACKNOWLEDGE || mode == SessionModeValidator.INDIVIDUAL_ACKNOWLEDGE) {
@@ -391,8 +397,9 @@ final class JmsSessionState {
     }
 
     /**
-     * Blocks until no message listener is running, as long as the connection is being stopped. Containers stop a connection before they
-     * close it, so a listener's call waits through an outage no longer than it would during a close.
+     * Blocks until no message listener is running, as long as the connection is being stopped. Containers stop a
+     * connection before they close it, so a listener's call waits through an outage no longer than it would during a
+     * close.
      */
     void awaitPause() throws JMSException {
         // Skipped in a completion listener, because a message listener may be waiting for it.

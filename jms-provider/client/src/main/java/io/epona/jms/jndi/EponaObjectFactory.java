@@ -24,9 +24,9 @@ import javax.naming.Reference;
 import javax.naming.spi.ObjectFactory;
 
 /**
- * Creates connection factories, queues and topics from JNDI references: those that these objects return, and those that a
- * container such as Tomcat builds from a resource's type and attributes. The credentials in the environment belong to the naming
- * service and are not passed on. Stateless and thread-safe.
+ * Creates connection factories, queues and topics from JNDI references: those that these objects return, and those that
+ * a container such as Tomcat builds from a resource's type and attributes. The credentials in the environment belong to
+ * the naming service and are not passed on. Stateless and thread-safe.
  */
 public final class EponaObjectFactory implements ObjectFactory {
     private static final List<String> URL = List.of("url", "uri", "brokerURL", "brokerUrl");

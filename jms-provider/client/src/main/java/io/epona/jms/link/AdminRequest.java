@@ -8,8 +8,8 @@ import java.util.Objects;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The definition of an administrative request, with its arguments. The classes named {@code ...Requests} have a factory method
- * for each. Immutable.
+ * The definition of an administrative request, with its arguments. The classes named {@code ...Requests} have a factory
+ * method for each. Immutable.
  *
  * <p>Every request is resent if its response is lost with a connection, so the broker must tolerate its repetition.
  *

@@ -104,7 +104,9 @@ public final class AdminRequestSender {
         return spec.from(new StartPosition(position(spec.kind(), spec.destination(), startPosition), null));
     }
 
-    /** Returns the number of the message after which a subscription starts. Blocks like {@link #resolveStartPosition}. */
+    /**
+     * Returns the number of the message after which a subscription starts. Blocks like {@link #resolveStartPosition}.
+     */
     public long position(DestinationKind kind, String destination, StartPosition startPosition) throws JMSException {
         START_POSITIONS.require(transport.protocolVersion());
         if (startPosition.messageId() == null) {
@@ -181,7 +183,10 @@ public final class AdminRequestSender {
         return call(request, false);
     }
 
-    /** Like {@link #call(AdminRequest)}, but returns null if this is a shard that is unreachable or silent, or if it rejects the request. */
+    /**
+     * Like {@link #call(AdminRequest)}, but returns null if this is a shard that is unreachable or silent, or if it
+     * rejects the request.
+     */
     public <R> R tryCall(AdminRequest<R> request) throws JMSException {
         return call(request, true);
     }

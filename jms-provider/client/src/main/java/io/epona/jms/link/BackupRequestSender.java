@@ -13,7 +13,9 @@ import jakarta.jms.JMSException;
 import java.util.List;
 import java.util.Optional;
 
-/** Sends the requests of a backup. Any thread; each method blocks until the broker responds, through a reconnect too. */
+/**
+ * Sends the requests of a backup. Any thread; each method blocks until the broker responds, through a reconnect too.
+ */
 public final class BackupRequestSender {
 
     private final ResumableConnection connection;

@@ -67,8 +67,8 @@ final class BrokerAddressRotation {
     }
 
     /**
-     * Takes the addresses of the current host. Those of the resolver's preferred IP version come first, and only they count as
-     * different nodes: {@code localhost} has one of each version.
+     * Takes the addresses of the current host. Those of the resolver's preferred IP version come first, and only they
+     * count as different nodes: {@code localhost} has one of each version.
      */
     void onResolved(List<InetSocketAddress> all) {
         List<InetSocketAddress> preferred = new ArrayList<>(all);

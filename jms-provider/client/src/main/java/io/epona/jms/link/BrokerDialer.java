@@ -27,9 +27,9 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
- * Tries the {@linkplain BrokerAddressRotation addresses of a URI} in turn. An attempt lasts until the owner reports its success
- * or failure. Its timeout does not run while it {@linkplain DialLimiter queues} for a broker that responds to others. Event loop
- * only.
+ * Tries the {@linkplain BrokerAddressRotation addresses of a URI} in turn. An attempt lasts until the owner reports its
+ * success or failure. Its timeout does not run while it {@linkplain DialLimiter queues} for a broker that responds to
+ * others. Event loop only.
  */
 final class BrokerDialer {
     private final ClientLoop loop;
@@ -189,7 +189,10 @@ final class BrokerDialer {
         failed(attempt, reason, reason.equals(FrameReader.LOST));
     }
 
-    /** Whether several nodes may be behind the URI, so that a failed round may only mean that they are electing a leader. */
+    /**
+     * Whether several nodes may be behind the URI, so that a failed round may only mean that they are electing a
+     * leader.
+     */
     boolean mayReachCluster() {
         return brokerAddressRotation.areSeveral() || wasDropped && uri.vmName() == null;
     }
@@ -323,7 +326,10 @@ final class BrokerDialer {
         failed(current, unreachable("no response"), false);
     }
 
-    /** Goes on to the next address if a TCP connect that starts now stays silent. The result takes whether that has succeeded. */
+    /**
+     * Goes on to the next address if a TCP connect that starts now stays silent. The result takes whether that has
+     * succeeded.
+     */
     private Consumer<Boolean> watchConnect(int current) {
         InetSocketAddress address = socketKey.address();
         if (!brokerAddressRotation.areSeveral()) {

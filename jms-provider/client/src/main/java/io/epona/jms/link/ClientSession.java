@@ -146,8 +146,8 @@ public final class ClientSession implements SessionXaBranches.Owner {
     }
 
     /**
-     * Peeks at the delivery that {@link SessionReceiver#next} would return, without consuming it; null if there is none. Lock
-     * held.
+     * Peeks at the delivery that {@link SessionReceiver#next} would return, without consuming it; null if there is
+     * none. Lock held.
      *
      * @throws JMSException if the connection has failed permanently
      */
@@ -220,7 +220,10 @@ public final class ClientSession implements SessionXaBranches.Owner {
         }
     }
 
-    /** Like {@link #awaitOpen}, but does not wait for a silent shard that the session does not {@linkplain SessionLink#setNeeded need}. */
+    /**
+     * Like {@link #awaitOpen}, but does not wait for a silent shard that the session does not
+     * {@linkplain SessionLink#setNeeded need}.
+     */
     public void awaitOpenUnlessSilent(BooleanSupplier isDeferred) throws JMSException {
         String what = "open session";
         lock.lock();
@@ -349,7 +352,9 @@ public final class ClientSession implements SessionXaBranches.Owner {
         return requests.areAllEarly() && sends.isAllSettled() && consumers().areAllClosedAndSettled();
     }
 
-    /** Stops routing frames here and frees the buffers: the application may keep the session, if only through a message. */
+    /**
+     * Stops routing frames here and frees the buffers: the application may keep the session, if only through a message.
+     */
     private void release() {
         transport.remove(sessionNumber);
         consumers.dropPrefetched();

@@ -9,7 +9,9 @@ import javax.net.ssl.SSLException;
 final class ConnectFailures {
     private ConnectFailures() {}
 
-    /** Whether the peer closed the socket during the TLS handshake, or reset it so early that even the connect failed. */
+    /**
+     * Whether the peer closed the socket during the TLS handshake, or reset it so early that even the connect failed.
+     */
     static boolean isDrop(Throwable failure) {
         if (!(failure instanceof SSLException)) {
             // Netty adds the address by wrapping the JDK's exception.
@@ -24,8 +26,8 @@ final class ConnectFailures {
     }
 
     /**
-     * The JDK has subclasses for a refusal, a timeout and an unreachable host, but none for a reset. A local obstacle, such as a
-     * missing route, has none either, but it fails the start of the connect and not its completion.
+     * The JDK has subclasses for a refusal, a timeout and an unreachable host, but none for a reset. A local obstacle,
+     * such as a missing route, has none either, but it fails the start of the connect and not its completion.
      */
     private static boolean isReset(Throwable failure) {
         return failure.getClass() == SocketException.class

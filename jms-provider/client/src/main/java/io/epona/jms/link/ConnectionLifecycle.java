@@ -431,8 +431,8 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     /**
-     * A shard without destinations that rejects the login counts as down, until it has the same users as the others. A directory's password
-     * is not tried again, since that could lock the account.
+     * A shard without destinations that rejects the login counts as down, until it has the same users as the others. A
+     * directory's password is not tried again, since that could lock the account.
      */
     private boolean awaitsUser(ErrorCode code) {
         return (code == ErrorCode.AUTHENTICATION_FAILED || code == ErrorCode.AUTHENTICATION_REQUIRED)
@@ -499,7 +499,10 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         scope.setReported();
     }
 
-    /** Ends the connection after an exception in the client's own code. It is called again if it runs out of memory halfway. */
+    /**
+     * Ends the connection after an exception in the client's own code. It is called again if it runs out of memory
+     * halfway.
+     */
     void onScopeFailed() {
         if (isScopeFailureHandled) {
             return;

@@ -4,7 +4,10 @@ import io.epona.jms.receive.ConsumerHistory;
 import io.epona.jms.session.FrameWriter;
 import java.util.ArrayDeque;
 
-/** Declares a connection's temporary destinations and sessions on a new link, and tells the broker when that is complete. Event loop only. */
+/**
+ * Declares a connection's temporary destinations and sessions on a new link, and tells the broker when that is
+ * complete. Event loop only.
+ */
 final class ConnectionResumer {
     private final FrameWriter writer;
     private final FrameRoutingTable routingTable;

@@ -13,8 +13,8 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
 /**
- * The client side of a directory login, which sends the password or token itself. The broker's certificate authenticates
- * the broker. Event loop only.
+ * The client side of a directory login, which sends the password or token itself. The broker's certificate
+ * authenticates the broker. Event loop only.
  */
 final class DirectoryHandshake implements LoginHandshake {
     /** So many characters always fit into a handshake frame. */

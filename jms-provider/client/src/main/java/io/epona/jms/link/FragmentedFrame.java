@@ -14,15 +14,18 @@ import java.util.zip.CRC32C;
 import org.agrona.DirectBuffer;
 
 /**
- * Reassembles a frame whose fragments arrive over many turns of the event loop, without one turn that takes time in proportion to
- * its length. The message of a delivery goes straight into the array that the application will get, and its checksum is computed on
- * the way. Event loop only.
+ * Reassembles a frame whose fragments arrive over many turns of the event loop, without one turn that takes time in
+ * proportion to its length. The message of a delivery goes straight into the array that the application will get, and
+ * its checksum is computed on the way. Event loop only.
  */
 final class FragmentedFrame implements FrameStream {
     /** Covers the fields that precede a message. A fragmented frame is far longer. */
     static final int HEAD_LENGTH = 256;
 
-    /** An array up to this length is allocated on the event loop. It is also how much may arrive early before the sender is paused. */
+    /**
+     * An array up to this length is allocated on the event loop. It is also how much may arrive early before the sender
+     * is paused.
+     */
     static final int INLINE_LENGTH = 1024 * 1024;
 
     private final int frameLength;

@@ -24,7 +24,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Reads the frames of one link: handles the handshake, and passes later frames to the {@link InboundFrameRouter}. Event loop only.
+ * Reads the frames of one link: handles the handshake, and passes later frames to the {@link InboundFrameRouter}. Event
+ * loop only.
  */
 final class FrameReader implements FrameListener, FragmentedFrame.Listener {
     /** Receives the link's lifecycle events. */
@@ -68,7 +69,9 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
 
     private boolean hasReassembled;
     private boolean isEnded;
-    /** Whether frames are dropped: after a disconnect, and after a damaged message, whose resend they would overtake. */
+    /**
+     * Whether frames are dropped: after a disconnect, and after a damaged message, whose resend they would overtake.
+     */
     private boolean isDiscarding;
 
     private ErrorCodeAndText reason = LOST;
@@ -162,8 +165,9 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
     }
 
     /**
-     * A resumed connection gets the same frame again. Up to the default message limit the shortage may pass, but a client that is
-     * too small for a raised limit fails at once. The {@link RepeatedFailureLimit} ends the other attempts.
+     * A resumed connection gets the same frame again. Up to the default message limit the shortage may pass, but a
+     * client that is too small for a raised limit fails at once. The {@link RepeatedFailureLimit} ends the other
+     * attempts.
      */
     @Override
     public void onHeapExhausted(int frameLength) {

@@ -10,8 +10,8 @@ import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends heartbeats on an idle link, and closes a link on which the broker has gone silent or is superseded. Event loop only, unless
- * stated.
+ * Sends heartbeats on an idle link, and closes a link on which the broker has gone silent or is superseded. Event loop
+ * only, unless stated.
  */
 final class Heartbeats implements SilenceClock {
     private static final int SILENCE_LIMIT = 3;

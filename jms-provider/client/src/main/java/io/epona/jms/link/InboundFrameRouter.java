@@ -458,7 +458,9 @@ final class InboundFrameRouter {
         ClientSession session = routingTable.takeRequest(frame.request());
         if (session != null) {
             int code = frame.code();
-            session.branches().requests().onResponse((int) frame.request(), code, frame.text(), frame.backupGeneration());
+            session.branches()
+                    .requests()
+                    .onResponse((int) frame.request(), code, frame.text(), frame.backupGeneration());
         }
     }
 

@@ -5,8 +5,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Lets one broker connection at a time deliver a message that may crash this process. Shards do not know of each other's deliveries, so
- * each would otherwise blame its own message for the same crash. A connection is identified by its writer. Event loop only.
+ * Lets one broker connection at a time deliver a message that may crash this process. Shards do not know of each
+ * other's deliveries, so each would otherwise blame its own message for the same crash. A connection is identified by
+ * its writer. Event loop only.
  */
 final class IsolationTurns {
     /** The first has the turn. */

@@ -7,8 +7,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Allocates the arrays of large frames off the event loop. Zeroing memory that the process has never touched takes up to
- * several milliseconds per MiB, which would delay all connections. One thread allocates them in turn, so that many
+ * Allocates the arrays of large frames off the event loop. Zeroing memory that the process has never touched takes up
+ * to several milliseconds per MiB, which would delay all connections. One thread allocates them in turn, so that many
  * subscribers of one message do not occupy all cores, and exits when none is left. Thread-safe.
  */
 final class LargeArrayAllocator {

@@ -7,8 +7,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the close of a connection's link, since a broker that does not respond or read must not block it. The broker gets a
- * second to end the link; then the client ends it, and waits as long as its own large frames make progress. Event loop only.
+ * Bounds the close of a connection's link, since a broker that does not respond or read must not block it. The broker
+ * gets a second to end the link; then the client ends it, and waits as long as its own large frames make progress.
+ * Event loop only.
  */
 final class LinkCloser {
     private static final long TIMEOUT_MS = 1_000;

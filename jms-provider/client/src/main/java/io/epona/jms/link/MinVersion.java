@@ -23,8 +23,8 @@ public record MinVersion(int version, String rejection) {
     /**
      * Whether a broker of this protocol version has the request.
      *
-     * @param brokerVersion 0 for a shard that was never reached. It counts as the oldest version that the handshake accepts from a
-     *     shard, so the request waits and fails as for any unreachable shard.
+     * @param brokerVersion 0 for a shard that was never reached. It counts as the oldest version that the handshake
+     *     accepts from a shard, so the request waits and fails as for any unreachable shard.
      */
     public boolean isMetBy(int brokerVersion) {
         return (brokerVersion == 0 ? Protocol.SHARD_VERSION : brokerVersion) >= version;

@@ -2,7 +2,10 @@ package io.epona.jms.link;
 
 import java.util.ArrayDeque;
 
-/** The credentials of a factory's latest connections. Reusing them spares each login the slow derivation of its keys. Not thread-safe. */
+/**
+ * The credentials of a factory's latest connections. Reusing them spares each login the slow derivation of its keys.
+ * Not thread-safe.
+ */
 public final class RecentCredentials {
     private static final int LIMIT = 16;
 

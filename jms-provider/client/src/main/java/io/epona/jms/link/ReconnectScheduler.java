@@ -9,7 +9,8 @@ import java.util.function.Consumer;
 
 /**
  * Schedules reconnect attempts: the first at once, then rounds with growing backoff, until the resume timeout, which
- * counts from the loss of the connection, without the time spent queueing behind connections that succeed. Event loop only.
+ * counts from the loss of the connection, without the time spent queueing behind connections that succeed. Event loop
+ * only.
  */
 final class ReconnectScheduler {
     /**
@@ -32,7 +33,10 @@ final class ReconnectScheduler {
     private ScheduledFuture<?> nextRound;
     private ScheduledFuture<?> deadline;
 
-    /** @param onTimeout receives the last failure reason once the deadline has passed; the attempts go on until {@link #stop} */
+    /**
+     * @param onTimeout receives the last failure reason once the deadline has passed; the attempts go on until
+     *     {@link #stop}
+     */
     ReconnectScheduler(
             EponaUri uri, ClientLoop loop, ReconnectBackoff backoff, BrokerDialer dialer, Consumer<String> onTimeout) {
         this.backoff = backoff;

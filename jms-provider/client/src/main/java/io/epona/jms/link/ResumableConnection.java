@@ -112,7 +112,8 @@ public final class ResumableConnection implements XaSessionTransport {
     /**
      * Connects a socket and authenticates the user, if there is one. Blocks for at most the connect timeout per host.
      *
-     * @param onFailure called on the event loop when the connection or one of its consumers fails permanently, and after a forced promotion
+     * @param onFailure called on the event loop when the connection or one of its consumers fails permanently, and
+     *     after a forced promotion
      * @throws JMSException with {@link ErrorCode#CONNECT_FAILED}, naming every address tried
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
@@ -126,7 +127,10 @@ public final class ResumableConnection implements XaSessionTransport {
         return new ResumableConnection(target, resources, this, listener, onFailure);
     }
 
-    /** Like the overload without a runtime, but shares resources only with connections of the given runtime, and may route. */
+    /**
+     * Like the overload without a runtime, but shares resources only with connections of the given runtime, and may
+     * route.
+     */
     public static ResumableConnection connect(
             BrokerUriAndCredentials target,
             SharedClientResources resources,
@@ -218,8 +222,8 @@ public final class ResumableConnection implements XaSessionTransport {
     }
 
     /**
-     * Like {@link #addSession}, on a shard that may remember an earlier part of the session, and would discard the new part's sends as
-     * duplicates. So the part gets another producer id, which has the same slot.
+     * Like {@link #addSession}, on a shard that may remember an earlier part of the session, and would discard the new
+     * part's sends as duplicates. So the part gets another producer id, which has the same slot.
      */
     public ClientSession addSessionAgain(boolean isTransacted, ClientSession sibling) {
         long id = newProducerId();
@@ -299,7 +303,10 @@ public final class ResumableConnection implements XaSessionTransport {
         EventLoops.execute(loop, () -> lifecycle.onShardsPromoted(promotion));
     }
 
-    /** Reconnects to the hosts of another URI from now on, which lead to the same broker. An established link stays. Event loop. */
+    /**
+     * Reconnects to the hosts of another URI from now on, which lead to the same broker. An established link stays.
+     * Event loop.
+     */
     public void readdress(EponaUri next) {
         lifecycle.readdress(next);
     }
@@ -327,8 +334,9 @@ public final class ResumableConnection implements XaSessionTransport {
 
     /**
      * Disconnects, so that the broker discards the connection's state. Close the sessions first. Blocks until the
-     * broker has read the disconnect, for a second or two at most unless a large message is on its way: a process that exits without it would leave its messages locked
-     * for a while. The close is deferred while a closed session takes part in an XA branch that can still be completed.
+     * broker has read the disconnect, for a second or two at most unless a large message is on its way: a process that
+     * exits without it would leave its messages locked for a while. The close is deferred while a closed session takes
+     * part in an XA branch that can still be completed.
      */
     public void close() {
         isCloseRequested = true;
@@ -339,7 +347,10 @@ public final class ResumableConnection implements XaSessionTransport {
         }
     }
 
-    /** Whether {@link #close} would keep the socket open for an XA branch, so that no disconnect closes the other sessions. */
+    /**
+     * Whether {@link #close} would keep the socket open for an XA branch, so that no disconnect closes the other
+     * sessions.
+     */
     public boolean isInAnyBranch() {
         return routingTable.sessions().stream()
                 .anyMatch(session -> sharedBranches().involves(session.branches()));
@@ -426,7 +437,9 @@ public final class ResumableConnection implements XaSessionTransport {
         return lifecycle.broker().checksSends();
     }
 
-    /** Whether the broker that it is or was last connected to sets {@code JMSXUserID}; false before the first handshake. */
+    /**
+     * Whether the broker that it is or was last connected to sets {@code JMSXUserID}; false before the first handshake.
+     */
     public boolean verifiesSender() {
         return lifecycle.broker().verifiesSender();
     }

@@ -46,7 +46,12 @@ final class SessionEventHandler {
         this.lock = link.lock();
         this.openRequest = openRequest;
         this.openFrame = SessionRequestEncoder.openSession(
-                openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri), sends::lastSequenceBeforeRestart, false);
+                openRequest,
+                sessionNumber,
+                producerId,
+                brokerSendTimeoutMs(uri),
+                sends::lastSequenceBeforeRestart,
+                false);
         this.earlyOpenFrame = SessionRequestEncoder.openSession(
                 openRequest, sessionNumber, producerId, brokerSendTimeoutMs(uri), () -> 0, true);
         this.sends = sends;
@@ -135,7 +140,10 @@ final class SessionEventHandler {
         });
     }
 
-    /** The calls that sent non-persistent messages have returned, so only the exception listener can tell the application. */
+    /**
+     * The calls that sent non-persistent messages have returned, so only the exception listener can tell the
+     * application.
+     */
     private void reportDropped(ErrorCodeAndText reason) {
         if (sends.takeUnconfirmed()) {
             String text = "non-persistent messages in transit may have been dropped: " + reason.text();

@@ -70,8 +70,8 @@ final class SessionOpener {
     }
 
     /**
-     * Precedes {@link #reopen} if the broker has an earlier state than the last one. What it lacks may have taken effect at the old site,
-     * and may be imported from there, so nothing that was written is repeated.
+     * Precedes {@link #reopen} if the broker has an earlier state than the last one. What it lacks may have taken
+     * effect at the old site, and may be imported from there, so nothing that was written is repeated.
      */
     void onForcedPromotion() {
         sends.onForcedPromotion();
@@ -82,7 +82,8 @@ final class SessionOpener {
     /**
      * Writes the frames that open the session and its consumers.
      *
-     * @param isSameIncarnation whether the broker is the same incarnation that made the session's unacknowledged deliveries
+     * @param isSameIncarnation whether the broker is the same incarnation that made the session's unacknowledged
+     *     deliveries
      */
     void reopen(OutgoingFrame openSession, boolean isSameIncarnation) {
         link.moveTo(LinkState.OPENING);

@@ -4,7 +4,10 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.SessionOpenedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
 
-/** The sessions that the broker has admitted in advance on the current link, and whose opening need not be awaited. Event loop only. */
+/**
+ * The sessions that the broker has admitted in advance on the current link, and whose opening need not be awaited.
+ * Event loop only.
+ */
 final class SessionPermits {
     private int count;
     private long retentionMs;

@@ -86,7 +86,8 @@ public final class SessionSender {
     }
 
     /**
-     * Blocks while there is no credit and, unless a completion listener receives the outcome, while disconnected. Lock held.
+     * Blocks while there is no credit and, unless a completion listener receives the outcome, while disconnected. Lock
+     * held.
      *
      * @param isAwaited whether the caller waits for the outcome after the send, if there is one
      */
@@ -102,8 +103,9 @@ public final class SessionSender {
     }
 
     /**
-     * A resume sends a pending rollback after the buffered messages, which it would discard. A session that is being opened on an
-     * established link buffers nothing either: the connection may meanwhile confirm a newer map than the message was routed by.
+     * A resume sends a pending rollback after the buffered messages, which it would discard. A session that is being
+     * opened on an established link buffers nothing either: the connection may meanwhile confirm a newer map than the
+     * message was routed by.
      */
     private boolean canKeep(EncodedMessageSlice message) {
         return !transport.isConnected()
@@ -160,7 +162,9 @@ public final class SessionSender {
         }
     }
 
-    /** Whether the outcome of this sequence is known, or is given up because no response is to be expected. Lock held. */
+    /**
+     * Whether the outcome of this sequence is known, or is given up because no response is to be expected. Lock held.
+     */
     public boolean isSettled(long sequence) {
         assert lock.isHeld();
         return sends.log().isSettled(sequence) || link.action(LinkCall.EXCHANGE) == LinkAction.FAIL;

@@ -7,7 +7,10 @@ import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.shard.SharedUse;
 
-/** The owner of a connection that is one of the links to a deployment's shards. Event loop, unless a method says otherwise. */
+/**
+ * The owner of a connection that is one of the links to a deployment's shards. Event loop, unless a method says
+ * otherwise.
+ */
 public interface ShardListener {
     /** The owner of a connection that does not route. */
     ShardListener NONE = new ShardListener() {};
@@ -34,7 +37,9 @@ public interface ShardListener {
     /** The link is established with all sessions open, or an attempt has failed. */
     default void onAttemptEnded(boolean isConnected) {}
 
-    /** Called when the resume timeout has passed. Returns whether to keep trying, because other shards are reachable. */
+    /**
+     * Called when the resume timeout has passed. Returns whether to keep trying, because other shards are reachable.
+     */
     default boolean onOverdue() {
         return false;
     }

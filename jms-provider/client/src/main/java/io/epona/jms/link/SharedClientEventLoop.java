@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The event loop that the connections of a {@link SharedClientResources} share; it lives as long as one of them does. After it has
- * failed, new connections get another. Thread-safe.
+ * The event loop that the connections of a {@link SharedClientResources} share; it lives as long as one of them does.
+ * After it has failed, new connections get another. Thread-safe.
  */
 final class SharedClientEventLoop {
     /**
@@ -62,7 +62,10 @@ final class SharedClientEventLoop {
         return retain(lease);
     }
 
-    /** Like {@link #acquire}, for a further link of a connection, which must run on the same loop even if that has failed. */
+    /**
+     * Like {@link #acquire}, for a further link of a connection, which must run on the same loop even if that has
+     * failed.
+     */
     synchronized Lease retain(Lease used) {
         userCounts.computeIfAbsent(used, unused -> new AtomicInteger()).incrementAndGet();
         return used;

@@ -9,12 +9,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The addresses that neither accept nor refuse a TCP connect, like those of a lost site. A connection with other addresses does not wait
- * for them, since each would add its connect timeout to every round. Connects in the background find out when they respond again. Event
- * loop only.
+ * The addresses that neither accept nor refuse a TCP connect, like those of a lost site. A connection with other
+ * addresses does not wait for them, since each would add its connect timeout to every round. Connects in the background
+ * find out when they respond again. Event loop only.
  */
 final class SilentAddresses {
-    /** For how long a connect is awaited before the next address is tried. Also the interval of connects in the background. */
+    /**
+     * For how long a connect is awaited before the next address is tried. Also the interval of connects in the
+     * background.
+     */
     static final int SILENCE_MS = 500;
 
     /** An address that was not tried for this long is awaited again. */

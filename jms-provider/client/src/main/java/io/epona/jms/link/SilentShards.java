@@ -6,8 +6,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The shards that have lately not responded to a new connection within {@link SessionLink#SILENCE_MS}. Further connections do
- * not wait for them, so that an application with a connection per message is not delayed each time. Thread-safe.
+ * The shards that have lately not responded to a new connection within {@link SessionLink#SILENCE_MS}. Further
+ * connections do not wait for them, so that an application with a connection per message is not delayed each time.
+ * Thread-safe.
  */
 public final class SilentShards {
     /**

@@ -7,7 +7,10 @@ import io.epona.protocol.shard.ShardPromotion;
 import java.time.Instant;
 import java.util.function.Consumer;
 
-/** Follows the site that one connection uses, and notices when that is superseded or was promoted by force. Event loop only. */
+/**
+ * Follows the site that one connection uses, and notices when that is superseded or was promoted by force. Event loop
+ * only.
+ */
 final class SiteTracker {
     private static final AsyncLogger LOG = AsyncLogger.of(SiteTracker.class);
 
@@ -77,7 +80,9 @@ final class SiteTracker {
         known.deregister(this);
     }
 
-    /** Returns the warning for the application if there was a forced promotion since the last handshake, otherwise null. */
+    /**
+     * Returns the warning for the application if there was a forced promotion since the last handshake, otherwise null.
+     */
     ErrorCodeAndText accept(AnnouncedEpoch epoch) {
         boolean isResumed = current != null;
         // A new connection has lost nothing, but it may replace one that gave up before the promotion.

@@ -59,7 +59,9 @@ public final class TemporaryDestinationRegistry {
 
     private record Name(DestinationKind kind, String text) {}
 
-    /** A queue that was requested along with a deletion, for the next {@link #create}. Nobody else knows its name yet. */
+    /**
+     * A queue that was requested along with a deletion, for the next {@link #create}. Nobody else knows its name yet.
+     */
     private record Spare(Name name, long reopensBefore, RequestsAwaitingResponse.Request request) {}
 
     private Name newName(DestinationKind kind) {

@@ -20,9 +20,9 @@ import io.epona.protocol.UriOption;
 import jakarta.jms.JMSException;
 
 /**
- * One shard's part of a session's local transaction, which commits and rolls back when the session's coordinator says so. Single
- * acknowledgements are here too, because they are sent as commits.
- * Any thread; blocking methods wait through a reconnect.
+ * One shard's part of a session's local transaction, which commits and rolls back when the session's coordinator says
+ * so. Single acknowledgements are here too, because they are sent as commits. Any thread; blocking methods wait through
+ * a reconnect.
  */
 public final class TransactionParticipant {
     private static final ErrorCodeAndText LOST_WORK = new ErrorCodeAndText(
@@ -82,8 +82,8 @@ public final class TransactionParticipant {
     }
 
     /**
-     * Waits for a rollback whose caller has not, and returns whether there was one. New work must not follow it earlier: a resume
-     * repeats it after that work, whose commit would also acknowledge what it requeues. Lock held.
+     * Waits for a rollback whose caller has not, and returns whether there was one. New work must not follow it
+     * earlier: a resume repeats it after that work, whose commit would also acknowledge what it requeues. Lock held.
      */
     boolean awaitPendingRecovery() throws JMSException {
         if (!isRecovering()) {
@@ -139,7 +139,10 @@ public final class TransactionParticipant {
         link.await(this::canCommit, link.responseWait(isTransacted ? "commit" : "acknowledge"));
     }
 
-    /** Waits for a rollback that has yet to requeue deliveries, because its caller was interrupted or timed out. Lock held. */
+    /**
+     * Waits for a rollback that has yet to requeue deliveries, because its caller was interrupted or timed out. Lock
+     * held.
+     */
     public void awaitRequeue() throws JMSException {
         if (!transaction.isEmpty() && !link.isOverdue()) {
             awaitPendingRecovery();
@@ -165,13 +168,17 @@ public final class TransactionParticipant {
         return rejection.code() == ErrorCode.OUTCOME_UNKNOWN ? rejection.toException() : rejected(rejection);
     }
 
-    /** Whether {@link UriOption#ASYNC_ACKNOWLEDGE} applies, and no failure of the current work is known that a commit would report. Lock held. */
+    /**
+     * Whether {@link UriOption#ASYNC_ACKNOWLEDGE} applies, and no failure of the current work is known that a commit
+     * would report. Lock held.
+     */
     public boolean mayAcknowledgeAsync() {
         return acknowledgesAsync && !link.hasFailed() && !transaction.hasLostWork();
     }
 
     /**
-     * Acknowledges a single delivery, as a commit unless {@link UriOption#ASYNC_ACKNOWLEDGE} applies. Does nothing if it was already acknowledged or requeued.
+     * Acknowledges a single delivery, as a commit unless {@link UriOption#ASYNC_ACKNOWLEDGE} applies. Does nothing if
+     * it was already acknowledged or requeued.
      *
      * @throws JMSException if the message went to another consumer while the connection was lost, or has timed out
      */
@@ -244,7 +251,10 @@ public final class TransactionParticipant {
         awaitRecovery(beginRecovery());
     }
 
-    /** Blocks until the broker has requeued the messages, unless the request {@linkplain #isRecoveryDeferred is deferred}. Lock held. */
+    /**
+     * Blocks until the broker has requeued the messages, unless the request
+     * {@linkplain #isRecoveryDeferred is deferred}. Lock held.
+     */
     public void awaitRecovery(RequestsAwaitingResponse.Request request) throws JMSException {
         link.await(
                 () -> request.isComplete() || isRecoveryDeferred(),
@@ -252,7 +262,10 @@ public final class TransactionParticipant {
         request.throwIfRejected();
     }
 
-    /** Notes that backpressure or an outage has caused the rollback that follows, which therefore is no failed delivery. Lock held. */
+    /**
+     * Notes that backpressure or an outage has caused the rollback that follows, which therefore is no failed delivery.
+     * Lock held.
+     */
     public void markUncounted() {
         isNextRecoveryUncounted = true;
     }

@@ -14,7 +14,9 @@ final class CompletionBacklog {
     /** The objects around a message's encoded bytes. */
     private static final int SEND_OVERHEAD = 256;
 
-    /** The returned listeners of a run are counted together, but before they make up one part in this many of the limit. */
+    /**
+     * The returned listeners of a run are counted together, but before they make up one part in this many of the limit.
+     */
     private static final int UNCOUNTED_DIVISOR = 64;
 
     private final long limit;

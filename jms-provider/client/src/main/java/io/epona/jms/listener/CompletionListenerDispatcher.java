@@ -40,8 +40,8 @@ public final class CompletionListenerDispatcher {
     }
 
     /**
-     * Blocks while too many asynchronous sends await their listeners. A listener that would wait for itself, directly or
-     * through the listeners of other sessions, does not block. The caller must hold no lock that a listener needs.
+     * Blocks while too many asynchronous sends await their listeners. A listener that would wait for itself, directly
+     * or through the listeners of other sessions, does not block. The caller must hold no lock that a listener needs.
      *
      * @param timeoutMs 0 for no limit
      */

@@ -192,7 +192,8 @@ public final class MessageListenerDispatcher {
     }
 
     /**
-     * Waits, up to the timeout, until no message listener is running or the connection is started again. Throws if interrupted.
+     * Waits, up to the timeout, until no message listener is running or the connection is started again. Throws if
+     * interrupted.
      *
      * @return the thread of the listener after a timeout, else null
      */

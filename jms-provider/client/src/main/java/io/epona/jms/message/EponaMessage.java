@@ -366,8 +366,8 @@ public sealed class EponaMessage implements Message
     }
 
     /**
-     * Accepts the names that AMQP and STOMP allow, such as {@code x-trace-id}. As in ActiveMQ Classic and Artemis, two headers are
-     * also accessible as properties, but not listed.
+     * Accepts the names that AMQP and STOMP allow, such as {@code x-trace-id}. As in ActiveMQ Classic and Artemis, two
+     * headers are also accessible as properties, but not listed.
      */
     public final void setPropertyOfAnyName(String name, Object value) throws JMSException {
         if (arePropertiesReadOnly) {
@@ -383,7 +383,9 @@ public sealed class EponaMessage implements Message
         }
     }
 
-    /** The parts of a received message that only the sender's protocol knows, in its gateway's format; null for none. */
+    /**
+     * The parts of a received message that only the sender's protocol knows, in its gateway's format; null for none.
+     */
     public final byte[] envelope() throws JMSException {
         return properties().receivedEnvelope();
     }

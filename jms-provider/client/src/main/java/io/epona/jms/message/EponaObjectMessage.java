@@ -14,9 +14,9 @@ import java.io.Serializable;
 /**
  * A message whose body is a serialized object, or null. Not thread-safe.
  *
- * <p>The object is serialized when it is set, so later changes to it do not affect the message, and each {@link
- * #getObject} returns a new copy. A received object is deserialized only if the decoder's {@link DeserializationFilter} allows
- * all its classes; an object that was set in this process is not filtered.
+ * <p>The object is serialized when it is set, so later changes to it do not affect the message, and each
+ * {@link #getObject} returns a new copy. A received object is deserialized only if the decoder's
+ * {@link DeserializationFilter} allows all its classes; an object that was set in this process is not filtered.
  */
 public final class EponaObjectMessage extends EponaMessage implements ObjectMessage {
     /** Null if there is no object. */

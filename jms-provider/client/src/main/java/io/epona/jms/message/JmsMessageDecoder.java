@@ -15,9 +15,10 @@ import java.util.Objects;
 /**
  * Decodes received bytes into messages. Reusable, by one thread at a time.
  *
- * <p>The message id, the properties and the body are decoded lazily, so a message costs a few small objects regardless of
- * its size. A compressed body is decompressed here, and no earlier, so that prefetched messages stay small. Destinations, types
- * and property names that are the same as in the last message are shared with it. No length in the input is trusted.
+ * <p>The message id, the properties and the body are decoded lazily, so a message costs a few small objects regardless
+ * of its size. A compressed body is decompressed here, and no earlier, so that prefetched messages stay small.
+ * Destinations, types and property names that are the same as in the last message are shared with it. No length in the
+ * input is trusted.
  */
 public final class JmsMessageDecoder {
     /** An array above this length is referred to only by the parts of a message that the application has not read. */
@@ -31,7 +32,10 @@ public final class JmsMessageDecoder {
     private final DecodedDestinationCache replyTos;
     private final DeserializationFilter objectFilter;
 
-    /** A decoder whose object messages may consist of the {@linkplain DeserializationFilter#standard() standard} classes. */
+    /**
+     * A decoder whose object messages may consist of the {@linkplain DeserializationFilter#standard() standard}
+     * classes.
+     */
     public JmsMessageDecoder() {
         this(DeserializationFilter.standard());
     }
@@ -41,7 +45,9 @@ public final class JmsMessageDecoder {
         this(objectFilter, null);
     }
 
-    /** @param temporaries deletes the temporary destinations in the messages' headers; null if they cannot be deleted */
+    /**
+     * @param temporaries deletes the temporary destinations in the messages' headers; null if they cannot be deleted
+     */
     public JmsMessageDecoder(DeserializationFilter objectFilter, TemporaryOwner temporaries) {
         this.objectFilter = objectFilter;
         this.destinations = new DecodedDestinationCache(temporaries);
@@ -51,8 +57,8 @@ public final class JmsMessageDecoder {
     /**
      * Decodes a read-only message, which is marked redelivered if the delivery count is greater than 1.
      *
-     * @param encoded if it holds nothing else, the message keeps it, and it must not be modified any more. Otherwise the
-     *     message takes a copy of its bytes, so that it does not keep a whole frame in memory
+     * @param encoded if it holds nothing else, the message keeps it, and it must not be modified any more. Otherwise
+     *     the message takes a copy of its bytes, so that it does not keep a whole frame in memory
      * @throws JMSException if the bytes are malformed; errors inside the properties or the body are detected when those
      *     are read
      */

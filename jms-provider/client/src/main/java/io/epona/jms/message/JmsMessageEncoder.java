@@ -14,8 +14,8 @@ import jakarta.jms.JMSException;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Encodes messages into the bytes that are sent, stored and delivered. Names that are the same as in the last message are
- * not converted again. Reusable, by one thread at a time.
+ * Encodes messages into the bytes that are sent, stored and delivered. Names that are the same as in the last message
+ * are not converted again. Reusable, by one thread at a time.
  */
 public final class JmsMessageEncoder {
     private static final int DESTINATION = 0;

@@ -4,8 +4,8 @@ import io.epona.protocol.text.Utf8;
 import java.util.Arrays;
 
 /**
- * Generates the message ids of a session: a prefix, then a decimal count from 1. It counts in the encoded form, since few
- * applications read an id. Not thread-safe.
+ * Generates the message ids of a session: a prefix, then a decimal count from 1. It counts in the encoded form, since
+ * few applications read an id. Not thread-safe.
  */
 public final class MessageIdGenerator {
     private final int prefixLength;

@@ -3,7 +3,9 @@ package io.epona.jms.message;
 import jakarta.jms.JMSException;
 import java.util.Locale;
 
-/** Validates property names: they must be selector identifiers. Those that begin with JMS are accepted, as in ActiveMQ. */
+/**
+ * Validates property names: they must be selector identifiers. Those that begin with JMS are accepted, as in ActiveMQ.
+ */
 final class PropertyNameValidator {
     static final String DELIVERY_COUNT = "JMSXDeliveryCount";
 

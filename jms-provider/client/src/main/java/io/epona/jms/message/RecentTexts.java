@@ -4,11 +4,11 @@ import io.epona.protocol.text.Utf8;
 import java.util.Arrays;
 
 /**
- * Converts between strings and UTF-8, and remembers the last text of each numbered slot. Consecutive messages mostly have
- * the same destination, type and property names, which are thus converted once.
+ * Converts between strings and UTF-8, and remembers the last text of each numbered slot. Consecutive messages mostly
+ * have the same destination, type and property names, which are thus converted once.
  *
- * <p>Thread-safe, because properties are decoded by whichever thread reads them. Entries are immutable, so a race can only
- * repeat a conversion.
+ * <p>Thread-safe, because properties are decoded by whichever thread reads them. Entries are immutable, so a race can
+ * only repeat a conversion.
  */
 final class RecentTexts {
     /** A longer text is not kept, which bounds the memory of a session. */

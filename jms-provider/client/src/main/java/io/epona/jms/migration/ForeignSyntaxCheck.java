@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Applies a connection's {@link UriText#FOREIGN_SYNTAX} option. The names and properties in question are valid in Epona,
- * where they mean nothing special, so the default is only a warning. Thread-safe.
+ * Applies a connection's {@link UriText#FOREIGN_SYNTAX} option. The names and properties in question are valid in
+ * Epona, where they mean nothing special, so the default is only a warning. Thread-safe.
  */
 public final class ForeignSyntaxCheck {
     private static final AsyncLogger LOG = AsyncLogger.of(ForeignSyntaxCheck.class);

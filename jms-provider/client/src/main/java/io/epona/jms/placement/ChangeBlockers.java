@@ -40,7 +40,10 @@ final class ChangeBlockers {
         return lines;
     }
 
-    /** Lists the conditions that would block the unfinished move if it were resumed now, or those of the drain if no move is unfinished. */
+    /**
+     * Lists the conditions that would block the unfinished move if it were resumed now, or those of the drain if no
+     * move is unfinished.
+     */
     List<String> of(ShardMap map) throws JMSException {
         ShardRule rule = map.moving();
         if (rule == null) {

@@ -20,7 +20,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Finds the connected consumers that cannot route, and whose destinations a change takes from their shard. Methods block. */
+/**
+ * Finds the connected consumers that cannot route, and whose destinations a change takes from their shard. Methods
+ * block.
+ */
 final class ConsumerCheck {
     private static final String NATIVE_PROTOCOL = "epona";
 
@@ -59,7 +62,10 @@ final class ConsumerCheck {
         }
     }
 
-    /** Checks the consumers of the only shard before it gets a second. Dead letters and check requests then arise on both. */
+    /**
+     * Checks the consumers of the only shard before it gets a second. Dead letters and check requests then arise on
+     * both.
+     */
     void checkOnlyShard(AdminSession shard) throws JMSException {
         Set<DestinationName> deadLetters = shard.rows(ReportType.DESTINATIONS, "").stream()
                 .filter(DestinationRow::isDeadLetterQueue)

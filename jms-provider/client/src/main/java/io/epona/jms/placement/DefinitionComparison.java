@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Finds the durable subscriptions and properties on which shards differ. It is no difference if only the shard of a whole destination has
- * them, since a client that cannot route defines them there alone. Methods block.
+ * Finds the durable subscriptions and properties on which shards differ. It is no difference if only the shard of a
+ * whole destination has them, since a client that cannot route defines them there alone. Methods block.
  */
 public final class DefinitionComparison {
     private final ShardMap map;

@@ -18,9 +18,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 
 /**
- * Gives a restored shard the definitions of the other shards, its <em>sources</em>. It adds what they have, but deletes or overwrites only
- * where a source's tombstone is later than the backup: a client that cannot route may have defined something on the restored shard
- * alone. Where the sources disagree, as in the middle of a change, it changes nothing. For one thread; methods block.
+ * Gives a restored shard the definitions of the other shards, its <em>sources</em>. It adds what they have, but deletes
+ * or overwrites only where a source's tombstone is later than the backup: a client that cannot route may have defined
+ * something on the restored shard alone. Where the sources disagree, as in the middle of a change, it changes nothing.
+ * For one thread; methods block.
  */
 final class DefinitionReconciler {
     private final AdminSession restored;

@@ -8,8 +8,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Connections to brokers by address, which do not route. Unlike the links of a {@link ShardedConnection}, they reach a broker whatever it
- * is, so that a change can find that out. For one thread; methods block.
+ * Connections to brokers by address, which do not route. Unlike the links of a {@link ShardedConnection}, they reach a
+ * broker whatever it is, so that a change can find that out. For one thread; methods block.
  */
 final class DirectLinks implements AutoCloseable {
     private final ShardedConnection connection;

@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
-/** Gives the targets of a move the destinations and durable subscriptions that a source has, although the move's first copy lacks them. */
+/**
+ * Gives the targets of a move the destinations and durable subscriptions that a source has, although the move's first
+ * copy lacks them.
+ */
 final class MissingDefinitionCopier {
     /**
      * How long a definition must be missing before it is copied. One that is being deleted is also missing on some
@@ -69,7 +72,9 @@ final class MissingDefinitionCopier {
         return blockers;
     }
 
-    /** Copies the rule's subscriptions that a target has lacked for a while, and describes those that are still missing. */
+    /**
+     * Copies the rule's subscriptions that a target has lacked for a while, and describes those that are still missing.
+     */
     List<String> copySubscriptions() throws JMSException {
         List<ShardDefinitionRow> wanted = ShardDefinitions.subscriptionsOf(source).stream()
                 .filter(row -> rule.concerns(row.topic(), false))

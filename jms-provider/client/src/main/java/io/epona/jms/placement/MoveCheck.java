@@ -12,8 +12,8 @@ import jakarta.jms.JMSException;
 import java.util.List;
 
 /**
- * Checks a move, or all moves of a drain, and changes nothing. It throws the error with which a move would be rejected. For one change;
- * methods block.
+ * Checks a move, or all moves of a drain, and changes nothing. It throws the error with which a move would be rejected.
+ * For one change; methods block.
  */
 final class MoveCheck {
     private static final String CANNOT_MOVE = "messages cannot move, and the move waits until they are consumed";

@@ -7,18 +7,19 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.wire.HandoverScope;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Keeps the holds of a move short. It finds the work that a move should not start behind, and tells the targets which keys the sources
- * still have. With an older shard on either side, the hold lasts until the move ends. For one thread; methods block.
+ * Keeps the holds of a move short. It finds the work that a move should not start behind, and tells the targets which
+ * keys the sources still have. With an older shard on either side, the hold lasts until the move ends. For one thread;
+ * methods block.
  */
 final class MoveHolds {
     private final ShardFanOut shards;
@@ -27,7 +28,10 @@ final class MoveHolds {
         this.shards = shards;
     }
 
-    /** Describes the open work behind which a move would stall consumers. A line stays the same until its work has ended. */
+    /**
+     * Describes the open work behind which a move would stall consumers. A line stays the same until its work has
+     * ended.
+     */
     List<String> stalls(ShardRule rule) throws JMSException {
         List<String> lines = new ArrayList<>();
         for (AdminSession source : supporting(rule.sources())) {

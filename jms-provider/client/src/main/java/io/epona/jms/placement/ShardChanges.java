@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Runs one command that changes a deployment's shards. The public class {@code Shards} has the contracts. For one thread; methods block. */
+/**
+ * Runs one command that changes a deployment's shards. The public class {@code Shards} has the contracts. For one
+ * thread; methods block.
+ */
 public final class ShardChanges {
     private final ShardedConnection connection;
     private final ShardFanOut shards;

@@ -15,10 +15,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * On shard 0 of a deployment with standby sites: takes a cut of all shards, and releases it once all standbys have stored it. They apply the
- * log only that far, so a forced promotion tears no transaction.
+ * On shard 0 of a deployment with standby sites: takes a cut of all shards, and releases it once all standbys have
+ * stored it. They apply the log only that far, so a forced promotion tears no transaction.
  *
- * <p>It has a connection of its own to each shard, which does not route. One thread calls {@link #step} and then {@link #close}; not the supervisor's, which a move blocks.
+ * <p>It has a connection of its own to each shard, which does not route. One thread calls {@link #step} and then
+ * {@link #close}; not the supervisor's, which a move blocks.
  */
 public final class ShardCutter implements AutoCloseable {
     private static final AsyncLogger LOG = AsyncLogger.of(ShardCutter.class);

@@ -122,7 +122,9 @@ final class ShardDefinitions {
         return !has(key) && change != null && change != DefinitionChange.PROPERTIES_SET;
     }
 
-    /** The request that gives this shard's destination other properties, unless it has been changed since it was read. */
+    /**
+     * The request that gives this shard's destination other properties, unless it has been changed since it was read.
+     */
     AdminRequest<Void> replaceProperties(DefinitionKey key, Map<String, String> wanted) {
         Map<String, String> edits = new HashMap<>();
         properties(key).keySet().forEach(property -> edits.put(property, null));

@@ -11,13 +11,13 @@ import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.wire.TransferOutcome;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.wire.HandoverScope;
+import io.epona.protocol.wire.TransferOutcome;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +27,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Carries stored messages, schedules and duplicate ids from one shard to others. It only passes on a source's fragments and the targets' receipts, and the shards journal
- * all progress. So it may stop at any point, and any number of clients may run it at once. For one thread; methods block.
+ * Carries stored messages, schedules and duplicate ids from one shard to others. It only passes on a source's fragments
+ * and the targets' receipts, and the shards journal all progress. So it may stop at any point, and any number of
+ * clients may run it at once. For one thread; methods block.
  */
 public final class ShardHandover {
     /** How long a step goes on starting new transfers. */
@@ -96,7 +97,8 @@ public final class ShardHandover {
     /**
      * Hands over for about a second, and describes what is left; nothing if the source is too old.
      *
-     * @param lastMessage for the moving keys, a message number from after the source's last transaction that has sent to them
+     * @param lastMessage for the moving keys, a message number from after the source's last transaction that has sent
+     *     to them
      */
     List<String> step(ShardMap map, AdminSession source, HandoverScope scope, long lastMessage) throws JMSException {
         if (!isSupportedBy(source)) {
@@ -142,8 +144,9 @@ public final class ShardHandover {
     }
 
     /**
-     * Tells the targets of an assigned move the outcomes of the transactions that were open on its sources, since repeats of their duplicate
-     * ids wait there. An older source copies its ids only once in this phase, which must be after the last of those transactions.
+     * Tells the targets of an assigned move the outcomes of the transactions that were open on its sources, since
+     * repeats of their duplicate ids wait there. An older source copies its ids only once in this phase, which must be
+     * after the last of those transactions.
      */
     void updateDuplicateIds(ShardMap map) throws JMSException {
         int ready = 0;

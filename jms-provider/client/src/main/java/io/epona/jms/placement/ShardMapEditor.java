@@ -30,8 +30,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Takes the shard map from one version to the next, and a move through its {@linkplain MovePhase phases}. All that it needs is in the map,
- * so any client can continue where another has stopped, or beside it: each next version is the same for all. For one thread; methods block.
+ * Takes the shard map from one version to the next, and a move through its {@linkplain MovePhase phases}. All that it
+ * needs is in the map, so any client can continue where another has stopped, or beside it: each next version is the
+ * same for all. For one thread; methods block.
  */
 final class ShardMapEditor {
     /**
@@ -114,7 +115,10 @@ final class ShardMapEditor {
         return first().map();
     }
 
-    /** Gives all shards the map of shard 0, finishes its move, and returns the resulting map. Fails if the move is cancelled meanwhile. */
+    /**
+     * Gives all shards the map of shard 0, finishes its move, and returns the resulting map. Fails if the move is
+     * cancelled meanwhile.
+     */
     ShardMap resume() throws JMSException {
         ShardState first = first();
         ShardMap map = first.map();
@@ -137,7 +141,10 @@ final class ShardMapEditor {
         return end;
     }
 
-    /** Gives all shards a map that shard 0 has, and finishes its move. If another client changes the map meanwhile, it goes on from there. */
+    /**
+     * Gives all shards a map that shard 0 has, and finishes its move. If another client changes the map meanwhile, it
+     * goes on from there.
+     */
     ShardMap finish(ShardMap start) throws JMSException {
         return finish(start, null);
     }
@@ -206,7 +213,9 @@ final class ShardMapEditor {
         offer(map, BrokerRequests.setShardMap(0, map));
     }
 
-    /** Gives shard 0 a task, or null for none. Returns the next version of the map, which the others have yet to get. */
+    /**
+     * Gives shard 0 a task, or null for none. Returns the next version of the map, which the others have yet to get.
+     */
     ShardMap assign(ShardMap map, ShardTask task) throws JMSException {
         publish(map);
         ShardMap next = map.withVersion(map.version() + 1);
@@ -490,7 +499,9 @@ final class ShardMapEditor {
         copyDuplicateIds(map, source);
     }
 
-    /** Hands over all that a shard without slots still has, waits for the rest to end, and returns the map without it. */
+    /**
+     * Hands over all that a shard without slots still has, waits for the rest to end, and returns the map without it.
+     */
     ShardMap remove(ShardMap map, int number) throws JMSException {
         AdminSession shard = shards.on(number);
         await("shard " + shard.shard() + " is not empty", () -> {

@@ -22,8 +22,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Gives the shards that were restored alone the map and the definitions of the others, and then lets them serve. Until then such a shard
- * rejects all other changes, so none can succeed in between. Several clients may do this at once. For one thread; methods block.
+ * Gives the shards that were restored alone the map and the definitions of the others, and then lets them serve. Until
+ * then such a shard rejects all other changes, so none can succeed in between. Several clients may do this at once. For
+ * one thread; methods block.
  */
 final class ShardReconciler {
     /** The limit of failed attempts. An attempt may fail merely because another client has overtaken it. */
@@ -59,7 +60,8 @@ final class ShardReconciler {
     }
 
     /**
-     * @param isForced whether to do without the shards that do not respond, and without definitions that cannot be copied
+     * @param isForced whether to do without the shards that do not respond, and without definitions that cannot be
+     *     copied
      * @param report receives a line for each shard, each deletion, and each definition that is left as it is
      */
     ShardReconciler(ShardedConnection connection, boolean isForced, Consumer<String> report) {

@@ -18,8 +18,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * The changes that must work while the map does not lead to a shard: replacing it, and giving it another address. Each checks all
- * brokers before it changes any. For one thread; methods block.
+ * The changes that must work while the map does not lead to a shard: replacing it, and giving it another address. Each
+ * checks all brokers before it changes any. For one thread; methods block.
  */
 final class ShardRepair {
     private final ShardedConnection connection;

@@ -62,8 +62,8 @@ public record ShardState(
     /**
      * Describes the open transactions and the backlogs that keep a move from ending.
      *
-     * @param about the last message number that counts; empty for all that the broker has; or the report's {@code coordinator=N}
-     *     or {@code handover}
+     * @param about the last message number that counts; empty for all that the broker has; or the report's
+     *     {@code coordinator=N} or {@code handover}
      */
     static List<String> backlog(AdminSession broker, String about) throws JMSException {
         return broker

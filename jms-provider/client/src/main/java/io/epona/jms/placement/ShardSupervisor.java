@@ -17,11 +17,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Does a shard's part of the deployment's work, on an ordinary connection to all shards. While that is open, it relays the messages that
- * settle cross-shard commits. The supervisor of shard 0 also finishes a move, drain or cancel whose command has ended, and
- * repairs definitions.
+ * Does a shard's part of the deployment's work, on an ordinary connection to all shards. While that is open, it relays
+ * the messages that settle cross-shard commits. The supervisor of shard 0 also finishes a move, drain or cancel whose
+ * command has ended, and repairs definitions.
  *
- * <p>{@code epona run} has one while its broker serves. It has no thread of its own: one thread calls {@link #step} and then {@link #close}.
+ * <p>{@code epona run} has one while its broker serves. It has no thread of its own: one thread calls {@link #step} and
+ * then {@link #close}.
  */
 public final class ShardSupervisor implements AutoCloseable {
     private static final AsyncLogger LOG = AsyncLogger.of(ShardSupervisor.class);
@@ -89,7 +90,8 @@ public final class ShardSupervisor implements AutoCloseable {
      * Creates the supervisor of a broker, which need not be a shard yet.
      *
      * @param local from {@code EponaBroker.supervisedShard()}
-     * @param isConfigured whether the operator has given it settings; {@link ShardChanges#add} then fails if they are wrong
+     * @param isConfigured whether the operator has given it settings; {@link ShardChanges#add} then fails if they are
+     *     wrong
      */
     public ShardSupervisor(SupervisedShard local, boolean isConfigured, Connector connector) {
         this.local = local;
@@ -99,8 +101,9 @@ public final class ShardSupervisor implements AutoCloseable {
     }
 
     /**
-     * Connects if necessary, and does the work that is due. Call it about once a second. It blocks, for as long as a move takes, or until
-     * the thread is interrupted. A failure shows in the shard's state, and a later step tries again.
+     * Connects if necessary, and does the work that is due. Call it about once a second. It blocks, for as long as a
+     * move takes, or until the thread is interrupted. A failure shows in the shard's state, and a later step tries
+     * again.
      */
     public void step() {
         runChecks();

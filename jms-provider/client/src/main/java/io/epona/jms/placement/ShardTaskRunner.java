@@ -18,11 +18,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Starts and finishes the {@linkplain ShardTask tasks} of a deployment. Each next step follows from the map and the task, so any number of
- * clients may run one at once. If shard 0 is too old to record a task, only its command knows it. For one thread; methods block.
+ * Starts and finishes the {@linkplain ShardTask tasks} of a deployment. Each next step follows from the map and the
+ * task, so any number of clients may run one at once. If shard 0 is too old to record a task, only its command knows
+ * it. For one thread; methods block.
  *
- * <p>Once a move is assigned, a key's older messages may be on the source and its newer ones on the target. They must first be on one shard
- * again, so a cancel finishes that move and then reverses it.
+ * <p>Once a move is assigned, a key's older messages may be on the source and its newer ones on the target. They must
+ * first be on one shard again, so a cancel finishes that move and then reverses it.
  */
 final class ShardTaskRunner {
     private final ShardMapEditor editor;
@@ -105,8 +106,8 @@ final class ShardTaskRunner {
     }
 
     /**
-     * Finishes the move and the cancel that precede a new move, and returns the resulting map. A cancel of the same destinations is
-     * withdrawn instead of moving them back first.
+     * Finishes the move and the cancel that precede a new move, and returns the resulting map. A cancel of the same
+     * destinations is withdrawn instead of moving them back first.
      */
     ShardMap prepareMove(String destinations, Collection<Integer> targets) throws JMSException {
         ShardMap map = editor.current();

@@ -21,11 +21,11 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * Corrects the copies of definitions that have missed a deletion or a change, which a move would otherwise bring into force. A client misses
- * a shard that is being added, and one that cannot route misses all but its own.
+ * Corrects the copies of definitions that have missed a deletion or a change, which a move would otherwise bring into
+ * force. A client misses a shard that is being added, and one that cannot route misses all but its own.
  *
- * <p>The shards with slots of a destination, its <em>owners</em>, decide. Only the others are changed, and no deletion is forced, so
- * a copy with messages or consumers stays. For one thread; methods block.
+ * <p>The shards with slots of a destination, its <em>owners</em>, decide. Only the others are changed, and no deletion
+ * is forced, so a copy with messages or consumers stays. For one thread; methods block.
  */
 final class StaleDefinitions {
     private final ShardFanOut shards;

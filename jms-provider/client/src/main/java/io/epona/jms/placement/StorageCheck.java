@@ -18,8 +18,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Finds the history that a change leaves behind, and the targets without room for their share of the backlog. It assumes that a
- * destination's messages are spread evenly over its slots. For one change; methods block.
+ * Finds the history that a change leaves behind, and the targets without room for their share of the backlog. It
+ * assumes that a destination's messages are spread evenly over its slots. For one change; methods block.
  */
 final class StorageCheck {
     private final ShardMap before;
@@ -126,7 +126,9 @@ final class StorageCheck {
         return limit > 0 && amount > limit;
     }
 
-    /** The fraction of a backlog that goes to a target. Without slots, a shard keeps its backlog unless it is removed. */
+    /**
+     * The fraction of a backlog that goes to a target. Without slots, a shard keeps its backlog unless it is removed.
+     */
     private double share(Backlog backlog, int target) {
         DestinationName name = DestinationName.parse(backlog.destination().destination());
         ShardRule from = name.ruleIn(before);

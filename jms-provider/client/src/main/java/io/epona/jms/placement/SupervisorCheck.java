@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/** Checks that the supervisors of a new shard and of the existing ones can authenticate to each other's brokers. For one thread; methods block. */
+/**
+ * Checks that the supervisors of a new shard and of the existing ones can authenticate to each other's brokers. For one
+ * thread; methods block.
+ */
 final class SupervisorCheck {
     /** How long to wait for a supervisor's login, before which it may have to finish its current step. */
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);

@@ -15,11 +15,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Applies a destination's acknowledgement timeout when the broker asks for it. The decision is made under the session lock, so an
- * acknowledgement is either in time or fails, and the broker never has to reject one. Guarded by the session lock.
+ * Applies a destination's acknowledgement timeout when the broker asks for it. The decision is made under the session
+ * lock, so an acknowledgement is either in time or fails, and the broker never has to reject one. Guarded by the
+ * session lock.
  *
- * <p>A consumer whose application has kept a message for too long loses all its deliveries. One whose application has stopped
- * receiving only returns those that it has prefetched. Either is then {@linkplain PrefetchReturner suspended}.
+ * <p>A consumer whose application has kept a message for too long loses all its deliveries. One whose application has
+ * stopped receiving only returns those that it has prefetched. Either is then {@linkplain PrefetchReturner suspended}.
  */
 final class AckTimeoutEnforcer {
     private static final AsyncLogger LOG = AsyncLogger.of(AckTimeoutEnforcer.class);
@@ -59,7 +60,10 @@ final class AckTimeoutEnforcer {
         return link.allows(LinkCall.POLL) && consumer.isOpenOnLink() && !flow.isRecovering() && !requests.isSealed();
     }
 
-    /** @param hasBranchTimedOut whether the application has already exceeded the timeout, with messages of an ended XA branch */
+    /**
+     * @param hasBranchTimedOut whether the application has already exceeded the timeout, with messages of an ended XA
+     *     branch
+     */
     void check(ClientConsumer consumer, long timeoutMs, boolean hasBranchTimedOut) {
         boolean isOverdue =
                 consumer.stallTimer().sample(consumer.deliveries(), consumer.listenerCalls(), lock) >= timeoutMs;
@@ -68,7 +72,10 @@ final class AckTimeoutEnforcer {
         }
     }
 
-    /** Gives up the deliveries of a session that has waited so long for a message, which a move may hold until they are settled. */
+    /**
+     * Gives up the deliveries of a session that has waited so long for a message, which a move may hold until they are
+     * settled.
+     */
     void recallBatch(ClientConsumer consumer, long starvedMs) {
         if (lock.demand().starvedMs() >= starvedMs) {
             if (consumer.hasUnacknowledged()) {
@@ -112,7 +119,10 @@ final class AckTimeoutEnforcer {
         unconfirmed.keySet().removeIf(request -> !requests.isPending(request));
     }
 
-    /** Repeats the unconfirmed requests before a resume, which would requeue their deliveries as if no application had seen them. */
+    /**
+     * Repeats the unconfirmed requests before a resume, which would requeue their deliveries as if no application had
+     * seen them.
+     */
     void beforeReopen() {
         if (transport.protocolVersion() >= Protocol.ACK_TIMEOUT_VERSION) {
             unconfirmed.values().forEach(writer::write);

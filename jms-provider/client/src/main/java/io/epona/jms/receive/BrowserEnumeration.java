@@ -6,7 +6,9 @@ import jakarta.jms.Message;
 import java.util.Enumeration;
 import java.util.NoSuchElementException;
 
-/** The browsed messages of a queue or a subscription. Failures are thrown as {@link jakarta.jms.JMSRuntimeException}. */
+/**
+ * The browsed messages of a queue or a subscription. Failures are thrown as {@link jakarta.jms.JMSRuntimeException}.
+ */
 public final class BrowserEnumeration implements Enumeration<Message> {
     private final Source source;
     private Message next;

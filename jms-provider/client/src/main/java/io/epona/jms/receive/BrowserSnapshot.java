@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * A browser's snapshot of a queue or durable subscription, fetched in batches: the messages received so far and the cursor. Guarded by the
- * session lock.
+ * A browser's snapshot of a queue or durable subscription, fetched in batches: the messages received so far and the
+ * cursor. Guarded by the session lock.
  */
 public final class BrowserSnapshot {
     private static final int HIGHEST_PRIORITY = 9;

@@ -180,7 +180,9 @@ public final class ClientConsumer {
         return unreported != Demand.NONE;
     }
 
-    /** Whether {@code receive} has acknowledged a message of a group, and the application has not asked for the next. */
+    /**
+     * Whether {@code receive} has acknowledged a message of a group, and the application has not asked for the next.
+     */
     boolean isWorkingOnGroup() {
         return isWorkingOnGroup && onArrival == null && !hasUnacknowledged();
     }
@@ -207,7 +209,9 @@ public final class ClientConsumer {
         isClaimed = isNowClaimed;
     }
 
-    /** Whether the broker has been told that the application wants a message, and the application has taken none since. */
+    /**
+     * Whether the broker has been told that the application wants a message, and the application has taken none since.
+     */
     boolean hasReportedDemand() {
         return hasReportedDemand;
     }
@@ -227,7 +231,9 @@ public final class ClientConsumer {
         }
     }
 
-    /** Whether the broker sends messages only on demand just now, so that a short timeout may pass while it has some. */
+    /**
+     * Whether the broker sends messages only on demand just now, so that a short timeout may pass while it has some.
+     */
     boolean mayLackReadyMessages() {
         return prefetch.isNone()
                 || suspension == Suspension.REFETCHING
@@ -312,8 +318,9 @@ public final class ClientConsumer {
     }
 
     /**
-     * Whether its close hands nothing over: no credit, prefetched message or group, and no acknowledgement. Until that arrives, a browser
-     * would show the message, and the loss of the client would redeliver it. Neither can happen on a temporary queue.
+     * Whether its close hands nothing over: no credit, prefetched message or group, and no acknowledgement. Until that
+     * arrives, a browser would show the message, and the loss of the client would redeliver it. Neither can happen on a
+     * temporary queue.
      */
     boolean mayCloseEarly() {
         boolean isAcknowledging = deliveries.unconfirmedCount() > 0 && spec.survivesRestart();

@@ -73,7 +73,10 @@ public final class ConsumerDeliveryTracker {
         nextId = batch.lastId() + 1;
     }
 
-    /** Moves the ids on beyond all that the broker can have used, so that the deliveries on their way can be told from later ones. */
+    /**
+     * Moves the ids on beyond all that the broker can have used, so that the deliveries on their way can be told from
+     * later ones.
+     */
     void voidInTransit() {
         nextId += Protocol.MAX_IN_FLIGHT;
         firstValidId = nextId;
@@ -194,7 +197,10 @@ public final class ConsumerDeliveryTracker {
         return delivered.unacknowledgedCount() > 0;
     }
 
-    /** Sets the flag that keeps the {@link SessionConsumerSet} from listing the consumer twice, and returns whether that has changed. */
+    /**
+     * Sets the flag that keeps the {@link SessionConsumerSet} from listing the consumer twice, and returns whether that
+     * has changed.
+     */
     boolean setListedAsActive(boolean isListed) {
         boolean isChanged = isListed != isListedAsActive;
         isListedAsActive = isListed;

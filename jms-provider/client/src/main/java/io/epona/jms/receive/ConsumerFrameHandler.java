@@ -31,9 +31,15 @@ public interface ConsumerFrameHandler {
     /** The consumer's oldest delivery stays in flight, and its destination has this acknowledgement timeout. */
     void onCheckAckTimeout(ClientConsumer consumer, long timeoutMs, boolean hasBranchTimedOut);
 
-    /** A move waits for the consumer's deliveries, and wants them back once the session has waited so long in vain for another message. */
+    /**
+     * A move waits for the consumer's deliveries, and wants them back once the session has waited so long in vain for
+     * another message.
+     */
     void onRecallBatch(ClientConsumer consumer, long starvedMs);
 
-    /** The broker wants the prefetched deliveries back if one up to this id is among them. With 0, it asks for the next demand. */
+    /**
+     * The broker wants the prefetched deliveries back if one up to this id is among them. With 0, it asks for the next
+     * demand.
+     */
     void onRecall(ClientConsumer consumer, long deliveryId);
 }

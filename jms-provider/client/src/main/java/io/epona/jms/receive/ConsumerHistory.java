@@ -3,9 +3,9 @@ package io.epona.jms.receive;
 import io.epona.protocol.wire.DestinationKind;
 
 /**
- * Predicts from a connection's closed queue consumers whether the next is short-lived, that is, closed after one message. Such a
- * consumer asks for that message with its open request, and for more only when the application does. A wrong prediction costs a round
- * trip. Thread-safe.
+ * Predicts from a connection's closed queue consumers whether the next is short-lived, that is, closed after one
+ * message. Such a consumer asks for that message with its open request, and for more only when the application does. A
+ * wrong prediction costs a round trip. Thread-safe.
  */
 public final class ConsumerHistory {
     private static final int STREAK = 2;
@@ -38,8 +38,8 @@ public final class ConsumerHistory {
     }
 
     /**
-     * Starts again, because the client gives up messages that the application has seen. A restarted broker may lack their delivery
-     * counts, so it must mark the queues that the client does not reopen.
+     * Starts again, because the client gives up messages that the application has seen. A restarted broker may lack
+     * their delivery counts, so it must mark the queues that the client does not reopen.
      */
     public synchronized void onRequeued() {
         ignoredTo = lastOpened;
@@ -47,7 +47,9 @@ public final class ConsumerHistory {
         hasHadShortLived = false;
     }
 
-    /** Whether the broker may have kept the connection attached to a queue on which it has no consumer and no message. */
+    /**
+     * Whether the broker may have kept the connection attached to a queue on which it has no consumer and no message.
+     */
     public synchronized boolean hasHadShortLived() {
         return hasHadShortLived;
     }

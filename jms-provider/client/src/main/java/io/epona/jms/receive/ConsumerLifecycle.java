@@ -11,8 +11,8 @@ import jakarta.jms.JMSException;
 import java.util.function.IntFunction;
 
 /**
- * Opens and closes the consumers of a session, and removes closed ones once their deliveries are settled. Any thread; blocking
- * methods take the session lock themselves.
+ * Opens and closes the consumers of a session, and removes closed ones once their deliveries are settled. Any thread;
+ * blocking methods take the session lock themselves.
  */
 public final class ConsumerLifecycle {
     private final EponaUri uri;
@@ -123,7 +123,8 @@ public final class ConsumerLifecycle {
     /**
      * Blocks until the broker has closed the consumer, or a timeout; while disconnected, the request is sent after the
      * reconnect. Delivered messages can still be acknowledged. If the session is already closing, that close covers the
-     * consumer. A close that {@linkplain ClientConsumer#mayCloseEarly hands nothing over} blocks only until its request has left.
+     * consumer. A close that {@linkplain ClientConsumer#mayCloseEarly hands nothing over} blocks only until its request
+     * has left.
      */
     public void close(ClientConsumer consumer) {
         lock.lock();
@@ -221,7 +222,10 @@ public final class ConsumerLifecycle {
         }
     }
 
-    /** Whether the application has closed all consumers, and the broker has confirmed all their acknowledgements. Lock held. */
+    /**
+     * Whether the application has closed all consumers, and the broker has confirmed all their acknowledgements. Lock
+     * held.
+     */
     public boolean areAllClosedAndSettled() {
         return consumers.all().stream()
                 .allMatch(each -> each.isClosing() && each.deliveries().count() == 0);

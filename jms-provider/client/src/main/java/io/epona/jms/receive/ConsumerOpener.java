@@ -70,8 +70,8 @@ public final class ConsumerOpener {
     }
 
     /**
-     * Gives up all deliveries instead of reclaiming them. The promoted site may lack a message, and if its clock is behind, it may have
-     * given that number to another one, which the acknowledgement would then remove.
+     * Gives up all deliveries instead of reclaiming them. The promoted site may lack a message, and if its clock is
+     * behind, it may have given that number to another one, which the acknowledgement would then remove.
      */
     public void onForcedPromotion() {
         for (ClientConsumer consumer : consumers.all()) {
@@ -147,7 +147,10 @@ public final class ConsumerOpener {
         return pending.contains(consumer);
     }
 
-    /** Whether a resume that is under way has taken a delivery from the current transaction, which is not yet rollback-only. */
+    /**
+     * Whether a resume that is under way has taken a delivery from the current transaction, which is not yet
+     * rollback-only.
+     */
     public boolean hasLostUnacknowledged() {
         return !lostDeliveries.isEmpty() && lostDeliveries.stream().anyMatch(delivery -> !delivery.wasAcknowledged());
     }
@@ -171,8 +174,8 @@ public final class ConsumerOpener {
     }
 
     /**
-     * Marks the non-persistent deliveries of an earlier broker incarnation as possibly lost to other consumers. They were not
-     * reclaimed, so the broker cannot reject them. Call this before the open request completes.
+     * Marks the non-persistent deliveries of an earlier broker incarnation as possibly lost to other consumers. They
+     * were not reclaimed, so the broker cannot reject them. Call this before the open request completes.
      *
      * <p>Otherwise: 1. The hold ends, and another consumer commits the message. 2. The broker restarts. 3. This client
      * resumes, and commits it too.

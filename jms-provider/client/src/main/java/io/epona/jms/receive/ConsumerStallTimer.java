@@ -4,8 +4,9 @@ import io.epona.jms.session.SessionLock;
 import io.epona.jms.session.WorkTimer;
 
 /**
- * Measures how long a consumer's application has kept one message unacknowledged or, if it has none, has left the prefetch buffer alone. It
- * compares samples, so it costs nothing per message, and never overestimates. Guarded by the session lock.
+ * Measures how long a consumer's application has kept one message unacknowledged or, if it has none, has left the
+ * prefetch buffer alone. It compares samples, so it costs nothing per message, and never overestimates. Guarded by the
+ * session lock.
  */
 final class ConsumerStallTimer {
     private static final long NONE = 0;
@@ -16,8 +17,8 @@ final class ConsumerStallTimer {
     private long listenerCalls;
 
     /**
-     * Returns the milliseconds since the first sample that has found the consumer in its present state, without the time in which
-     * the application has waited for a broker.
+     * Returns the milliseconds since the first sample that has found the consumer in its present state, without the
+     * time in which the application has waited for a broker.
      *
      * @param calls how often the session has called a listener so far
      */

@@ -37,7 +37,10 @@ public final class DeliveryRun {
         return next != null && next.length() <= remainingBytes ? next : null;
     }
 
-    /** Claims the delivery that {@link #peek} has returned, whose message the caller then owns; false if the run has ended. */
+    /**
+     * Claims the delivery that {@link #peek} has returned, whose message the caller then owns; false if the run has
+     * ended.
+     */
     public boolean claim() {
         if (!state.compareAndSet(claimedCount, claimedCount + 1)) {
             return false;

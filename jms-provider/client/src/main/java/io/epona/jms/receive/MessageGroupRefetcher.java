@@ -7,8 +7,8 @@ import io.epona.jms.session.SessionLock;
 import jakarta.jms.JMSException;
 
 /**
- * Clears a session's {@link XaMessageGroupOrderGuard}: its consumers return their prefetched messages and fetch again. Guarded by the
- * session lock.
+ * Clears a session's {@link XaMessageGroupOrderGuard}: its consumers return their prefetched messages and fetch again.
+ * Guarded by the session lock.
  */
 final class MessageGroupRefetcher {
     private final SessionLink link;

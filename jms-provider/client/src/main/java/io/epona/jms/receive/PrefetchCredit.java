@@ -22,8 +22,8 @@ final class PrefetchCredit {
     private int messages;
 
     /**
-     * Negative until the application has worked off a surplus: an overdraft that was left when the credit was revoked, or the
-     * credit of a window that has shrunk.
+     * Negative until the application has worked off a surplus: an overdraft that was left when the credit was revoked,
+     * or the credit of a window that has shrunk.
      */
     private int usedMessages;
 

@@ -7,9 +7,9 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.Demand;
 
 /**
- * Returns a consumer's prefetched deliveries to the broker, for a waiting competitor, a move or the acknowledgement timeout. That needs
- * only the session lock, so it works while a listener is blocked. The consumer is then <em>suspended</em>: it has no credit until its
- * application asks for a message again. Guarded by the session lock.
+ * Returns a consumer's prefetched deliveries to the broker, for a waiting competitor, a move or the acknowledgement
+ * timeout. That needs only the session lock, so it works while a listener is blocked. The consumer is then
+ * <em>suspended</em>: it has no credit until its application asks for a message again. Guarded by the session lock.
  */
 final class PrefetchReturner {
 

@@ -7,11 +7,13 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The encoded messages that a consumer had prefetched when a rollback returned them. The broker requeues and dispatches them like any
- * others, so the cache has no influence on who receives what, or in which order. It only lets the broker omit the message from a delivery.
+ * The encoded messages that a consumer had prefetched when a rollback returned them. The broker requeues and dispatches
+ * them like any others, so the cache has no influence on who receives what, or in which order. It only lets the broker
+ * omit the message from a delivery.
  *
- * <p>The broker must never refer to a message that is not here. So both sides forget one when it is delivered, and all of them when a
- * higher message number than the listed ones is delivered, or the link is lost. Guarded by the session lock.
+ * <p>The broker must never refer to a message that is not here. So both sides forget one when it is delivered, and all
+ * of them when a higher message number than the listed ones is delivered, or the link is lost. Guarded by the session
+ * lock.
  */
 final class ReturnedMessageCache {
     private static final long UNLISTED = Long.MAX_VALUE;

@@ -177,16 +177,16 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     }
 
     /**
-     * Takes back a reported demand, because the application has got a redelivery from another shard. If that crashes it, this shard
-     * would otherwise count the suspect that it has sent meanwhile. Lock held.
+     * Takes back a reported demand, because the application has got a redelivery from another shard. If that crashes
+     * it, this shard would otherwise count the suspect that it has sent meanwhile. Lock held.
      */
     public void withdrawDemand(ClientConsumer consumer) {
         returner.withdrawDemand(consumer);
     }
 
     /**
-     * Defers recalls while the application prepares to take the next delivery. Two consumers that are slow at that would otherwise
-     * take it from each other for ever. Takes the lock.
+     * Defers recalls while the application prepares to take the next delivery. Two consumers that are slow at that
+     * would otherwise take it from each other for ever. Takes the lock.
      */
     public void setClaimed(ClientConsumer consumer, boolean isClaimed) {
         lock.lock();

@@ -46,14 +46,21 @@ public final class SessionRequestEncoder {
 
     /**
      * @param sendTimeoutMs how long the broker may hold a send under backpressure; 0 for no limit
-     * @param lastSequenceBeforeRestart the last sequence written to an earlier incarnation of the broker; read each time the frame is written
+     * @param lastSequenceBeforeRestart the last sequence written to an earlier incarnation of the broker; read each
+     *     time the frame is written
      */
     public static OutgoingFrame openSession(
-            int request, int session, long producerId, int sendTimeoutMs, LongSupplier lastSequenceBeforeRestart, boolean isEarly) {
+            int request,
+            int session,
+            long producerId,
+            int sendTimeoutMs,
+            LongSupplier lastSequenceBeforeRestart,
+            boolean isEarly) {
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             OpenSessionEncoder open = new OpenSessionEncoder().wrapAndApplyHeader(buffer, offset, header);
             open.request(request).session(session).producerId(producerId).sendTimeoutMs(sendTimeoutMs);
-            open.lastSequenceBeforeRestart(lastSequenceBeforeRestart.getAsLong()).early((short) (isEarly ? 1 : 0));
+            open.lastSequenceBeforeRestart(lastSequenceBeforeRestart.getAsLong())
+                    .early((short) (isEarly ? 1 : 0));
             return Protocol.HEADER_LENGTH + open.encodedLength();
         });
     }

@@ -1,8 +1,9 @@
 package io.epona.jms.receive;
 
 /**
- * The rule for how much of a backlog a consumer asks for when it is new, and after a rollback. The broker decides whether it rations the
- * deliveries, and raises the ration each time that the application has used it up. Guarded by the session lock.
+ * The rule for how much of a backlog a consumer asks for when it is new, and after a rollback. The broker decides
+ * whether it rations the deliveries, and raises the ration each time that the application has used it up. Guarded by
+ * the session lock.
  */
 final class SlowStartRequest {
     /** The first ration after a rollback is this many times what the application has taken since the last one. */

@@ -8,8 +8,9 @@ import io.epona.jms.session.SessionLock;
 import jakarta.jms.JMSException;
 
 /**
- * Keeps a prefetch of 0 or 1 across shards. A consumer asks all shards for a message, takes the first, and returns the others. It asks a
- * shard to which it has returned one first the next time, or a slower shard would never get its turn. Guarded by the session lock.
+ * Keeps a prefetch of 0 or 1 across shards. A consumer asks all shards for a message, takes the first, and returns the
+ * others. It asks a shard to which it has returned one first the next time, or a slower shard would never get its turn.
+ * Guarded by the session lock.
  */
 public final class SurplusReturner {
     private final FrameWriter writer;
@@ -37,7 +38,9 @@ public final class SurplusReturner {
         return consumer.prefetch().isOnDemand() && link.allows(LinkCall.POLL) && flow.mayDeliver(consumer);
     }
 
-    /** Revokes the credit and returns what it has fetched, because the application has got a message from another shard. */
+    /**
+     * Revokes the credit and returns what it has fetched, because the application has got a message from another shard.
+     */
     public void returnSurplus(ClientConsumer consumer) {
         if (canFetch(consumer)
                 && consumer.prefetch().isRequested()
@@ -68,7 +71,9 @@ public final class SurplusReturner {
         return consumer.surplus() == ClientConsumer.Surplus.FETCHING;
     }
 
-    /** Asks for a message. Waits for a return in progress first, which would revoke the credit or take the message away. */
+    /**
+     * Asks for a message. Waits for a return in progress first, which would revoke the credit or take the message away.
+     */
     public void fetchNow(ClientConsumer consumer) throws JMSException {
         link.awaitUninterruptibly(
                 () -> consumer.surplus() != ClientConsumer.Surplus.RETURNING,

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The deliveries that an acknowledgement timeout has taken from a session's current work, until the application has been told. Guarded by the
- * session lock.
+ * The deliveries that an acknowledgement timeout has taken from a session's current work, until the application has
+ * been told. Guarded by the session lock.
  */
 public final class TimedOutDeliveries {
     /** Null while there are none. */
@@ -51,7 +51,10 @@ public final class TimedOutDeliveries {
         return inherited.values().iterator().next();
     }
 
-    /** Forgets a delivery that the application settles on its own. Returns the cause if it had timed out, and null otherwise. */
+    /**
+     * Forgets a delivery that the application settles on its own. Returns the cause if it had timed out, and null
+     * otherwise.
+     */
     public ErrorCodeAndText take(ClientConsumer consumer, long deliveryId) {
         Set<Long> own = ids == null ? null : ids.get(consumer);
         if (own == null || !own.remove(deliveryId)) {

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Sends administrative requests to one broker or shard. A long listing or bulk operation runs as a series of bounded requests.
- * Thread-safe; each method blocks until the broker has responded, and a change is then durable.
+ * Sends administrative requests to one broker or shard. A long listing or bulk operation runs as a series of bounded
+ * requests. Thread-safe; each method blocks until the broker has responded, and a change is then durable.
  */
 public final class AdminSession {
     private static final int PAGE_ROWS = 500;

@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * An administrator's connection, which sends each request to the shards that its {@link ShardRouting} names. A broker without shards is
- * the only one. Thread-safe; methods block.
+ * An administrator's connection, which sends each request to the shards that its {@link ShardRouting} names. A broker
+ * without shards is the only one. Thread-safe; methods block.
  */
 public final class ShardFanOut implements AutoCloseable {
     private final ShardedConnection connection;

@@ -60,7 +60,9 @@ public final class LocalTransactionState {
         return rollbackCause == null ? consumers.timedOut().cause() : rollbackCause;
     }
 
-    /** @throws JMSException if a delivery that the application acknowledges on its own has timed out; only once for each */
+    /**
+     * @throws JMSException if a delivery that the application acknowledges on its own has timed out; only once for each
+     */
     public void checkNotTimedOut(ClientConsumer consumer, long deliveryId) throws JMSException {
         ErrorCodeAndText cause = consumers.timedOut().take(consumer, deliveryId);
         if (cause != null) {

@@ -59,7 +59,9 @@ public final class SendFlowControlWindow {
     /** Whether the broker has warned on this link that it may reject the next message. */
     private boolean isRejectionAnnounced;
 
-    /** The first sequence after the last message that was sent without confirmation on this link; 0 if there is none. */
+    /**
+     * The first sequence after the last message that was sent without confirmation on this link; 0 if there is none.
+     */
     private long sequenceAfterUnconfirmed;
 
     /** Its value when a drop was last reported on this link. */
@@ -139,9 +141,9 @@ public final class SendFlowControlWindow {
     }
 
     /**
-     * Whether the broker may reject or block a non-persistent message, which the caller must then send with confirmation.
-     * That is the first one to a destination on this link, or after a warning or rejection. If a permission is revoked
-     * later, the broker closes the link.
+     * Whether the broker may reject or block a non-persistent message, which the caller must then send with
+     * confirmation. That is the first one to a destination on this link, or after a warning or rejection. If a
+     * permission is revoked later, the broker closes the link.
      *
      * @param checksSends whether the broker has permissions or limits, or creates no destinations
      */
@@ -185,8 +187,8 @@ public final class SendFlowControlWindow {
     }
 
     /**
-     * Whether the broker could have dropped a message unnoticed. It processes a session's sends in order, so the outcome of a later
-     * one rules that out. True only once between two confirmed sends.
+     * Whether the broker could have dropped a message unnoticed. It processes a session's sends in order, so the
+     * outcome of a later one rules that out. True only once between two confirmed sends.
      */
     public boolean takeUnconfirmed() {
         boolean isInTransit = sequenceAfterUnconfirmed != reportedSequence && !log.isSettled(sequenceAfterUnconfirmed);
@@ -221,7 +223,8 @@ public final class SendFlowControlWindow {
     }
 
     /**
-     * Writes a message of the log, or leaves it to the replay on the next link. If a replay is in progress, it is appended to that.
+     * Writes a message of the log, or leaves it to the replay on the next link. If a replay is in progress, it is
+     * appended to that.
      *
      * @param added null if the message has joined an open frame
      * @return whether the message was written
@@ -357,8 +360,8 @@ public final class SendFlowControlWindow {
     }
 
     /**
-     * Gives up the unconfirmed non-persistent messages that were written to an earlier incarnation of the broker. It may have
-     * delivered them and lost their sequences, and such a message may be lost but never be delivered twice.
+     * Gives up the unconfirmed non-persistent messages that were written to an earlier incarnation of the broker. It
+     * may have delivered them and lost their sequences, and such a message may be lost but never be delivered twice.
      */
     public void onBrokerRestarted() {
         log.voidNonPersistentTo(writtenTo);

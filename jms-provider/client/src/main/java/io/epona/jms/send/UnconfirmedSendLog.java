@@ -17,8 +17,8 @@ import java.util.TreeSet;
  * The sends and commits of a session that the broker has not settled, in order. Persistent sends and commits each take
  * the session's next sequence; transacted sends are settled by their commit. Guarded by the session lock.
  *
- * <p>Sends are kept as the frames that carry them, and a frame is released when its last sequence is settled. Only the loss of a link
- * splits frames into messages, since each may then have an outcome of its own.
+ * <p>Sends are kept as the frames that carry them, and a frame is released when its last sequence is settled. Only the
+ * loss of a link splits frames into messages, since each may then have an outcome of its own.
  */
 public final class UnconfirmedSendLog {
     /** The rollback cause when a resumed broker rejects a delivery that the transaction consumed. */

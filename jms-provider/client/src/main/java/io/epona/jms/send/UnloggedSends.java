@@ -5,8 +5,9 @@ import io.epona.jms.session.SendBatch;
 import io.epona.protocol.MessageBatch;
 
 /**
- * Builds the frames of the sends that the {@link UnconfirmedSendLog} does not keep in this form: unconfirmed ones, those of XA branches and
- * of very large transactions, and resends. They need their bytes only until the frame is closed. Guarded by the session lock.
+ * Builds the frames of the sends that the {@link UnconfirmedSendLog} does not keep in this form: unconfirmed ones,
+ * those of XA branches and of very large transactions, and resends. They need their bytes only until the frame is
+ * closed. Guarded by the session lock.
  */
 final class UnloggedSends {
     /** Both are null until they are needed. */

@@ -6,11 +6,11 @@ import io.epona.jms.session.SessionLock;
 import io.epona.protocol.loop.FrameBufferPool;
 
 /**
- * Bounds the frames of a session that its socket has not taken yet. Credit alone would allow a window for each of any number of
- * sessions. Guarded by the session lock.
+ * Bounds the frames of a session that its socket has not taken yet. Credit alone would allow a window for each of any
+ * number of sessions. Guarded by the session lock.
  *
- * <p>While the process is over its budget for frames, a session writes a small allowance and then waits until that has left. It
- * never waits for the memory of others, so a stalled broker or a large message stops only its own senders.
+ * <p>While the process is over its budget for frames, a session writes a small allowance and then waits until that has
+ * left. It never waits for the memory of others, so a stalled broker or a large message stops only its own senders.
  */
 final class UnsentFrameLimit {
     private static final int ALLOWANCE = 64 * 1024;

@@ -3,12 +3,17 @@ package io.epona.jms.session;
 import io.epona.protocol.loop.ClientLoop;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The time that one thread has spent waiting for brokers, in all sessions and connections. That thread writes it, and any may read it. */
+/**
+ * The time that one thread has spent waiting for brokers, in all sessions and connections. That thread writes it, and
+ * any may read it.
+ */
 public final class BrokerWaits {
     /** The value is of a JDK class, so that a server's thread does not keep an undeployed client's class loader. */
     private static final ThreadLocal<AtomicLong> STATES = new ThreadLocal<>();
 
-    /** The lowest bit says whether the thread is waiting. The others have the total, less the start of the present wait. */
+    /**
+     * The lowest bit says whether the thread is waiting. The others have the total, less the start of the present wait.
+     */
     private final AtomicLong state;
 
     private BrokerWaits(AtomicLong state) {

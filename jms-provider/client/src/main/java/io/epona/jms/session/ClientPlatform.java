@@ -12,8 +12,8 @@ import java.util.random.RandomGenerator;
 
 /**
  * All that the client takes from the JVM and the operating system: the event loop with its clock, sockets, threads,
- * blocking and randomness. The simulation replaces it to run the client deterministically, so client code reads no other
- * monotonic clock, and starts threads and blocks in no other way. Thread-safe.
+ * blocking and randomness. The simulation replaces it to run the client deterministically, so client code reads no
+ * other monotonic clock, and starts threads and blocks in no other way. Thread-safe.
  */
 public interface ClientPlatform {
     /** Real threads, time and sockets. */

@@ -69,8 +69,8 @@ public final class CloseDeadline {
     }
 
     /**
-     * As {@link #remainingNs}, for a response that a working broker gives promptly. A frozen broker keeps its socket open, so
-     * the link is lost only after three heartbeats. Not for sends, which a full destination may delay.
+     * As {@link #remainingNs}, for a response that a working broker gives promptly. A frozen broker keeps its socket
+     * open, so the link is lost only after three heartbeats. Not for sends, which a full destination may delay.
      */
     long remainingForResponseNs(boolean hasSocket, long sinceNs) {
         long remainingNs = remainingNs(hasSocket, sinceNs);

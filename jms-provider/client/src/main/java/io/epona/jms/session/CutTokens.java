@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The tokens of the cuts that a runtime has recently seen. Each link forwards them ahead of its next frames, so that a shard writes its mark
- * before any consequence of another shard's log after that cut. Event loop only, unless stated.
+ * The tokens of the cuts that a runtime has recently seen. Each link forwards them ahead of its next frames, so that a
+ * shard writes its mark before any consequence of another shard's log after that cut. Event loop only, unless stated.
  */
 public final class CutTokens {
     /**

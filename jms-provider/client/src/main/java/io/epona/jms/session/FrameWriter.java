@@ -128,7 +128,10 @@ public final class FrameWriter {
         return messageLimit;
     }
 
-    /** Whether a message of this length is within the {@link #messageLimit}, apart from what does not count towards that. */
+    /**
+     * Whether a message of this length is within the {@link #messageLimit}, apart from what does not count towards
+     * that.
+     */
     public boolean isWithinLimit(EncodedMessageSlice message, int length) {
         int excess = length - messageLimit;
         return excess <= 0 || allowsImportedStamps && excess <= message.importAllowance();
@@ -289,7 +292,9 @@ public final class FrameWriter {
         }
     }
 
-    /** Whether frames written from now on reach the broker after one that {@link #writeAwaited} wrote to the other link. */
+    /**
+     * Whether frames written from now on reach the broker after one that {@link #writeAwaited} wrote to the other link.
+     */
     public boolean isOrderedAfter(FrameLink other) {
         lock.lock();
         try {

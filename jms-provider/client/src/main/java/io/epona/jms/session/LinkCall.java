@@ -10,15 +10,21 @@ import static io.epona.jms.session.LinkAction.WAIT;
 import java.util.List;
 
 /**
- * The kinds of calls that depend on a session's link, and the table of what each does in each state. The columns are those of
- * {@link LinkState}: down, overdue, opening, replaying, up, failed, removed.
+ * The kinds of calls that depend on a session's link, and the table of what each does in each state. The columns are
+ * those of {@link LinkState}: down, overdue, opening, replaying, up, failed, removed.
  */
 public enum LinkCall {
     /** A commit, an explicit acknowledgement, an XA start, a new consumer, or the wait for any response. */
     EXCHANGE(WAIT, FAIL, WAIT, WAIT, GO, FAIL, FAIL),
-    /** A rollback or a new consumer on one of several shards, which the others need not wait for. Without shards, an exchange. */
+    /**
+     * A rollback or a new consumer on one of several shards, which the others need not wait for. Without shards, an
+     * exchange.
+     */
     SHARD_EXCHANGE(SKIP, SKIP, WAIT, WAIT, GO, FAIL, SKIP),
-    /** The application's send, before it is accepted. It is kept only if the resend buffer has room, and waits otherwise. */
+    /**
+     * The application's send, before it is accepted. It is kept only if the resend buffer has room, and waits
+     * otherwise.
+     */
     SEND(KEEP, FAIL, KEEP, KEEP, GO, FAIL, FAIL),
     /** An accepted send, or the end of an XA branch. These frames keep their order over a reconnect. */
     ORDERED_FRAME(KEEP, KEEP, KEEP, APPEND, GO, KEEP, KEEP),
@@ -39,7 +45,10 @@ public enum LinkCall {
         this.actions = List.of(actions);
     }
 
-    /** Whether its wait for a response ends early on a silent shard that the session does not {@linkplain SessionLink#setNeeded need}. */
+    /**
+     * Whether its wait for a response ends early on a silent shard that the session does not
+     * {@linkplain SessionLink#setNeeded need}.
+     */
     boolean isOptional() {
         return this == SHARD_EXCHANGE || this == POLL || this == CLOSE;
     }

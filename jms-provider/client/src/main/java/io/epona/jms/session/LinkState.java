@@ -1,10 +1,15 @@
 package io.epona.jms.session;
 
-/** The state of a session on the link to one broker or shard. {@link LinkCall} says what each kind of call does in it. */
+/**
+ * The state of a session on the link to one broker or shard. {@link LinkCall} says what each kind of call does in it.
+ */
 public enum LinkState {
     /** There is no link yet, or it was lost. The client is reconnecting. */
     DOWN,
-    /** The link has been down for longer than the resume timeout, or than a stop waits. The client is still reconnecting. */
+    /**
+     * The link has been down for longer than the resume timeout, or than a stop waits. The client is still
+     * reconnecting.
+     */
     OVERDUE,
     /** The session and its consumers are being opened, and some responses are pending. */
     OPENING,

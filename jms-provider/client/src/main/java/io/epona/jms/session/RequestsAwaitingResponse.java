@@ -124,8 +124,8 @@ public final class RequestsAwaitingResponse {
     }
 
     /**
-     * Begins an early request, whose caller need not wait for the response: the broker cannot reject it, and no other client depends
-     * on it. Like any request, it is repeated after a reconnect.
+     * Begins an early request, whose caller need not wait for the response: the broker cannot reject it, and no other
+     * client depends on it. Like any request, it is repeated after a reconnect.
      */
     public Request beginEarly(IntFunction<OutgoingFrame> frame, Runnable onResponse) {
         Request request = beginAtOnce(frame, onResponse);
@@ -163,8 +163,9 @@ public final class RequestsAwaitingResponse {
     }
 
     /**
-     * Marks the session's last request as begun. Later requests are neither sent nor answered, because the broker treats a
-     * frame for a closed session as a protocol violation. Their callers are released when the monitor is closed.
+     * Marks the session's last request as begun. Later requests are neither sent nor answered, because the broker
+     * treats a frame for a closed session as a protocol violation. Their callers are released when the monitor is
+     * closed.
      *
      * @param closeRequest null if the close of the connection closes the session
      */

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 
 /**
- * The messages of one send frame, laid out as a {@link MessageBatch}: consecutive sends of a session to one destination.
+ * The messages of one send frame, laid out as a {@link MessageBatch}: consecutive sends of a session to one
+ * destination.
  *
- * <p>A batch starts with one message. The {@link FrameWriter} keeps it open while it is the connection's last frame and has not been
- * flushed, and the session appends to it without the writer's lock. No send waits for that: a batch is whatever accumulates until the
- * next flush. An append and the writer's close race for one atomic field, so a message is either in the frame or starts the next.
+ * <p>A batch starts with one message. The {@link FrameWriter} keeps it open while it is the connection's last frame and
+ * has not been flushed, and the session appends to it without the writer's lock. No send waits for that: a batch is
+ * whatever accumulates until the next flush. An append and the writer's close race for one atomic field, so a message
+ * is either in the frame or starts the next.
  *
  * <p>Guarded by the session lock, apart from {@link #takeEnd} and {@link #onCopied}, which run under the writer's.
  */
@@ -83,7 +85,9 @@ public final class SendBatch {
         return end;
     }
 
-    /** Adds a copy of the message to the frame, unless the batch is closed or full, or the message does not continue it. */
+    /**
+     * Adds a copy of the message to the frame, unless the batch is closed or full, or the message does not continue it.
+     */
     public boolean tryAppend(boolean isInTransaction, long sequence, EncodedMessageSlice message) {
         int length = message.length();
         if (openEnd == CLOSED

@@ -7,7 +7,10 @@ import io.epona.protocol.wire.SendBatchEncoder;
 import io.epona.protocol.wire.SendEncoder;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes the frames of {@link SendBatch}es, and holds the one that is open. Guarded by the lock of the {@link FrameWriter}. */
+/**
+ * Encodes the frames of {@link SendBatch}es, and holds the one that is open. Guarded by the lock of the
+ * {@link FrameWriter}.
+ */
 final class SendFrameEncoder {
     /** The bytes of a frame before its first message, without the length prefix. */
     static final int OVERHEAD =

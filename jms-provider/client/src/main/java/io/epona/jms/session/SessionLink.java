@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * A session's {@linkplain LinkState state} on the link to one broker or shard, and the waits that depend on it. Callers name their
- * {@linkplain LinkCall kind of call}, whose table decides what happens. Guarded by the session lock.
+ * A session's {@linkplain LinkState state} on the link to one broker or shard, and the waits that depend on it. Callers
+ * name their {@linkplain LinkCall kind of call}, whose table decides what happens. Guarded by the session lock.
  */
 public final class SessionLink {
     /** How long an operation waits for a shard that does not respond, if it can do without that shard. */
@@ -28,7 +28,10 @@ public final class SessionLink {
     private volatile LinkState state = LinkState.DOWN;
     /** Why the link is overdue, has failed or was removed; null in the other states. */
     private ErrorCodeAndText cause;
-    /** The error for waits after the session was closed. The link goes on, since the broker has yet to learn of the close. */
+    /**
+     * The error for waits after the session was closed. The link goes on, since the broker has yet to learn of the
+     * close.
+     */
     private ErrorCodeAndText closure;
 
     /** The thread whose call has waited for a reconnect, until that call returns; usually null. */
@@ -103,7 +106,10 @@ public final class SessionLink {
         isNeeded = true;
     }
 
-    /** The time until a wait for a response goes on without this shard, as if it were down; not positive once that has passed. */
+    /**
+     * The time until a wait for a response goes on without this shard, as if it were down; not positive once that has
+     * passed.
+     */
     private long untilSilentNs(LinkCall call) {
         if (!isSharded || isNeeded || !call.isOptional() || !state.hasSocket()) {
             return Long.MAX_VALUE;
@@ -132,7 +138,10 @@ public final class SessionLink {
         return state == LinkState.OVERDUE;
     }
 
-    /** Makes the link overdue until {@link #endStop}, if a listener waits for it and the outage has outlasted the deadline. */
+    /**
+     * Makes the link overdue until {@link #endStop}, if a listener waits for it and the outage has outlasted the
+     * deadline.
+     */
     public void releaseForStop(Thread listener, CloseDeadline deadline) {
         if (state == LinkState.DOWN && outageWaiter == listener && isOutOfTime(deadline)) {
             moveTo(LinkState.OVERDUE, STOPPING);
@@ -232,7 +241,9 @@ public final class SessionLink {
         await(() -> allows(LinkCall.EXCHANGE), responseWait(what));
     }
 
-    /** Blocks until the condition holds, which the waiting thread evaluates with the lock held, or the call is skipped. */
+    /**
+     * Blocks until the condition holds, which the waiting thread evaluates with the lock held, or the call is skipped.
+     */
     public void await(BooleanSupplier isDone, Wait wait) throws JMSException {
         await(isDone, wait, true);
     }
@@ -285,7 +296,10 @@ public final class SessionLink {
         }
     }
 
-    /** Whether the call returns without the broker. Responses are no longer routed to a closed session, so it does not poll. */
+    /**
+     * Whether the call returns without the broker. Responses are no longer routed to a closed session, so it does not
+     * poll.
+     */
     public boolean isSkipped(LinkCall call) {
         return action(call) == LinkAction.SKIP || call == LinkCall.POLL && closure != null;
     }
@@ -323,8 +337,8 @@ public final class SessionLink {
     }
 
     /**
-     * Waits for a response until a deadline, the link fails, or the table skips the call. Ignores interrupts and restores the
-     * interrupt flag on return.
+     * Waits for a response until a deadline, the link fails, or the table skips the call. Ignores interrupts and
+     * restores the interrupt flag on return.
      *
      * @return false on a timeout, which the caller must report
      */

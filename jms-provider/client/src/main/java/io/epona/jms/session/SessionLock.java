@@ -10,8 +10,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The lock that guards a JMS session on all its shards, with the two conditions that its threads wait on: a response and an
- * arrival. It is held only briefly, and never while application code runs. Waits that depend on a broker are in {@link SessionLink}.
+ * The lock that guards a JMS session on all its shards, with the two conditions that its threads wait on: a response
+ * and an arrival. It is held only briefly, and never while application code runs. Waits that depend on a broker are in
+ * {@link SessionLink}.
  */
 public final class SessionLock {
     private final ClientLoop loop;
@@ -60,7 +61,10 @@ public final class SessionLock {
         return platform.unixTimeMs();
     }
 
-    /** Takes an exception that may have left the guarded state half changed, if possible before the lock is released. Any thread. */
+    /**
+     * Takes an exception that may have left the guarded state half changed, if possible before the lock is released.
+     * Any thread.
+     */
     public FailureScope scope() {
         return scope;
     }
@@ -103,8 +107,8 @@ public final class SessionLock {
     }
 
     /**
-     * Defers waking a thread that needs this lock until the caller releases it or waits. Woken at once, that thread would
-     * often preempt the caller only to block on the lock, which costs two more context switches. Lock held.
+     * Defers waking a thread that needs this lock until the caller releases it or waits. Woken at once, that thread
+     * would often preempt the caller only to block on the lock, which costs two more context switches. Lock held.
      */
     public void wakeAfterUnlock(Runnable wakeUp) {
         assert isHeld();
@@ -180,7 +184,9 @@ public final class SessionLock {
         }
     }
 
-    /** Waits for a condition that {@link #signalArrival} announces. Ignores interrupts, and restores the flag on return. */
+    /**
+     * Waits for a condition that {@link #signalArrival} announces. Ignores interrupts, and restores the flag on return.
+     */
     public void awaitArrival(BooleanSupplier isDone) {
         pollArrival(isDone, Long.MAX_VALUE);
     }

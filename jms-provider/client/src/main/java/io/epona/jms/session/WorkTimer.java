@@ -3,8 +3,8 @@ package io.epona.jms.session;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures the time that counts towards an acknowledgement timeout, which is without the application's waits for a broker. It compares
- * samples, and begins with the first. Guarded by the session lock.
+ * Measures the time that counts towards an acknowledgement timeout, which is without the application's waits for a
+ * broker. It compares samples, and begins with the first. Guarded by the session lock.
  */
 public final class WorkTimer {
     private boolean isRunning;

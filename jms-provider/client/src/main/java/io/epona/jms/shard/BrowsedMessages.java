@@ -9,13 +9,19 @@ import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
-/** The fingerprints of the messages that an enumeration has shown, by which it recognizes them on another shard. For one thread. */
+/**
+ * The fingerprints of the messages that an enumeration has shown, by which it recognizes them on another shard. For one
+ * thread.
+ */
 final class BrowsedMessages {
     /** The maximum number of fingerprints. They take 8 MB, and about 40 MB once repeats are expected. */
     static final int LIMIT = 1_000_000;
 
     private final LongArrayList shown = new LongArrayList();
-    /** How often each fingerprint may still repeat. A queue can hold a message twice, as with the dead letters of two subscriptions. */
+    /**
+     * How often each fingerprint may still repeat. A queue can hold a message twice, as with the dead letters of two
+     * subscriptions.
+     */
     private final Long2LongHashMap repeats = new Long2LongHashMap(0);
 
     private final NioBuffer buffer = new NioBuffer();

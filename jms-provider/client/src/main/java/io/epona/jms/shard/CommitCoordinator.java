@@ -27,10 +27,11 @@ import java.util.random.RandomGenerator;
 import javax.transaction.xa.XAException;
 
 /**
- * Commits and rolls back the local transactions of a JMS session, and owns the {@linkplain CommitOutcome outcome} of the last one;
- * {@code acknowledge()} is by default a commit too. Each shard is a {@link TransactionParticipant}, and a single broker is the only one. Work on
- * one shard commits there directly. Work on several becomes a {@linkplain MultiShardBranch cross-shard transaction}. Any thread;
- * methods block through a reconnect, and take the session lock themselves.
+ * Commits and rolls back the local transactions of a JMS session, and owns the {@linkplain CommitOutcome outcome} of
+ * the last one; {@code acknowledge()} is by default a commit too. Each shard is a {@link TransactionParticipant}, and a
+ * single broker is the only one. Work on one shard commits there directly. Work on several becomes a
+ * {@linkplain MultiShardBranch cross-shard transaction}. Any thread; methods block through a reconnect, and take the
+ * session lock themselves.
  */
 public final class CommitCoordinator {
     private final SessionShards shards;
@@ -81,11 +82,12 @@ public final class CommitCoordinator {
     }
 
     /**
-     * Commits or, in a session that is not transacted, acknowledges everything delivered: atomically, and with an outcome that is known even
-     * after a reconnect. Blocks until the broker confirms it. After an interrupt or a timeout, the next call on the session first waits for the outcome.
+     * Commits or, in a session that is not transacted, acknowledges everything delivered: atomically, and with an
+     * outcome that is known even after a reconnect. Blocks until the broker confirms it. After an interrupt or a
+     * timeout, the next call on the session first waits for the outcome.
      *
-     * @throws JMSException with {@link ErrorCode#TRANSACTION_ROLLED_BACK} or {@link ErrorCode#TAKEN_BY_OTHERS} if it has had no effect;
-     *     the messages are then redelivered
+     * @throws JMSException with {@link ErrorCode#TRANSACTION_ROLLED_BACK} or {@link ErrorCode#TAKEN_BY_OTHERS} if it
+     *     has had no effect; the messages are then redelivered
      */
     public void commit() throws JMSException {
         lock.lock();
@@ -185,8 +187,8 @@ public final class CommitCoordinator {
     }
 
     /**
-     * Returns the sessions that have work, once all can commit at the same time. An empty transaction needs no broker: listener
-     * containers commit one after each receive that times out.
+     * Returns the sessions that have work, once all can commit at the same time. An empty transaction needs no broker:
+     * listener containers commit one after each receive that times out.
      */
     private List<ClientSession> awaitWorking() throws JMSException {
         if (shards.count() == 1) {
@@ -354,7 +356,10 @@ public final class CommitCoordinator {
         hasShardFailure = false;
     }
 
-    /** Waits for the shards that have yet to confirm a commit, so that its coordinator learns of them before the session closes. */
+    /**
+     * Waits for the shards that have yet to confirm a commit, so that its coordinator learns of them before the session
+     * closes.
+     */
     void awaitConfirmations() {
         shards.opened().forEach(session -> session.branches().awaitCommitsWhileLinked());
     }

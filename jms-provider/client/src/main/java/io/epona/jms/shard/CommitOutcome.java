@@ -14,13 +14,19 @@ sealed interface CommitOutcome {
     /** The application knows the outcome. */
     record None() implements CommitOutcome {}
 
-    /** The commit was sent to its only shard. If its caller was interrupted or has timed out, the next call waits for it. */
+    /**
+     * The commit was sent to its only shard. If its caller was interrupted or has timed out, the next call waits for
+     * it.
+     */
     record Pending(ClientSession session, LocalTransactionState.Commit commit) implements CommitOutcome {}
 
     /** A thread is preparing or committing a cross-shard transaction. */
     record Running() implements CommitOutcome {}
 
-    /** A cross-shard transaction is prepared, and its commit has timed out. The next call repeats that, unless one of its shards was removed. */
+    /**
+     * A cross-shard transaction is prepared, and its commit has timed out. The next call repeats that, unless one of
+     * its shards was removed.
+     */
     record Undecided(MultiShardBranch branch, List<ClientSession> parts) implements CommitOutcome {}
 
     /** The broker has forgotten the outcome. A repeated commit says so again, until there is new work or a rollback. */

@@ -8,7 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/** A connection's first attempt to reach a shard. Until it has ended, the shard is neither reachable nor known to be down. Any thread. */
+/**
+ * A connection's first attempt to reach a shard. Until it has ended, the shard is neither reachable nor known to be
+ * down. Any thread.
+ */
 final class FirstAttempt {
     private final SilentShards silentShards;
     private final CompletableFuture<Void> ended;

@@ -19,8 +19,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A JMS session's parts on the shards, which share one lock. The part on shard 0 is opened at once, and any other when it is first
- * needed, so that a session neither waits for a shard that it does not use nor costs it anything. Any thread.
+ * A JMS session's parts on the shards, which share one lock. The part on shard 0 is opened at once, and any other when
+ * it is first needed, so that a session neither waits for a shard that it does not use nor costs it anything. Any
+ * thread.
  */
 public final class SessionShards {
     private final ClientSession first;
@@ -106,8 +107,8 @@ public final class SessionShards {
     }
 
     /**
-     * Returns the part on a shard, and opens it without waiting if it is missing. One that the shard has refused to open, as for lack of
-     * memory, is tried again.
+     * Returns the part on a shard, and opens it without waiting if it is missing. One that the shard has refused to
+     * open, as for lack of memory, is tried again.
      *
      * @return null if the map has no such shard
      * @throws JMSException if the part is missing, and the session is closed

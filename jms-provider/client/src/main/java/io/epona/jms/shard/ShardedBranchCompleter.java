@@ -17,8 +17,8 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * Prepares or completes an XA branch on the shards where it has work or, if this process does not know them, on all. Holds no lock; blocks
- * like {@link SessionXaBranches#complete}.
+ * Prepares or completes an XA branch on the shards where it has work or, if this process does not know them, on all.
+ * Holds no lock; blocks like {@link SessionXaBranches#complete}.
  */
 final class ShardedBranchCompleter {
     private final SessionShards shards;
@@ -196,7 +196,10 @@ final class ShardedBranchCompleter {
         }
     }
 
-    /** Completes the branch as read-only on a shard where it has no work. A drain does not wait for that, so the shard may be gone. */
+    /**
+     * Completes the branch as read-only on a shard where it has no work. A drain does not wait for that, so the shard
+     * may be gone.
+     */
     private void leaveUnused(BranchPlacements.Placement placement, int shard) throws JMSException {
         SessionXaBranches session =
                 sessionsOn(ShardSets.of(shard), placement.xid(), false).get(shard);

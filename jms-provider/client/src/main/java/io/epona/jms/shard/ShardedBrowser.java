@@ -14,9 +14,10 @@ import java.util.List;
 /**
  * The snapshots of a queue or subscription on several shards, read one after the other. For one thread; methods block.
  *
- * <p>A target stores a message before its source removes it. So the shards are read in the order of their {@linkplain ShardMap#handoverRank
- * ranks}, and a snapshot is taken only once those of all sources have been fetched. A new map may change that order, and starts another
- * pass. Either way, a message may be found twice, and is then skipped.
+ * <p>A target stores a message before its source removes it. So the shards are read in the order of their
+ * {@linkplain ShardMap#handoverRank ranks}, and a snapshot is taken only once those of all sources have been fetched. A
+ * new map may change that order, and starts another pass. Either way, a message may be found twice, and is then
+ * skipped.
  */
 public final class ShardedBrowser {
     private final SessionShards shards;

@@ -32,9 +32,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The links of one connection: first to the broker that the URI names, then to each shard in its map. One that is down does not hold up
- * the others. The connection fails when any link fails permanently, or all are overdue without {@link UriOption#RESUME_FOREVER}.
- * Any thread; blocking methods are marked.
+ * The links of one connection: first to the broker that the URI names, then to each shard in its map. One that is down
+ * does not hold up the others. The connection fails when any link fails permanently, or all are overdue without
+ * {@link UriOption#RESUME_FOREVER}. Any thread; blocking methods are marked.
  */
 public final class ShardedConnection {
     private static final int MAX_UNSHARED = 10_000;
@@ -218,7 +218,10 @@ public final class ShardedConnection {
         topology = Topology.of(entry.connection);
     }
 
-    /** Connects without a client id, and blocks until each shard has been tried once. The next call reports a later failure. */
+    /**
+     * Connects without a client id, and blocks until each shard has been tried once. The next call reports a later
+     * failure.
+     */
     public static ShardedConnection open(BrokerUriAndCredentials target, SharedClientResources resources)
             throws JMSException {
         return open(target, resources, false);
@@ -252,8 +255,8 @@ public final class ShardedConnection {
     }
 
     /**
-     * Like {@link ResumableConnection#handshake}, and waits until each further shard has been tried once. Only a client id makes it wait
-     * for a silent shard, on which another connection may have claimed that id.
+     * Like {@link ResumableConnection#handshake}, and waits until each further shard has been tried once. Only a client
+     * id makes it wait for a silent shard, on which another connection may have claimed that id.
      */
     public void handshake(String newClientId) throws JMSException {
         handshake(newClientId, newClientId.isEmpty() ? FirstAttempt::awaitUnlessSilent : FirstAttempt::await);
@@ -306,9 +309,10 @@ public final class ShardedConnection {
     }
 
     /**
-     * Keeps the link of a shard that has a new address, so that its sessions resume there. After missed versions, the shard may instead
-     * have been removed and its number reused. Resuming could then duplicate sends, and a new link to the same broker would have its
-     * sends taken for duplicates. The shard itself will announce those versions; if its link is lost, the connection fails.
+     * Keeps the link of a shard that has a new address, so that its sessions resume there. After missed versions, the
+     * shard may instead have been removed and its number reused. Resuming could then duplicate sends, and a new link to
+     * the same broker would have its sends taken for duplicates. The shard itself will announce those versions; if its
+     * link is lost, the connection fails.
      *
      * @return whether the map can be applied
      */
@@ -366,7 +370,10 @@ public final class ShardedConnection {
         return link;
     }
 
-    /** Connects with this connection's options and credentials to another broker, without routing. Blocks; the caller performs the handshake. */
+    /**
+     * Connects with this connection's options and credentials to another broker, without routing. Blocks; the caller
+     * performs the handshake.
+     */
     public ResumableConnection connectTo(String address) throws JMSException {
         return ResumableConnection.connect(target.at(address), resources, ShardListener.NONE, failure -> {});
     }
@@ -430,7 +437,10 @@ public final class ShardedConnection {
         }
     }
 
-    /** Runs an action for the link of each session to each shard, with the session's lock held. That includes sessions being opened. */
+    /**
+     * Runs an action for the link of each session to each shard, with the session's lock held. That includes sessions
+     * being opened.
+     */
     public void forEachSessionLink(Consumer<SessionLink> action) {
         for (ShardedSession session : sessions.toArray(new ShardedSession[0])) {
             session.lock().lock();
@@ -488,8 +498,9 @@ public final class ShardedConnection {
     }
 
     /**
-     * The registry for a new temporary destination: that of shard 0 or, with {@link UriOption#TEMPORARY_FAILOVER}, of the next shard while
-     * that is unreachable. The latter blocks until shard 0 has been tried once. The handshake must be complete.
+     * The registry for a new temporary destination: that of shard 0 or, with {@link UriOption#TEMPORARY_FAILOVER}, of
+     * the next shard while that is unreachable. The latter blocks until shard 0 has been tried once. The handshake must
+     * be complete.
      */
     public TemporaryDestinationRegistry temporaryNames() {
         if (target.uri().option(UriOption.TEMPORARY_FAILOVER) == 0) {
@@ -511,7 +522,10 @@ public final class ShardedConnection {
         return current.links().get(current.homeOf(name, true)).temporaryNames();
     }
 
-    /** Whether both share a runtime and a broker or deployment. The result never changes. The handshakes must be complete. */
+    /**
+     * Whether both share a runtime and a broker or deployment. The result never changes. The handshakes must be
+     * complete.
+     */
     public boolean canShareBranches(ShardedConnection other) {
         return resources == other.resources && resourceManagerId.equals(other.resourceManagerId);
     }

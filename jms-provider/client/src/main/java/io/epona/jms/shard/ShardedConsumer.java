@@ -14,9 +14,14 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
-/** A consumer that is attached to every shard, and takes their messages in turn. Lock held, unless a method says otherwise. */
+/**
+ * A consumer that is attached to every shard, and takes their messages in turn. Lock held, unless a method says
+ * otherwise.
+ */
 public final class ShardedConsumer {
-    /** How many unacknowledged messages in a row may come from one shard. A transaction that stays on one is cheaper. */
+    /**
+     * How many unacknowledged messages in a row may come from one shard. A transaction that stays on one is cheaper.
+     */
     private static final int RUN_LENGTH = 256;
 
     private final ConsumerDestinationSpec spec;
@@ -87,7 +92,10 @@ public final class ShardedConsumer {
         }
     }
 
-    /** Before the first receive, polls the shard that has the turn. Otherwise the one that was attached first would always win. Blocks. */
+    /**
+     * Before the first receive, polls the shard that has the turn. Otherwise the one that was attached first would
+     * always win. Blocks.
+     */
     public void awaitFirstTurn() throws JMSException {
         ShardConsumer first = firstTurn;
         firstTurn = null;

@@ -24,10 +24,11 @@ import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 
 /**
- * Opens and closes a session's consumers, browsers and durable subscriptions on all shards. Any thread; methods block, and take the session
- * lock themselves.
+ * Opens and closes a session's consumers, browsers and durable subscriptions on all shards. Any thread; methods block,
+ * and take the session lock themselves.
  *
- * <p>A durable subscription is created on shard 0 last and deleted there first, so that copy proves that the other shards have it.
+ * <p>A durable subscription is created on shard 0 last and deleted there first, so that copy proves that the other
+ * shards have it.
  */
 public final class ShardedConsumers {
     private final SessionShards shards;
@@ -56,7 +57,8 @@ public final class ShardedConsumers {
     }
 
     /**
-     * Opens a consumer. It attaches to an unreachable shard later, unless that might lack the durable subscription or the history.
+     * Opens a consumer. It attaches to an unreachable shard later, unless that might lack the durable subscription or
+     * the history.
      *
      * @param clientId the connection's; empty for none
      */
@@ -173,8 +175,8 @@ public final class ShardedConsumers {
     }
 
     /**
-     * The next shard to attach to, counting any that was added meanwhile; null once there is none and the consumer is registered. The
-     * destination's home comes first, since it may reject a destination that the others would create.
+     * The next shard to attach to, counting any that was added meanwhile; null once there is none and the consumer is
+     * registered. The destination's home comes first, since it may reject a destination that the others would create.
      */
     private ClientSession nextOrRegister(ShardedConsumer consumer, ConsumerDestinationSpec spec) throws JMSException {
         lock.lock();
@@ -312,8 +314,8 @@ public final class ShardedConsumers {
     }
 
     /**
-     * Takes a snapshot of a queue on each shard. It needs those with slots, and all for a dead-letter queue. The others are asked if they are
-     * reachable, since a forced move may have left messages there.
+     * Takes a snapshot of a queue on each shard. It needs those with slots, and all for a dead-letter queue. The others
+     * are asked if they are reachable, since a forced move may have left messages there.
      */
     public ShardedBrowser browse(String queue, String selector) throws JMSException {
         boolean isConfined =

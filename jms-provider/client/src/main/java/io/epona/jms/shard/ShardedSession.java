@@ -21,7 +21,10 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** The protocol side of a JMS session, across all shards. Any thread; blocking methods are marked, and take the session lock themselves. */
+/**
+ * The protocol side of a JMS session, across all shards. Any thread; blocking methods are marked, and take the session
+ * lock themselves.
+ */
 public final class ShardedSession {
     private final SessionShards shards;
     private final SessionLock lock;
@@ -117,7 +120,10 @@ public final class ShardedSession {
         return branches;
     }
 
-    /** Returns the part on a shard once that has opened it; null if the shard is unreachable before that, or not in the map. */
+    /**
+     * Returns the part on a shard once that has opened it; null if the shard is unreachable before that, or not in the
+     * map.
+     */
     public ClientSession awaitPartOn(int shard) throws JMSException {
         ClientSession session = shards.on(shard);
         return session != null && session.awaitOpen(() -> !shards.hasSocket(shard)) ? session : null;
@@ -182,7 +188,10 @@ public final class ShardedSession {
         }
     }
 
-    /** Notes that a move has recalled messages of the current work, whose rollback or recovery is then no failed delivery. Lock held. */
+    /**
+     * Notes that a move has recalled messages of the current work, whose rollback or recovery is then no failed
+     * delivery. Lock held.
+     */
     public void onRecalled() {
         transactions.onRecalled();
         branches.markUncounted();

@@ -6,8 +6,8 @@ import jakarta.jms.JMSException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a slow change of definitions from reporting success after a supervisor has taken it for an interrupted one, and copied
- * them to the shards that lack them. For one call.
+ * Keeps a slow change of definitions from reporting success after a supervisor has taken it for an interrupted one, and
+ * copied them to the shards that lack them. For one call.
  */
 public final class SlowChangeCheck {
     /** For how long a supervisor must have seen the same difference between shards before it repairs that. */

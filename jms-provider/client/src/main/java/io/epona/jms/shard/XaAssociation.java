@@ -10,8 +10,8 @@ import java.util.Map;
 import javax.transaction.xa.XAException;
 
 /**
- * The association of a JMS session with XA branches. It alone decides which {@code start} and {@code end} calls are legal, with or
- * without shards. Guarded by the session lock, except for {@link #current}.
+ * The association of a JMS session with XA branches. It alone decides which {@code start} and {@code end} calls are
+ * legal, with or without shards. Guarded by the session lock, except for {@link #current}.
  */
 final class XaAssociation {
     /** The states of an association. Each may only be followed by the next, or by the first. */
@@ -108,7 +108,10 @@ final class XaAssociation {
         current = null;
     }
 
-    /** Checks the end of a branch that is suspended, has ended before, or is being ended by another thread, and returns the branch. */
+    /**
+     * Checks the end of a branch that is suspended, has ended before, or is being ended by another thread, and returns
+     * the branch.
+     */
     Placement endAgain(BranchXid ended, BranchEnd kind) throws XAException {
         boolean isBeingEnded = isEnding() && xid.equals(ended);
         if (!isBeingEnded && exitFrom(ended) == Exit.FAILED) {

@@ -28,8 +28,10 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * Starts and ends the XA branches of a JMS session, whose {@link XaAssociation} it owns; the shards only take part. A branch starts on a shard when it is first needed there: before a send, or at the end of an
- * association that has received from it. Without shards it starts at once. Any thread; methods block like those of {@link SessionXaBranches}.
+ * Starts and ends the XA branches of a JMS session, whose {@link XaAssociation} it owns; the shards only take part. A
+ * branch starts on a shard when it is first needed there: before a send, or at the end of an association that has
+ * received from it. Without shards it starts at once. Any thread; methods block like those of
+ * {@link SessionXaBranches}.
  */
 public final class XaCoordinator {
     private final SessionShards shards;
@@ -106,7 +108,8 @@ public final class XaCoordinator {
     /**
      * Associates the session with a branch.
      *
-     * @param branchTimeoutMs after which a shard rolls back a new branch unless it is prepared, 0 for the broker's default
+     * @param branchTimeoutMs after which a shard rolls back a new branch unless it is prepared, 0 for the broker's
+     *     default
      * @param inListener whether the caller is a message listener of the session
      */
     public void start(BranchXid xid, BranchStart kind, long branchTimeoutMs, boolean inListener)
@@ -440,7 +443,10 @@ public final class XaCoordinator {
         }
     }
 
-    /** Lists the branches of all shards like {@link SessionXaBranches#list}; one that is on several appears once for each. */
+    /**
+     * Lists the branches of all shards like {@link SessionXaBranches#list}; one that is on several appears once for
+     * each.
+     */
     public List<XaBranchInfo> list(boolean isAll) throws JMSException {
         List<XaBranchInfo> branches = new ArrayList<>();
         for (ClientSession session : shards.all()) {

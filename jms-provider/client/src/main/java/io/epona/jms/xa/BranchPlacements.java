@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 
-/** The shards on which the XA branches of this process have work. An entry lasts as long as a session refers to it. Thread-safe. */
+/**
+ * The shards on which the XA branches of this process have work. An entry lasts as long as a session refers to it.
+ * Thread-safe.
+ */
 public final class BranchPlacements {
     private final Map<BranchXid, WeakReference<Placement>> placements = new WeakHashMap<>();
 

@@ -96,7 +96,9 @@ final class ClientXaBranchCompleter {
         return response.code();
     }
 
-    /** XAER_NOTA would pass for an earlier commit, with a transaction manager and among the results of several shards. */
+    /**
+     * XAER_NOTA would pass for an earlier commit, with a transaction manager and among the results of several shards.
+     */
     private XaResponse commit() throws JMSException {
         XaResponse response = branches.requests().request(BranchVerb.COMMIT, xid, 0, shards);
         return response.isUnknownBranch() && xaParticipantRegistry.predatesForcedPromotion(xid)

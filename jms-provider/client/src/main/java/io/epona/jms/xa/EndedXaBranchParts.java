@@ -19,7 +19,8 @@ final class EndedXaBranchParts implements Iterable<SessionXaBranchPart> {
     }
 
     /**
-     * Adds a part. The message groups that any part of its branch consumed from are blocked until the branch is decided.
+     * Adds a part. The message groups that any part of its branch consumed from are blocked until the branch is
+     * decided.
      */
     void add(SessionXaBranchPart ended) {
         parts.add(ended);

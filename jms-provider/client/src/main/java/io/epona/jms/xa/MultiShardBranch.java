@@ -22,17 +22,22 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /**
- * Completes a branch that has ended on several shards. Holds one session's lock at a time; methods block like those of {@link SessionXaBranches}.
+ * Completes a branch that has ended on several shards. Holds one session's lock at a time; methods block like those of
+ * {@link SessionXaBranches}.
  *
- * <p>Without a transaction manager's log, the lowest shard is the <em>coordinator</em>: {@link #prepare} and {@link #commit} make it a
- * cross-shard transaction, which the shards resolve by themselves if this client stops at any point.
+ * <p>Without a transaction manager's log, the lowest shard is the <em>coordinator</em>: {@link #prepare} and
+ * {@link #commit} make it a cross-shard transaction, which the shards resolve by themselves if this client stops at any
+ * point.
  */
 public final class MultiShardBranch {
     private final BranchXid xid;
     private final int shards;
     private final SortedMap<Integer, SessionXaBranches> sessions;
 
-    /** @param sessions for each shard, a session that takes part in the branch there or, if none does any more, any other */
+    /**
+     * @param sessions for each shard, a session that takes part in the branch there or, if none does any more, any
+     *     other
+     */
     public MultiShardBranch(BranchXid xid, SortedMap<Integer, SessionXaBranches> sessions) {
         this.xid = xid;
         this.shards = ShardSets.of(sessions.keySet());
@@ -105,11 +110,14 @@ public final class MultiShardBranch {
     }
 
     /**
-     * Commits a prepared cross-shard transaction. It has committed once the coordinator has; an unreachable other shard follows later.
+     * Commits a prepared cross-shard transaction. It has committed once the coordinator has; an unreachable other shard
+     * follows later.
      *
-     * @param areOthersAwaited whether to wait for the other shards even if they {@linkplain SessionXaBranches#holdsKeys hold the keys}
+     * @param areOthersAwaited whether to wait for the other shards even if they
+     *     {@linkplain SessionXaBranches#holdsKeys hold the keys}
      * @throws JMSException if it is undecided, and the call may be repeated
-     * @throws XAException with a rollback code, or {@link XAException#XA_HEURHAZ} if the coordinator has forgotten the outcome
+     * @throws XAException with a rollback code, or {@link XAException#XA_HEURHAZ} if the coordinator has forgotten the
+     *     outcome
      */
     public void commit(boolean areOthersAwaited) throws JMSException, XAException {
         SessionXaBranches coordinator = sessions.get(sessions.firstKey());

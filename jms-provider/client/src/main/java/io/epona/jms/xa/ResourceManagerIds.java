@@ -6,10 +6,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Decides which connections of a runtime are the same resource manager. A connection gets its id once, after its handshake,
- * since {@code isSameRM} must never change: Narayana asks again at commit, and ends a joined resource only if it
- * still returns true. A broker identifies only its current incarnation, so a new connection takes the id of an open one that leads to the
- * same broker. If none is recognized it gets another id, which costs a second branch and is always safe. Thread-safe.
+ * Decides which connections of a runtime are the same resource manager. A connection gets its id once, after its
+ * handshake, since {@code isSameRM} must never change: Narayana asks again at commit, and ends a joined resource only
+ * if it still returns true. A broker identifies only its current incarnation, so a new connection takes the id of an
+ * open one that leads to the same broker. If none is recognized it gets another id, which costs a second branch and is
+ * always safe. Thread-safe.
  */
 public final class ResourceManagerIds {
     private final Map<Member, Id> members = new LinkedHashMap<>();
@@ -24,9 +25,11 @@ public final class ResourceManagerIds {
      * @param incarnation of the broker, or shard 0, that it was last connected to; 0 for none
      * @param deploymentId that of the shard map; 0 for none
      */
-    public record Endpoint(String address, boolean isRouting, long incarnation, long deploymentId, boolean isConnected) {
+    public record Endpoint(
+            String address, boolean isRouting, long incarnation, long deploymentId, boolean isConnected) {
         private boolean isSameBroker(Endpoint other) {
-            return incarnation != 0 && incarnation == other.incarnation || deploymentId != 0 && deploymentId == other.deploymentId;
+            return incarnation != 0 && incarnation == other.incarnation
+                    || deploymentId != 0 && deploymentId == other.deploymentId;
         }
 
         /** Whether it will reconnect to the other's broker, which has restarted or failed over. */

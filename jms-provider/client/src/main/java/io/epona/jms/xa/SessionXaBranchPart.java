@@ -152,7 +152,10 @@ final class SessionXaBranchPart {
         return endRequest != null;
     }
 
-    /** Whether the part is rollback-only, because a message that it consumed went to another consumer, or its site was lost. */
+    /**
+     * Whether the part is rollback-only, because a message that it consumed went to another consumer, or its site was
+     * lost.
+     */
     boolean isRollbackOnly() {
         return isRollbackOnly;
     }

@@ -26,8 +26,9 @@ import javax.transaction.xa.XAResource;
 
 /**
  * One shard's parts of a session's XA branches. The session's coordinator decides when a part starts and ends; between
- * {@link #start} and {@link #end}, the sends and receives on this shard belong to the branch. Any thread; blocking methods are marked, and wait through an outage. Methods that end or complete a branch
- * also ignore interrupts: an interrupted thread typically rolls back, and nobody would retry that rollback.
+ * {@link #start} and {@link #end}, the sends and receives on this shard belong to the branch. Any thread; blocking
+ * methods are marked, and wait through an outage. Methods that end or complete a branch also ignore interrupts: an
+ * interrupted thread typically rolls back, and nobody would retry that rollback.
  */
 public final class SessionXaBranches {
     private final XaParticipantRegistry participants;
@@ -284,8 +285,8 @@ public final class SessionXaBranches {
     }
 
     /**
-     * Turns the local transaction into the only part of a new branch, without waiting: the broker's end takes over the sends that it already
-     * has, and the prepare reports any error. Lock held, and the session is linked.
+     * Turns the local transaction into the only part of a new branch, without waiting: the broker's end takes over the
+     * sends that it already has, and the prepare reports any error. Lock held, and the session is linked.
      */
     public void adoptLocalTransaction(BranchXid xid) {
         assert lock.isHeld() && link.allows(LinkCall.EXCHANGE);
@@ -407,7 +408,10 @@ public final class SessionXaBranches {
         work.undo(xid, participants.isUncounted(xid));
     }
 
-    /** Discards the session's work on a branch, and sends its rollback without waiting; while disconnected, after the reconnect. */
+    /**
+     * Discards the session's work on a branch, and sends its rollback without waiting; while disconnected, after the
+     * reconnect.
+     */
     void rollBackInBackground(BranchXid xid, int shards) {
         lock.lock();
         try {
@@ -483,7 +487,10 @@ public final class SessionXaBranches {
         return new ClientXaBranchCompleter(this, participants, xid, shards);
     }
 
-    /** Waits for the responses to commits that were sent in the background, for as long as the broker is connected and responsive. */
+    /**
+     * Waits for the responses to commits that were sent in the background, for as long as the broker is connected and
+     * responsive.
+     */
     public void awaitCommitsWhileLinked() {
         lock.lock();
         try {
@@ -500,7 +507,10 @@ public final class SessionXaBranches {
         return transport.protocolVersion() >= Protocol.KEY_HOLD_VERSION;
     }
 
-    /** Stops the acknowledgement timeout of a branch whose first phase may have to wait for another shard. Does not block. */
+    /**
+     * Stops the acknowledgement timeout of a branch whose first phase may have to wait for another shard. Does not
+     * block.
+     */
     public void announcePrepare(BranchXid xid) {
         lock.lock();
         try {

@@ -6,9 +6,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A session's parts that have consumed in a branch which is being rolled back. A restarted broker knows neither the branch nor its
- * deliveries. So a resume still claims those, and repeats only the part's end, which requeues them as seen and starts no branch. Guarded by
- * the session lock.
+ * A session's parts that have consumed in a branch which is being rolled back. A restarted broker knows neither the
+ * branch nor its deliveries. So a resume still claims those, and repeats only the part's end, which requeues them as
+ * seen and starts no branch. Guarded by the session lock.
  */
 final class UndoneXaBranchParts {
     private final List<SessionXaBranchPart> pending = new ArrayList<>();

@@ -65,8 +65,8 @@ public final class UnpreparedXaWork {
     }
 
     /**
-     * Returns how much of its acknowledgement timeout each branch has used that has consumed in an ended part. The first such part has the
-     * timer, and the latest part has the thread.
+     * Returns how much of its acknowledgement timeout each branch has used that has consumed in an ended part. The
+     * first such part has the timer, and the latest part has the thread.
      */
     Map<BranchXid, Long> sampleAgesMs() {
         Map<BranchXid, BrokerWaits> waits = new HashMap<>();

@@ -13,7 +13,8 @@ import java.util.UUID;
  * @param timeoutMs after which it is rolled back unless prepared; 0 for never
  * @param sent the number of its sends that have reached the broker
  * @param consumed the number of messages that it locks, as far as reported to the broker
- * @param isCommitting whether its transaction manager's commit has published its sends, but not released what it has consumed
+ * @param isCommitting whether its transaction manager's commit has published its sends, but not released what it has
+ *     consumed
  * @param connection the connection that started it
  * @param clientId that connection's client id, empty for none
  */

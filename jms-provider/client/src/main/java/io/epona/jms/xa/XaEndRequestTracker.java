@@ -47,8 +47,8 @@ final class XaEndRequestTracker {
     }
 
     /**
-     * Blocks until an end has its response. If that fails, the broker may not have an early start either. The end then counts as early, so
-     * that a rollback does not arrive before the branch exists.
+     * Blocks until an end has its response. If that fails, the broker may not have an early start either. The end then
+     * counts as early, so that a rollback does not arrive before the branch exists.
      */
     void await(SessionXaBranchPart part) throws JMSException {
         RequestsAwaitingResponse.Request request = part.endRequest();

@@ -110,7 +110,10 @@ public final class XaParticipantRegistry {
         return members == null ? 0 : members.lostParts;
     }
 
-    /** Notes that backpressure or an outage keeps the branch from committing, so that its rollback is no failed delivery. */
+    /**
+     * Notes that backpressure or an outage keeps the branch from committing, so that its rollback is no failed
+     * delivery.
+     */
     public synchronized void markUncounted(BranchXid xid) {
         Members members = branches.get(xid);
         if (members != null) {

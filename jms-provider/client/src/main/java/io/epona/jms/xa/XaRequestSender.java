@@ -14,7 +14,10 @@ import java.util.List;
 import java.util.Map;
 import javax.transaction.xa.XAException;
 
-/** Sends the XA completion and listing requests of a session, and keeps responses until their callers take them. Any thread. */
+/**
+ * Sends the XA completion and listing requests of a session, and keeps responses until their callers take them. Any
+ * thread.
+ */
 public final class XaRequestSender {
     private final int sessionNumber;
     private final SessionLock lock;
@@ -70,8 +73,8 @@ public final class XaRequestSender {
     }
 
     /**
-     * Leaves the cross-shard transactions to the shards. The promoted site may lack a prepare or the coordinator's commit, and a repeated
-     * commit would then take effect on only some of them. Lock held.
+     * Leaves the cross-shard transactions to the shards. The promoted site may lack a prepare or the coordinator's
+     * commit, and a repeated commit would then take effect on only some of them. Lock held.
      */
     void onForcedPromotion() {
         uncommitted.values().forEach(commit -> cancel(commit.request()));
@@ -191,7 +194,10 @@ public final class XaRequestSender {
         return !uncommitted.isEmpty();
     }
 
-    /** Blocks until this shard has the session's earlier cross-shard commits, which a later transaction must not overtake. */
+    /**
+     * Blocks until this shard has the session's earlier cross-shard commits, which a later transaction must not
+     * overtake.
+     */
     public void awaitEarlierCommits() throws JMSException {
         lock.lock();
         try {

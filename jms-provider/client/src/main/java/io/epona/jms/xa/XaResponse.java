@@ -69,7 +69,10 @@ public record XaResponse(int code, String text) {
         return failure(XAException.XAER_DUPID, "branch exists: xid=" + xid);
     }
 
-    /** The error for a join across processes. After a broker restart, neither would notice that the other's part is missing. */
+    /**
+     * The error for a join across processes. After a broker restart, neither would notice that the other's part is
+     * missing.
+     */
     public static XAException unknownJoin(BranchXid xid) {
         return failure(
                 XAException.XAER_NOTA,

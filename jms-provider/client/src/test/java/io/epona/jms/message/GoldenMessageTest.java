@@ -14,7 +14,9 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Messages that were stored by an older version must stay readable, and a newer version's must not confuse this one. */
+/**
+ * Messages that were stored by an older version must stay readable, and a newer version's must not confuse this one.
+ */
 class GoldenMessageTest {
     /** Versions of the schema in which released clients wrote messages. */
     private static final List<Integer> VERSIONS =

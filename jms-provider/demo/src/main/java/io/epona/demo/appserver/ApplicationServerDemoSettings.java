@@ -38,7 +38,9 @@ public record ApplicationServerDemoSettings(
                 ORDERS);
     }
 
-    /** The archive is in {@code jms-provider/server/target}, or, as a Maven dependency, in {@code artifact} below it. */
+    /**
+     * The archive is in {@code jms-provider/server/target}, or, as a Maven dependency, in {@code artifact} below it.
+     */
     private static Path root(Class<?> main) throws IOException {
         try {
             Path archive = Path.of(

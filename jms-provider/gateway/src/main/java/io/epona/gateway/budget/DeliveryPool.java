@@ -204,8 +204,8 @@ final class DeliveryPool {
     }
 
     /**
-     * A worker may not read during a job of any length. So it gives way neither to a prefetch nor to its fellow workers,
-     * who can wait for the job's end.
+     * A worker may not read during a job of any length. So it gives way neither to a prefetch nor to its fellow
+     * workers, who can wait for the job's end.
      */
     private boolean isInTheWay(Account account, Request request) {
         Charge charge = account.chargeIn(this);

@@ -55,7 +55,10 @@ public final class DeliveryQuota {
         }
     }
 
-    /** How many bytes may be fetched ahead. While the socket is full this is 0, and the receiver is told when it changes. */
+    /**
+     * How many bytes may be fetched ahead. While the socket is full this is 0, and the receiver is told when it
+     * changes.
+     */
     public long window() {
         if (account.isBacklogged() && reservation == null) {
             account.awaitDrain(this);

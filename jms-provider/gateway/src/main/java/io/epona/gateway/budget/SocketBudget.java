@@ -11,7 +11,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Limits a gateway's sockets and what they hold together, so that its overload does not affect the rest of the broker.
- * Senders and receivers wait for memory. A peer is closed only if it makes no progress while another waits for its memory.
+ * Senders and receivers wait for memory. A peer is closed only if it makes no progress while another waits for its
+ * memory.
  */
 public final class SocketBudget {
     /** How often {@link #tick} is to be called. */

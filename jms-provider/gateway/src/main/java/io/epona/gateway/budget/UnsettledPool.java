@@ -25,7 +25,9 @@ final class UnsettledPool {
         countBySource.merge(source, change, (held, more) -> held + more == 0 ? null : held + more);
     }
 
-    /** How many more a receiver may take: up to eight times what is then free. A source gets three quarters of the pool. */
+    /**
+     * How many more a receiver may take: up to eight times what is then free. A source gets three quarters of the pool.
+     */
     long allowance(String source, long own) {
         long free = Math.min(capacity - count, capacity / 4 * 3 - countBySource.getOrDefault(source, 0L));
         return Math.max(own == 0 ? 1 : 0, (8 * free - own) / 9);

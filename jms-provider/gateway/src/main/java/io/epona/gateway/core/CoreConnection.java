@@ -48,7 +48,9 @@ public final class CoreConnection {
     private final CoreDestinations destinations;
     private final Int2ObjectHashMap<CoreSession> sessions = new Int2ObjectHashMap<>();
     private final Set<CoreTransaction> transactions = new LinkedHashSet<>();
-    /** Sessions are reused, because opening one waits for the journal, and some clients open a link for each message. */
+    /**
+     * Sessions are reused, because opening one waits for the journal, and some clients open a link for each message.
+     */
     private final List<CoreSession> idleSessions = new ArrayList<>();
 
     private boolean isLinking;

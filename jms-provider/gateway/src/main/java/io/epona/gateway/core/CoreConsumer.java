@@ -8,7 +8,8 @@ import java.util.ArrayDeque;
 
 /**
  * A consumer in the core. A client's credit is absolute and may shrink, whereas the core's only adds up. So the
- * difference is granted, and a surplus is revoked with {@code Look}, after which what has arrived in excess is released.
+ * difference is granted, and a surplus is revoked with {@code Look}, after which what has arrived in excess is
+ * released.
  */
 public final class CoreConsumer implements MessageSource {
     private static final int MAX_GRANTED_MESSAGES = 16_384;

@@ -27,8 +27,8 @@ public final class CoreLogin {
     }
 
     /**
-     * Logs in with a password, which {@linkplain GatewayHost#mechanismFor may be a token}. A broker without users ignores
-     * both, because many clients send a default such as {@code guest}.
+     * Logs in with a password, which {@linkplain GatewayHost#mechanismFor may be a token}. A broker without users
+     * ignores both, because many clients send a default such as {@code guest}.
      */
     public void withPassword(String user, String password, Runnable onAuthenticated) {
         if (!host.hasUsers()) {

@@ -49,8 +49,8 @@ public final class CoreSession {
         /** Nothing. */
         INDEPENDENT,
         /**
-         * Those that succeed are a prefix. The core rejects the later ones that it has, and the rest are dropped without
-         * being completed. No more may be sent afterwards.
+         * Those that succeed are a prefix. The core rejects the later ones that it has, and the rest are dropped
+         * without being completed. No more may be sent afterwards.
          */
         STOP_AT_FIRST_ERROR,
         /** Their transaction fails. */
@@ -78,8 +78,8 @@ public final class CoreSession {
     }
 
     /**
-     * Sends an encoded message, and completes once the core has confirmed or rejected it. A confirmed persistent message
-     * is durable. If its destination has no kind, that is resolved and written into the array.
+     * Sends an encoded message, and completes once the core has confirmed or rejected it. A confirmed persistent
+     * message is durable. If its destination has no kind, that is resolved and written into the array.
      */
     public void send(byte[] message, Completion completion) {
         connection.addBuffered(message.length);

@@ -10,8 +10,8 @@ import java.util.Map;
 
 /**
  * A local transaction. It has a session of its own, so a connection may have several at a time, each with sends and
- * deliveries of any of its links. The deliveries move to that session just before the transaction ends or their consumer
- * closes.
+ * deliveries of any of its links. The deliveries move to that session just before the transaction ends or their
+ * consumer closes.
  */
 public final class CoreTransaction {
     private final CoreConnection connection;

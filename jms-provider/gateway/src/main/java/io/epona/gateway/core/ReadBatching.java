@@ -6,9 +6,10 @@ import java.util.concurrent.TimeUnit;
  * Decides when a socket is left unread until the next millisecond, so that the sends and settlements of a client that
  * writes each one separately reach the core in batches. Otherwise each wakes up the gateway, the core and the journal.
  *
- * <p>A pause must not make the client wait. Each message therefore comes with its <em>window</em>: how many such messages
- * the client writes before it needs a response. A socket pauses only while a millisecond's messages are a small part of
- * the smallest recent window. A blocking send, a transaction and a request have a window of 1. Event loop only.
+ * <p>A pause must not make the client wait. Each message therefore comes with its <em>window</em>: how many such
+ * messages the client writes before it needs a response. A socket pauses only while a millisecond's messages are a
+ * small part of the smallest recent window. A blocking send, a transaction and a request have a window of 1. Event loop
+ * only.
  */
 public final class ReadBatching {
     /** All sockets resume at the same multiples of this, and so share a wake-up and an fsync. */

@@ -14,7 +14,9 @@ import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Validates and encodes a message. The core ends the connection for a malformed one, so none may get past this class. */
+/**
+ * Validates and encodes a message. The core ends the connection for a malformed one, so none may get past this class.
+ */
 final class GatewayMessageEncoder {
     /** Enough for the headers and properties of most messages. */
     private static final int INITIAL_LENGTH = 512;

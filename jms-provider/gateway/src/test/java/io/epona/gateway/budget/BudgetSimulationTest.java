@@ -19,8 +19,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Random crowds of healthy and stalled clients. Memory stays within the limits, every healthy client finishes and is never
- * closed, nobody is closed unless another waits, and nothing is left in the end.
+ * Random crowds of healthy and stalled clients. Memory stays within the limits, every healthy client finishes and is
+ * never closed, nobody is closed unless another waits, and nothing is left in the end.
  */
 class BudgetSimulationTest {
     private static final long DAY_MS = 24 * 3_600_000L;

@@ -22,7 +22,9 @@ public interface GatewayHost {
     /** Whether the broker accepts clients without credentials. */
     boolean isAnonymousAllowed();
 
-    /** Whether the broker sets {@code JMSXUserID} to the authenticated user. It does not change while the broker runs. */
+    /**
+     * Whether the broker sets {@code JMSXUserID} to the authenticated user. It does not change while the broker runs.
+     */
     boolean verifiesSenders();
 
     /** Whether the broker accepts the tokens of an OpenID Connect issuer. */

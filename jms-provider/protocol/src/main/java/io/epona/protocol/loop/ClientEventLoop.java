@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
  * <p>Between two such calls no thread runs the loop. Its own thread reclaims it as soon as another thread needs it, or
  * after a millisecond without a call.
  *
- * <p>Whatever escapes a task, a timer or Netty {@linkplain LoopFailures#failAll fails the loop}. Its thread lives on until {@link #end},
- * so that the connections can report the failure and be closed.
+ * <p>Whatever escapes a task, a timer or Netty {@linkplain LoopFailures#failAll fails the loop}. Its thread lives on
+ * until {@link #end}, so that the connections can report the failure and be closed.
  */
 public final class ClientEventLoop extends SingleThreadIoEventLoop implements ClientLoop {
     private static final long MAX_GAP_NS = TimeUnit.MILLISECONDS.toNanos(1);

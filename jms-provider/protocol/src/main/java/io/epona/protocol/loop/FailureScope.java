@@ -1,9 +1,9 @@
 package io.epona.protocol.loop;
 
 /**
- * The state that an unexpected exception makes unusable: that of one connection on all its shards. The exception may have left a change
- * half applied, so the connection reads and writes no further frame. To the broker, that is a crash of the client. Thread-safe; no method
- * allocates.
+ * The state that an unexpected exception makes unusable: that of one connection on all its shards. The exception may
+ * have left a change half applied, so the connection reads and writes no further frame. To the broker, that is a crash
+ * of the client. Thread-safe; no method allocates.
  */
 public final class FailureScope {
     private final LoopFailures loop;

@@ -13,8 +13,9 @@ import java.util.concurrent.locks.ReentrantLock;
  * The frame buffers of a client event loop, and the owner of all its direct memory. A buffer is direct while the
  * {@link FrameMemoryBudget} allows, and on the heap otherwise, so taking one never waits for another. Thread-safe.
  *
- * <p>Only large buffers and a backlog come from Netty's pool. That leaves a thread-local on every thread that allocates from it, which
- * would pin the application's class loader, and clearing it each time costs more than writing a short message.
+ * <p>Only large buffers and a backlog come from Netty's pool. That leaves a thread-local on every thread that allocates
+ * from it, which would pin the application's class loader, and clearing it each time costs more than writing a short
+ * message.
  */
 public final class FrameBufferPool {
     /** Larger buffers are not pooled here. */

@@ -6,8 +6,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * Takes what escapes the client's own code, for one event loop. Recording a failure allocates nothing, since the heap may be exhausted.
- * The loop reports it as soon as there is memory for that. Thread-safe.
+ * Takes what escapes the client's own code, for one event loop. Recording a failure allocates nothing, since the heap
+ * may be exhausted. The loop reports it as soon as there is memory for that. Thread-safe.
  */
 public final class LoopFailures {
     private static final AsyncLogger LOG = AsyncLogger.of(LoopFailures.class);
@@ -30,7 +30,9 @@ public final class LoopFailures {
         return new FailureScope(this);
     }
 
-    /** Fails all scopes, because state that they share may be damaged. The loop only serves to close them from now on. */
+    /**
+     * Fails all scopes, because state that they share may be damaged. The loop only serves to close them from now on.
+     */
     public void failAll(Throwable escaped) {
         if (cause == null) {
             cause = escaped;

@@ -36,8 +36,8 @@ public final class SharedDaemonThreadFactory {
     }
 
     /**
-     * Blocks until the threads, other than the caller, have ended. An interrupt does not end the wait. Each thread that is
-     * still alive after the timeout is logged.
+     * Blocks until the threads, other than the caller, have ended. An interrupt does not end the wait. Each thread that
+     * is still alive after the timeout is logged.
      */
     public static void join(Collection<Thread> threads, long timeoutMs) {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);

@@ -127,11 +127,11 @@ public final class EncodedMessage {
     }
 
     /**
-     * Wraps a message for a consumer, who must also understand what the broker merely passes on. Properties and body are
-     * not checked before they are read.
+     * Wraps a message for a consumer, who must also understand what the broker merely passes on. Properties and body
+     * are not checked before they are read.
      *
-     * @throws MalformedMessageException if it is not {@linkplain #isWellFormed well-formed}, or its priority or one of its
-     *     kinds is invalid
+     * @throws MalformedMessageException if it is not {@linkplain #isWellFormed well-formed}, or its priority or one of
+     *     its kinds is invalid
      */
     public void wrapValid(DirectBuffer newBuffer, int offset, int length) {
         FieldReader.requireRemaining(Protocol.HEADER_LENGTH, length);
@@ -358,8 +358,9 @@ public final class EncodedMessage {
     }
 
     /**
-     * A copy of the properties without the <em>envelope</em> that may follow them: bytes that only a gateway understands,
-     * and that every copy of the message must keep. Malformed properties are copied whole. Throws as {@link #offset}.
+     * A copy of the properties without the <em>envelope</em> that may follow them: bytes that only a gateway
+     * understands, and that every copy of the message must keep. Malformed properties are copied whole. Throws as
+     * {@link #offset}.
      */
     public byte[] propertyValues() {
         int offset = offset(MessagePart.PROPERTIES);

@@ -10,8 +10,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Appends the fields of a message or of encoded values to a buffer. Throws an {@link UnencodableMessageException} instead
- * of writing beyond a limit. Not thread-safe.
+ * Appends the fields of a message or of encoded values to a buffer. Throws an {@link UnencodableMessageException}
+ * instead of writing beyond a limit. Not thread-safe.
  */
 final class FieldWriter {
     static final byte[] NOTHING = {};

@@ -13,8 +13,8 @@ import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
 /**
- * Reads or changes a single field at a fixed offset of an encoded message, for callers that need too little of it for an
- * {@link EncodedMessage}. Where an array comes without an offset, the message starts at index 0.
+ * Reads or changes a single field at a fixed offset of an encoded message, for callers that need too little of it for
+ * an {@link EncodedMessage}. Where an array comes without an offset, the message starts at index 0.
  */
 public final class FixedFields {
     /** The highest priority. */

@@ -15,11 +15,11 @@ import org.agrona.MutableDirectBuffer;
 /**
  * Writes one message at a time: {@link #begin}, then its fields, then {@link #finish}. Reusable, and not thread-safe.
  *
- * <p>The fixed fields may be set in any order, and are 0 otherwise. The {@linkplain MessagePart parts} must be written in
- * their order; one that is left out is absent. The writer sets the flags that say which are present.
+ * <p>The fixed fields may be set in any order, and are 0 otherwise. The {@linkplain MessagePart parts} must be written
+ * in their order; one that is left out is absent. The writer sets the flags that say which are present.
  *
- * <p>Any method throws an {@link UnencodableMessageException} if a field or the message exceeds its limit. The content of
- * the buffer is then undefined from the message's offset on.
+ * <p>Any method throws an {@link UnencodableMessageException} if a field or the message exceeds its limit. The content
+ * of the buffer is then undefined from the message's offset on.
  */
 public final class MessageWriter {
     /** The limit for a message that the broker makes, and that may exceed what it accepts from a client. */
@@ -49,7 +49,9 @@ public final class MessageWriter {
         return this;
     }
 
-    /** Begins a message at index 0 with the version and the fixed fields of another, including any of a later version. */
+    /**
+     * Begins a message at index 0 with the version and the fixed fields of another, including any of a later version.
+     */
     public MessageWriter beginCopy(MutableDirectBuffer buffer, EncodedMessage source) {
         reset(buffer, 0, NO_LIMIT);
         out.put(source.buffer(), source.start(), source.start(MessagePart.DESTINATION) - source.start());
@@ -183,7 +185,9 @@ public final class MessageWriter {
         }
     }
 
-    /** Begins the properties, or the body of a map or stream message. That many values and {@link #endValues} follow. */
+    /**
+     * Begins the properties, or the body of a map or stream message. That many values and {@link #endValues} follow.
+     */
     public MessageWriter beginValues(MessagePart part, int count) {
         valuesAt = claim(part, 0);
         out.putValuesHeader(count);

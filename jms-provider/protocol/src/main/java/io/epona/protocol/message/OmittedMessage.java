@@ -5,8 +5,9 @@ import io.epona.protocol.wire.MessageFlagsDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * The placeholder that a client resends instead of a message that exceeds the limit of its new link. The broker rejects it like
- * that message, so that sequences and transactions stay intact, whereas the frame of the message would end the connection.
+ * The placeholder that a client resends instead of a message that exceeds the limit of its new link. The broker rejects
+ * it like that message, so that sequences and transactions stay intact, whereas the frame of the message would end the
+ * connection.
  */
 public final class OmittedMessage {
     private static final int MAX_LENGTH = 128;

@@ -30,7 +30,10 @@ public final class SenderStamper {
      */
     public record Claim(boolean isPresent, String name, boolean isInherited, int otherCount) {}
 
-    /** @throws MalformedMessageException if the properties cannot be decoded and encoded again, or have no room for a stamp */
+    /**
+     * @throws MalformedMessageException if the properties cannot be decoded and encoded again, or have no room for a
+     *     stamp
+     */
     public static Claim read(EncodedMessage message) {
         boolean isPresent = false;
         String name = null;
@@ -56,7 +59,10 @@ public final class SenderStamper {
         return new Claim(isPresent, name, name != null && name.equals(stamp), otherCount);
     }
 
-    /** Room for the stamp that a broker has added to a message; 0 if it has none, or is malformed. The body may be missing. */
+    /**
+     * Room for the stamp that a broker has added to a message; 0 if it has none, or is malformed. The body may be
+     * missing.
+     */
     public static int allowance(EncodedMessage message) {
         try {
             Claim claim = read(message);
@@ -66,7 +72,9 @@ public final class SenderStamper {
         }
     }
 
-    /** By how much these bytes may exceed the message limit: the {@link #allowance} of an imported message, otherwise 0. */
+    /**
+     * By how much these bytes may exceed the message limit: the {@link #allowance} of an imported message, otherwise 0.
+     */
     public static int importAllowance(DirectBuffer buffer, int offset, int length) {
         EncodedMessage message = new EncodedMessage();
         return message.wrap(buffer, offset, length) && message.isWellFormed() ? importAllowance(message) : 0;
@@ -93,7 +101,10 @@ public final class SenderStamper {
         return isUserId(property.buffer(), property.nameOffset(), property.nameLength());
     }
 
-    /** Ignores what surrounds the name: STOMP clients trim header names, and STOMP 1.0 turns a colon in one into a space. */
+    /**
+     * Ignores what surrounds the name: STOMP clients trim header names, and STOMP 1.0 turns a colon in one into a
+     * space.
+     */
     private static boolean isUserId(DirectBuffer buffer, int offset, int length) {
         int from = offset;
         int to = offset + length;

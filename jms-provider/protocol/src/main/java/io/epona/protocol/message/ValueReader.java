@@ -10,8 +10,8 @@ import org.agrona.DirectBuffer;
 
 /**
  * A cursor over encoded values: the properties of a message, or the body of a map or stream message. The broker stores
- * them unchecked, so no length is trusted; {@link #wrap} and {@link #next} throw a {@link MalformedMessageException} for
- * one that does not fit. Moving allocates nothing. Not thread-safe.
+ * them unchecked, so no length is trusted; {@link #wrap} and {@link #next} throw a {@link MalformedMessageException}
+ * for one that does not fit. Moving allocates nothing. Not thread-safe.
  */
 public final class ValueReader {
     private DirectBuffer buffer;

@@ -4,7 +4,8 @@ import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
 
 /**
- * A member of a cluster. The columns from {@code reportedBy} to {@code resyncTotalBytes} describe the reporting node, and are the same in each row.
+ * A member of a cluster. The columns from {@code reportedBy} to {@code resyncTotalBytes} describe the reporting node,
+ * and are the same in each row.
  *
  * @param echoAgesMs comma-separated pairs {@code node=age}
  */

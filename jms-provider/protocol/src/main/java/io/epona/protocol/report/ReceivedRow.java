@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * A row as a broker has sent it, with the columns of that release; {@link ReportType#read} makes a record of it. The rows of a
- * page share one array of names, since there may be very many. Immutable.
+ * A row as a broker has sent it, with the columns of that release; {@link ReportType#read} makes a record of it. The
+ * rows of a page share one array of names, since there may be very many. Immutable.
  */
 public final class ReceivedRow extends AbstractMap<String, Object> {
     private final String[] names;

@@ -9,12 +9,14 @@ import io.epona.protocol.row.Row;
  *     {@link #HANDOVER} have {@code handover}, {@code consumer} or {@code branch}
  */
 public record ShardBacklogRow(String kind, String subject) implements Row {
-    /** With a shard's number, asks the report for the prepared transactions on three or more shards that it coordinates. */
+    /**
+     * With a shard's number, asks the report for the prepared transactions on three or more shards that it coordinates.
+     */
     public static final String COORDINATOR = "coordinator=";
 
     /**
-     * Asks the report for the handover that is under way. The first row has about how many messages are left. The others say why it waits,
-     * and who has the messages in flight.
+     * Asks the report for the handover that is under way. The first row has about how many messages are left. The
+     * others say why it waits, and who has the messages in flight.
      */
     public static final String HANDOVER = "handover";
 

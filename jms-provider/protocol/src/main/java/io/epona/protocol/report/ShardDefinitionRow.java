@@ -7,14 +7,15 @@ import io.epona.protocol.shard.DefinitionKey;
 import java.util.Map;
 
 /**
- * One fact about a shard's definitions: a queue, topic or durable subscription exists, a destination has a property, or one of them
- * has been changed.
+ * One fact about a shard's definitions: a queue, topic or durable subscription exists, a destination has a property, or
+ * one of them has been changed.
  *
  * @param subject the name of a {@link DefinitionKey.Subject}
  * @param topic of a subscription that exists, as are the next three
  * @param property empty unless the row gives the {@code value} of one
  * @param change the name of a {@link DefinitionChange}; empty if the row is about something that exists
- * @param useStamp of a subscription: changes whenever that is opened or created; 0 while it has a consumer, and from an older shard
+ * @param useStamp of a subscription: changes whenever that is opened or created; 0 while it has a consumer, and from an
+ *     older shard
  */
 public record ShardDefinitionRow(
         String subject,
@@ -74,7 +75,10 @@ public record ShardDefinitionRow(
                 0);
     }
 
-    /** Whether other shards need these properties. Each shard deletes its idle part of a destination that has only {@code autoDeleteAfterMs}. */
+    /**
+     * Whether other shards need these properties. Each shard deletes its idle part of a destination that has only
+     * {@code autoDeleteAfterMs}.
+     */
     public static boolean mustMatch(Map<String, String> properties) {
         return properties.size() > (properties.containsKey("autoDeleteAfterMs") ? 1 : 0);
     }
@@ -86,7 +90,10 @@ public record ShardDefinitionRow(
                 stamp);
     }
 
-    /** The text of which a shard reports the hash. It must stay as it is, since shards of different releases are compared. */
+    /**
+     * The text of which a shard reports the hash. It must stay as it is, since shards of different releases are
+     * compared.
+     */
     public String hashedText() {
         return "ShardDefinitionRow[subject=" + subject + ", clientId=" + clientId + ", name=" + name + ", topic="
                 + topic

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * The columns of a {@link Row} record, and its conversions to and from a map. It uses reflection, so in a named module the
- * record's package must be open to this one. Thread-safe.
+ * The columns of a {@link Row} record, and its conversions to and from a map. It uses reflection, so in a named module
+ * the record's package must be open to this one. Thread-safe.
  *
  * @param <R> the record
  */
@@ -64,8 +64,8 @@ public final class RowType<R extends Row> {
     }
 
     /**
-     * Reads a flat row that another version may have written. Unknown columns are ignored. A missing column is 0, false or
-     * empty text; it is null for a boxed type and for text that is {@linkplain Column.Omit#IF_NULL omitted if null}.
+     * Reads a flat row that another version may have written. Unknown columns are ignored. A missing column is 0, false
+     * or empty text; it is null for a boxed type and for text that is {@linkplain Column.Omit#IF_NULL omitted if null}.
      *
      * @throws IllegalArgumentException if a value has the wrong type
      */
@@ -84,7 +84,10 @@ public final class RowType<R extends Row> {
         }
     }
 
-    /** Returns the values of the {@link #columns}, with none omitted. All inlined components must be records, and not null. */
+    /**
+     * Returns the values of the {@link #columns}, with none omitted. All inlined components must be records, and not
+     * null.
+     */
     public List<Object> values(R row) {
         List<Object> values = new ArrayList<>();
         addValues(row, values);

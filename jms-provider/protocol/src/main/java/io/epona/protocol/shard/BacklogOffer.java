@@ -3,7 +3,8 @@ package io.epona.protocol.shard;
 import io.epona.protocol.wire.BacklogTakenDecoder;
 
 /**
- * A source's response in a handover. With neither a fragment nor a blocker, it is still searching unless it is complete.
+ * A source's response in a handover. With neither a fragment nor a blocker, it is still searching unless it is
+ * complete.
  *
  * @param isComplete whether it has nothing left to hand over
  * @param blocker what it waits for or, if it is complete, has left out; empty for nothing

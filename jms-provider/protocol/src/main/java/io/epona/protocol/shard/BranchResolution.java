@@ -10,11 +10,12 @@ import javax.transaction.xa.Xid;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A message between shards about a cross-shard transaction whose client may be gone. A supervisor relays it, and so does any other
- * client that routes. It may be lost, late or repeated.
+ * A message between shards about a cross-shard transaction whose client may be gone. A supervisor relays it, and so
+ * does any other client that routes. It may be lost, late or repeated.
  *
  * @param to the shard that it is for
- * @param from the {@linkplain ShardSets set} of the shard that sends it or, for {@code DONE}, of those that have committed
+ * @param from the {@linkplain ShardSets set} of the shard that sends it or, for {@code DONE}, of those that have
+ *     committed
  */
 public record BranchResolution(ResolutionStep step, int to, int from, BranchXid xid) {
     /** An upper bound on the length of the frame. */

@@ -14,7 +14,12 @@ import java.nio.charset.StandardCharsets;
  * @param contribution its part of the cut that has just begun; otherwise {@link ShardCut#NONE}
  */
 public record CutProgress(
-        long incarnation, long lastSequence, long spooledSequence, boolean isReady, boolean isNeeded, ShardCut contribution) {
+        long incarnation,
+        long lastSequence,
+        long spooledSequence,
+        boolean isReady,
+        boolean isNeeded,
+        ShardCut contribution) {
     public static CutProgress decode(CutTakenDecoder frame) {
         int length = frame.cutLength();
         frame.buffer().boundsCheck(frame.limit() + CutTakenDecoder.cutHeaderLength(), length);

@@ -8,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.DirectBuffer;
 
 /**
- * Tells which messages without a group take the {@link #SLOT} of duplicate ids, instead of that of their session. A repeat may come from any
- * session, and must reach the shard that remembers the original. One slot for all ids keeps those messages in order. Not thread-safe.
+ * Tells which messages without a group take the {@link #SLOT} of duplicate ids, instead of that of their session. A
+ * repeat may come from any session, and must reach the shard that remembers the original. One slot for all ids keeps
+ * those messages in order. Not thread-safe.
  */
 public final class DuplicateIdSlot {
     /**
@@ -23,7 +24,9 @@ public final class DuplicateIdSlot {
     private String key = "";
     private byte[] keyBytes = {};
 
-    /** Whether an encoded message has properties, and was not imported. Only then does the destination's id key matter. */
+    /**
+     * Whether an encoded message has properties, and was not imported. Only then does the destination's id key matter.
+     */
     public boolean mayApplyTo(DirectBuffer buffer, int offset, int length) {
         try {
             return message.wrap(buffer, offset, length)

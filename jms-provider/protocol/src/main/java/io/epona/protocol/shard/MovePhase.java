@@ -1,8 +1,8 @@
 package io.epona.protocol.shard;
 
 /**
- * The phases of a move of slots from their <em>source</em> shards to their <em>target</em> shards. All shards have one phase before any
- * gets the next.
+ * The phases of a move of slots from their <em>source</em> shards to their <em>target</em> shards. All shards have one
+ * phase before any gets the next.
  */
 public enum MovePhase {
     /** No slot is moving. */

@@ -103,7 +103,10 @@ public record ShardCut(int shards, List<Part> parts, Set<Long> prepared, Set<Lon
         return 0;
     }
 
-    /** Whether only some shards of a branch had prepared it. Its transaction manager cannot have decided to commit by then. */
+    /**
+     * Whether only some shards of a branch had prepared it. Its transaction manager cannot have decided to commit by
+     * then.
+     */
     public boolean isPartlyPrepared(BranchXid xid) {
         long hash = hashOf(xid);
         return prepared.contains(hash) && unprepared.contains(hash);

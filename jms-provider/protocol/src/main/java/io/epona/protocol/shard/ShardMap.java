@@ -17,8 +17,9 @@ import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 
 /**
- * One version of a deployment's shards and placement rules. Shard 0 accepts each next version by compare-and-set, and all shards have
- * it before another follows. Frames and the journal carry it as the text of {@link #toString}. Immutable and thread-safe.
+ * One version of a deployment's shards and placement rules. Shard 0 accepts each next version by compare-and-set, and
+ * all shards have it before another follows. Frames and the journal carry it as the text of {@link #toString}.
+ * Immutable and thread-safe.
  */
 public final class ShardMap {
     /** The maximum number of shards, which are numbered from 0. */
@@ -100,7 +101,8 @@ public final class ShardMap {
     }
 
     /**
-     * The first version, with only shard 0. Like all methods that return a map, it throws {@link IllegalArgumentException} if that would be invalid.
+     * The first version, with only shard 0. Like all methods that return a map, it throws
+     * {@link IllegalArgumentException} if that would be invalid.
      *
      * @param id random and not 0; it tells deployments apart
      */
@@ -207,7 +209,9 @@ public final class ShardMap {
         return found;
     }
 
-    /** The set of shards that the rules give to a destination or, for a wildcard topic, to any topic that it matches. */
+    /**
+     * The set of shards that the rules give to a destination or, for a wildcard topic, to any topic that it matches.
+     */
     public int shardsOf(String name, boolean isQueue) {
         return shardsOf(name, isQueue, ShardRule::shards);
     }

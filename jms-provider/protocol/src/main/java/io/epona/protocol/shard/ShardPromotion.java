@@ -3,7 +3,8 @@ package io.epona.protocol.shard;
 import java.util.Set;
 
 /**
- * A forced promotion of shards, which each of them announces. A client that reaches one thereby learns of all the primaries that were replaced. Immutable.
+ * A forced promotion of shards, which each of them announces. A client that reaches one thereby learns of all the
+ * primaries that were replaced. Immutable.
  *
  * @param mapVersion the last version of the shard map that the promoted site is sure to have
  * @param cut has a part for each promoted shard

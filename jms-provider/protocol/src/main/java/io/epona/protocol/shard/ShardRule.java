@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Places the queues or topics that match a pattern. Each message has one of {@value #SLOTS} slots, and each slot belongs to one shard. If
- * that is the same for all slots, the destinations are <em>whole</em>, otherwise <em>partitioned</em>. Immutable.
+ * Places the queues or topics that match a pattern. Each message has one of {@value #SLOTS} slots, and each slot
+ * belongs to one shard. If that is the same for all slots, the destinations are <em>whole</em>, otherwise
+ * <em>partitioned</em>. Immutable.
  */
 public final class ShardRule {
     /** The number of slots. */
@@ -157,7 +158,10 @@ public final class ShardRule {
         return initialShards;
     }
 
-    /** The set of shards to which senders may still, or already, send in this phase; those of both sides while it is closed. */
+    /**
+     * The set of shards to which senders may still, or already, send in this phase; those of both sides while it is
+     * closed.
+     */
     public int acceptingShards() {
         return switch (phase) {
             case FENCED -> initialShards;
@@ -231,7 +235,9 @@ public final class ShardRule {
                 : ShardSets.contains(finalShards, shard);
     }
 
-    /** Whether a shard must not deliver the keys that it gains, because other shards may have earlier messages of them. */
+    /**
+     * Whether a shard must not deliver the keys that it gains, because other shards may have earlier messages of them.
+     */
     public boolean holdsDeliveryOn(int shard) {
         return phase != MovePhase.FENCED && ShardSets.contains(targets, shard);
     }
@@ -255,7 +261,8 @@ public final class ShardRule {
     }
 
     /**
-     * Starts a move that spreads the slots evenly over a set of shards. It moves as few as possible, so no shard is both source and target.
+     * Starts a move that spreads the slots evenly over a set of shards. It moves as few as possible, so no shard is
+     * both source and target.
      *
      * @return a rule in the phase {@link MovePhase#NONE} if no slot has to move
      */

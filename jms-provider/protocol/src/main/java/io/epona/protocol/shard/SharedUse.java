@@ -8,8 +8,8 @@ import io.epona.protocol.wire.ShareUseEncoder;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * A message between the shards of a partitioned destination, by which permissions and quotas treat it as one. A client relays it, and the
- * receiving shard applies it with that client's permissions. It may be lost or late.
+ * A message between the shards of a partitioned destination, by which permissions and quotas treat it as one. A client
+ * relays it, and the receiving shard applies it with that client's permissions. It may be lost or late.
  *
  * @param to the shard that it is for
  * @param kind that of a destination that has been created; {@code NONE} if the relaying client's user has sent bytes

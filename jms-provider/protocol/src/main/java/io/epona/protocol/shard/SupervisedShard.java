@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The state that a broker shares with its supervisor, which runs in the same process on another thread. Thread-safe; no method blocks.
+ * The state that a broker shares with its supervisor, which runs in the same process on another thread. Thread-safe; no
+ * method blocks.
  */
 public final class SupervisedShard {
     /** The connection name of supervisors, by which brokers count them apart from applications. */
@@ -123,7 +124,9 @@ public final class SupervisedShard {
         listener.run();
     }
 
-    /** Sets the callback for a new map, a new check, and the stop. It runs on the broker's threads, and must not block. */
+    /**
+     * Sets the callback for a new map, a new check, and the stop. It runs on the broker's threads, and must not block.
+     */
     public void onChange(Runnable callback) {
         listener = callback;
     }
@@ -138,7 +141,10 @@ public final class SupervisedShard {
         return state.get();
     }
 
-    /** Requests a check, unless it is known. Returns its result, which is {@link SupervisorState#CONNECTING} until it has ended. */
+    /**
+     * Requests a check, unless it is known. Returns its result, which is {@link SupervisorState#CONNECTING} until it
+     * has ended.
+     */
     public synchronized SupervisorState request(Check check) {
         if (state().equals(SupervisorState.ABSENT)) {
             return SupervisorState.ABSENT;

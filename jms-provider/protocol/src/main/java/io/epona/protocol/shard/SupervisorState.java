@@ -3,8 +3,8 @@ package io.epona.protocol.shard;
 import java.util.Locale;
 
 /**
- * The state of a shard's supervisor, or the result of its check of an address. The shard report carries it as the text of
- * {@link #toString}.
+ * The state of a shard's supervisor, or the result of its check of an address. The shard report carries it as the text
+ * of {@link #toString}.
  *
  * @param cause empty if there is no problem; never contains a secret
  */
@@ -41,7 +41,10 @@ public record SupervisorState(Kind kind, String cause) {
         cause = cause.substring(0, Math.min(cause.length(), MAX_CAUSE_LENGTH));
     }
 
-    /** Parses the text of {@link #toString}. An older shard reports none, and a kind of a later release counts as a failure. */
+    /**
+     * Parses the text of {@link #toString}. An older shard reports none, and a kind of a later release counts as a
+     * failure.
+     */
     public static SupervisorState parse(String text) {
         String[] parts = text.split(SEPARATOR, 2);
         for (Kind kind : Kind.values()) {

@@ -2,7 +2,10 @@ package io.epona.protocol.shard;
 
 import io.epona.protocol.Protocol;
 
-/** The name of a temporary destination says on which shard it is: {@code $temp.shard2.} begins one on shard 2, and any other is on shard 0. */
+/**
+ * The name of a temporary destination says on which shard it is: {@code $temp.shard2.} begins one on shard 2, and any
+ * other is on shard 0.
+ */
 public final class TemporaryNames {
     private static final String SHARD_PREFIX = Protocol.TEMPORARY_PREFIX + "shard";
 

@@ -26,7 +26,8 @@ public record TransferFragment(
     public static final TransferFragment NONE = new TransferFragment(0, 0, 0, 0, 0, 0, 0, new byte[0]);
 
     /** Decodes a fragment whose content is at an offset of the buffer. */
-    public static TransferFragment decode(TransferFragmentHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
+    public static TransferFragment decode(
+            TransferFragmentHeaderDecoder header, DirectBuffer buffer, int offset, int length) {
         // Before allocating: a malformed frame may claim gigabytes.
         buffer.boundsCheck(offset, length);
         byte[] content = new byte[length];

@@ -55,15 +55,17 @@ public final class ValueText {
     }
 
     /**
-     * Returns the end of a line that is a comment, with the blanks before it; empty if there is none. The line must be of
-     * a file in which no value, even in quotes, can have a {@code #} after a blank.
+     * Returns the end of a line that is a comment, with the blanks before it; empty if there is none. The line must be
+     * of a file in which no value, even in quotes, can have a {@code #} after a blank.
      */
     public static String commentOf(String line) {
         Matcher comment = LINE_COMMENT.matcher(line);
         return comment.find() ? line.substring(comment.start()) : "";
     }
 
-    /** Splits a text at blanks, except in quotes, which are removed. A word keeps the invisible blanks after its start. */
+    /**
+     * Splits a text at blanks, except in quotes, which are removed. A word keeps the invisible blanks after its start.
+     */
     public static List<String> words(String text) {
         return WORD.matcher(text).results().map(ValueText::matchedGroup).toList();
     }

@@ -6,8 +6,8 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
- * Rejects a renewed certificate that the peers of the one in force would reject. Their trusted CAs and the names by which
- * they connect are not known here, so the certificate in force stands for what works.
+ * Rejects a renewed certificate that the peers of the one in force would reject. Their trusted CAs and the names by
+ * which they connect are not known here, so the certificate in force stands for what works.
  */
 final class CertificateRenewalCheck {
     private CertificateRenewalCheck() {}
@@ -41,7 +41,10 @@ final class CertificateRenewalCheck {
                 && !chain.get(1).getSubjectX500Principal().equals(chain.get(1).getIssuerX500Principal());
     }
 
-    /** Later certificates are not checked: a peer may have its own path from there, as around an expired cross-signature. */
+    /**
+     * Later certificates are not checked: a peer may have its own path from there, as around an expired
+     * cross-signature.
+     */
     private static void checkIssuer(X509Certificate own, X509Certificate issuer) throws CertificateException {
         try {
             issuer.checkValidity();

@@ -52,7 +52,8 @@ final class PemPrivateKeyParser {
     }
 
     /**
-     * PKCS #8 has the older forms within it, and before them the algorithm; that is what the public key begins with, too:
+     * PKCS #8 has the older forms within it, and before them the algorithm; that is what the public key begins with,
+     * too:
      *
      * <pre>
      * public:  sequence { algorithm, bits }

@@ -21,8 +21,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * An SSLContext that delegates to another one, which it rebuilds when the certificate files change. Files that are unusable,
- * or that peers would reject, change nothing. Thread-safe.
+ * An SSLContext that delegates to another one, which it rebuilds when the certificate files change. Files that are
+ * unusable, or that peers would reject, change nothing. Thread-safe.
  */
 public final class ReloadingSslContext extends SSLContext {
     private final Current current;

@@ -11,11 +11,12 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * A client's socket, which uses no direct memory but that of its loop's {@link FrameBufferPool}. Heap buffers pass through the
- * pool's staging buffer: Netty would copy all that waits into direct memory, and the JDK would keep such copies for each thread.
+ * A client's socket, which uses no direct memory but that of its loop's {@link FrameBufferPool}. Heap buffers pass
+ * through the pool's staging buffer: Netty would copy all that waits into direct memory, and the JDK would keep such
+ * copies for each thread.
  *
- * <p>Without TLS, threads other than the event loop may write to it. The JDK's channels allow that, and never write to a file
- * descriptor that was closed concurrently.
+ * <p>Without TLS, threads other than the event loop may write to it. The JDK's channels allow that, and never write to
+ * a file descriptor that was closed concurrently.
  */
 final class ClientSocketChannel extends NioSocketChannel {
     private static final ByteBufAllocator HEAP = new HeapAllocator();

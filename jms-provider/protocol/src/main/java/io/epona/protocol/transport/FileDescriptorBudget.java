@@ -6,8 +6,8 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Keeps accepted sockets within a number of file descriptors. Some descriptors are never given to established sockets, so
- * a new client can always be told why it is rejected, and an administrator can still connect. Event loop only.
+ * Keeps accepted sockets within a number of file descriptors. Some descriptors are never given to established sockets,
+ * so a new client can always be told why it is rejected, and an administrator can still connect. Event loop only.
  */
 final class FileDescriptorBudget {
     private static final int MAX_RESERVE = 8;

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.DirectBuffer;
 
 /**
- * Reassembles and acknowledges the fragments that arrive on a socket, and passes the peer's grants and acknowledgements to
- * the {@link FragmentSender}. A bad fragment ends only its own link. Event loop only.
+ * Reassembles and acknowledges the fragments that arrive on a socket, and passes the peer's grants and acknowledgements
+ * to the {@link FragmentSender}. A bad fragment ends only its own link. Event loop only.
  */
 final class FragmentReceiver {
     private static final int BUSY_POLL_MS = 1;
@@ -254,7 +254,9 @@ final class FragmentReceiver {
         link.onBadFragment(code, reason);
     }
 
-    /** Acknowledges the fragments of this read. Those of a link with a busy stream follow later, which slows its sender. */
+    /**
+     * Acknowledges the fragments of this read. Those of a link with a busy stream follow later, which slows its sender.
+     */
     void onReadComplete() {
         if (unacknowledged.isEmpty()) {
             return;

@@ -3,7 +3,10 @@ package io.epona.protocol.transport;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 
-/** Explains a length prefix that is out of range. During the handshake it usually means that the peer speaks another protocol. */
+/**
+ * Explains a length prefix that is out of range. During the handshake it usually means that the peer speaks another
+ * protocol.
+ */
 record FrameLengthError(ErrorCode code, String reason) {
     static FrameLengthError of(int length, int allowed) {
         boolean isHandshake = allowed <= Protocol.MAX_HANDSHAKE_FRAME_LENGTH;

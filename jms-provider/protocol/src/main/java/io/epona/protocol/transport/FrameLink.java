@@ -8,7 +8,8 @@ import java.util.function.Supplier;
 /** One end of a logical connection that carries frames. Several may be multiplexed over one socket. */
 public interface FrameLink {
     /**
-     * Sends whole frames and takes ownership of the buffer, which comes from a {@link OutgoingFrameBuffer}. Event loop only.
+     * Sends whole frames and takes ownership of the buffer, which comes from a {@link OutgoingFrameBuffer}. Event loop
+     * only.
      */
     void write(ByteBuf frames);
 
@@ -48,7 +49,10 @@ public interface FrameLink {
         return false;
     }
 
-    /** Whether a frame of this session would wait behind so many fragments that no more should be written. Event loop only. */
+    /**
+     * Whether a frame of this session would wait behind so many fragments that no more should be written. Event loop
+     * only.
+     */
     default boolean isSessionBusy(int session) {
         return false;
     }
@@ -80,8 +84,8 @@ public interface FrameLink {
     }
 
     /**
-     * Whether both links share a socket, so that what either has {@linkplain #tryWriteDirectly written directly} arrives
-     * before all later frames of the other. Any thread.
+     * Whether both links share a socket, so that what either has {@linkplain #tryWriteDirectly written directly}
+     * arrives before all later frames of the other. Any thread.
      */
     default boolean sharesSocketWith(FrameLink other) {
         return other == this;

@@ -56,8 +56,8 @@ import java.util.function.IntUnaryOperator;
 import org.agrona.DirectBuffer;
 
 /**
- * Finds the session that an outgoing frame must stay in order with. Whatever is not known to belong to one session belongs
- * to the whole connection, which is always safe. Event loop only.
+ * Finds the session that an outgoing frame must stay in order with. Whatever is not known to belong to one session
+ * belongs to the whole connection, which is always safe. Event loop only.
  */
 public final class FrameSessions {
     /** The frame stays in order with all frames of its connection. */

@@ -90,7 +90,9 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
         handOver(List.of(frames));
     }
 
-    /** In one task, or the peer would wake up for a batch's first buffer, and spend a write or an fsync on that alone. */
+    /**
+     * In one task, or the peer would wake up for a batch's first buffer, and spend a write or an fsync on that alone.
+     */
     @Override
     public void writeAll(Supplier<ByteBuf> buffers) {
         List<ByteBuf> all = new ArrayList<>();

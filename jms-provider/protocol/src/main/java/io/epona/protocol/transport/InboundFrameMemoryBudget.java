@@ -9,8 +9,9 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the direct memory of partly received frames. A long frame reserves its whole length or waits, so that every frame
- * with a reservation can be completed. Shorter frames pass those that wait; see {@link LargeFrameQuota}. Event loop only.
+ * Bounds the direct memory of partly received frames. A long frame reserves its whole length or waits, so that every
+ * frame with a reservation can be completed. Shorter frames pass those that wait; see {@link LargeFrameQuota}. Event
+ * loop only.
  */
 final class InboundFrameMemoryBudget {
     private static final long NO_PROGRESS = -1;

@@ -1,8 +1,8 @@
 package io.epona.protocol.transport;
 
 /**
- * Shares out memory among large frames so that they cannot crowd out smaller ones: a frame may take at most half of what
- * is left. One frame that does not fit is admitted on top, so every frame gets its turn. Not thread-safe.
+ * Shares out memory among large frames so that they cannot crowd out smaller ones: a frame may take at most half of
+ * what is left. One frame that does not fit is admitted on top, so every frame gets its turn. Not thread-safe.
  */
 final class LargeFrameQuota {
     private final long limit;

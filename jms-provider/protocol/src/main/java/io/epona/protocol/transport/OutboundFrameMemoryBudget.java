@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Bounds the direct memory of unsent frames. Large messages may take three quarters of it. Once half of the remainder is
- * used, a socket gets messages only while its backlog is short, which keeps slow sockets from using up the rest.
+ * Bounds the direct memory of unsent frames. Large messages may take three quarters of it. Once half of the remainder
+ * is used, a socket gets messages only while its backlog is short, which keeps slow sockets from using up the rest.
  *
  * <p>Writers charge what they allocate. What the sockets still hold is counted only now and then, so a completed write
  * costs nothing. Event loop only.

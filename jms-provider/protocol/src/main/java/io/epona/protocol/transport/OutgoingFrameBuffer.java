@@ -126,8 +126,8 @@ public final class OutgoingFrameBuffer {
     }
 
     /**
-     * Runs a task once the frame that was just ended has been sent or dropped; see {@link FrameBufferPool.Chunk}. Needs a pool.
-     * No later frame shares its buffer, because one of another session could wait behind a large frame.
+     * Runs a task once the frame that was just ended has been sent or dropped; see {@link FrameBufferPool.Chunk}. Needs
+     * a pool. No later frame shares its buffer, because one of another session could wait behind a large frame.
      */
     public void afterLastFrame(Runnable task) {
         if (current != null) {
@@ -148,7 +148,8 @@ public final class OutgoingFrameBuffer {
     }
 
     /**
-     * Adds a large frame whose end is read as it is sent. The link must {@linkplain FrameLink#hasFragments have fragments}.
+     * Adds a large frame whose end is read as it is sent. The link must
+     * {@linkplain FrameLink#hasFragments have fragments}.
      *
      * @param head the frame up to the tail
      */

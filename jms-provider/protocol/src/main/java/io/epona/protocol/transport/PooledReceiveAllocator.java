@@ -5,7 +5,9 @@ import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.ByteBufAllocator;
 import io.epona.shaded.io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
-/** Makes a loop's sockets read into its {@link FrameBufferPool}, because the reading thread may be the application's. */
+/**
+ * Makes a loop's sockets read into its {@link FrameBufferPool}, because the reading thread may be the application's.
+ */
 final class PooledReceiveAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     private final FrameBufferPool pool;
 

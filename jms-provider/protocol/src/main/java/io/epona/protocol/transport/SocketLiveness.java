@@ -5,9 +5,9 @@ import io.epona.shaded.io.netty.channel.Channel;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Decides when a socket is read, and when its peer last showed that it is alive. A server keeps reading while the socket
- * is unwritable, since heartbeats and acknowledgements arrive during a long write, until the responses pile up. Event loop
- * only, unless stated.
+ * Decides when a socket is read, and when its peer last showed that it is alive. A server keeps reading while the
+ * socket is unwritable, since heartbeats and acknowledgements arrive during a long write, until the responses pile up.
+ * Event loop only, unless stated.
  */
 final class SocketLiveness {
     private static final int MAX_PILED_UP_BYTES = 1024 * 1024;
@@ -80,7 +80,10 @@ final class SocketLiveness {
         return pausedLinkCount > 0 || isPiledUp;
     }
 
-    /** A peer that is not read from does not count as silent if it waits for memory, or takes data. Any thread of a client. */
+    /**
+     * A peer that is not read from does not count as silent if it waits for memory, or takes data. Any thread of a
+     * client.
+     */
     long lastReadNs() {
         if (isWaitingForMemory) {
             return nowNs();

@@ -9,7 +9,9 @@ import io.epona.shaded.io.netty.channel.nio.AbstractNioChannel;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** The data written to a socket that has not reached the kernel yet, and whether the peer takes any. Event loop only. */
+/**
+ * The data written to a socket that has not reached the kernel yet, and whether the peer takes any. Event loop only.
+ */
 final class SocketWriteBacklog implements OutboundFrameMemoryBudget.Backlog, ChannelOutboundBuffer.MessageProcessor {
     /** A peer that takes nothing for this long has stopped reading. */
     private static final long STALL_TIMEOUT_NS = TimeUnit.SECONDS.toNanos(30);
@@ -77,8 +79,8 @@ final class SocketWriteBacklog implements OutboundFrameMemoryBudget.Backlog, Cha
     }
 
     /**
-     * The kernel reports a socket as writable only once a third of its send buffer is free, which can take many seconds on
-     * a slow link.
+     * The kernel reports a socket as writable only once a third of its send buffer is free, which can take many seconds
+     * on a slow link.
      */
     private void probeKernel() {
         long elapsedNs = LoopClock.nanoTime(channel.eventLoop()) - probedNs;

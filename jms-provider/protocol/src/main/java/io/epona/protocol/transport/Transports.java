@@ -83,9 +83,9 @@ public final class Transports {
     }
 
     /**
-     * When an undeployed application's class loader is collected, the JVM unloads its native library. Netty then unregisters its
-     * native methods by class name, which the JVM looks up in the system class loader. That would break every broker of the copy
-     * of Epona on the class path, so a second copy uses NIO.
+     * When an undeployed application's class loader is collected, the JVM unloads its native library. Netty then
+     * unregisters its native methods by class name, which the JVM looks up in the system class loader. That would break
+     * every broker of the copy of Epona on the class path, so a second copy uses NIO.
      */
     private static boolean hasOtherCopyOnClassPath() {
         try {

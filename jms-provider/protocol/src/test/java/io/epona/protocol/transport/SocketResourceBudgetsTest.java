@@ -24,7 +24,10 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Accepted sockets stay within their budgets of descriptors and direct memory, and one of them holds up no other for long. */
+/**
+ * Accepted sockets stay within their budgets of descriptors and direct memory, and one of them holds up no other for
+ * long.
+ */
 class SocketResourceBudgetsTest {
     private static final int TIMEOUT_S = 10;
     private static final long NEVER_MS = 600_000;

@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
  * most supervisors report as a failure. The hook therefore halts the process with the broker's own exit code.
  */
 final class BrokerSignals implements Runnable {
-    /** How long a stop waits for a broker that is starting. A longer recovery is abandoned, which is as safe as a crash. */
+    /**
+     * How long a stop waits for a broker that is starting. A longer recovery is abandoned, which is as safe as a crash.
+     */
     private static final long START_LIMIT_MS = 2_000;
 
     private final Thread hook = new Thread(this, "epona-stop");
@@ -23,7 +25,9 @@ final class BrokerSignals implements Runnable {
 
     private boolean isReloadPending;
 
-    /** Takes over SIGTERM, SIGINT and SIGHUP. Loads as few classes as possible, since they are fatal until it returns. */
+    /**
+     * Takes over SIGTERM, SIGINT and SIGHUP. Loads as few classes as possible, since they are fatal until it returns.
+     */
     void install() {
         Runtime.getRuntime().addShutdownHook(hook);
         SighupHandler.install(this::onHangUp);

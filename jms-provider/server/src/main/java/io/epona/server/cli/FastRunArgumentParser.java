@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /**
  * Parses the common forms of {@code epona run}, such as {@code run --data DIR --port N}, without picocli, whose loading
- * takes a fifth of the startup time. Any other command line, including an invalid one, is left to {@link RunBrokerCommand}.
+ * takes a fifth of the startup time. Any other command line, including an invalid one, is left to
+ * {@link RunBrokerCommand}.
  */
 final class FastRunArgumentParser {
     private static final Map<String, ConfigKey> SETTINGS = Map.of(

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * Checks a data directory that has no journal yet. A broker that starts empty in the wrong directory looks healthy, and
  * accepts messages that must later be merged with the real ones.
  *
- * <p>The operator overrides a refusal by creating the {@code journal} directory. Unlike a setting, that cannot stay in force
- * for the next mistake.
+ * <p>The operator overrides a refusal by creating the {@code journal} directory. Unlike a setting, that cannot stay in
+ * force for the next mistake.
  */
 final class NewJournalGuard {
     private static final Logger LOGGER = LoggerFactory.getLogger(NewJournalGuard.class);
@@ -91,9 +91,9 @@ final class NewJournalGuard {
     }
 
     /**
-     * Brokers may run side by side, so a sibling counts only if nobody has chosen this directory, if it is this one moved
-     * aside, or if the two names are easily confused. A node is emptied on purpose, often by moving its directory aside, and
-     * then resyncs.
+     * Brokers may run side by side, so a sibling counts only if nobody has chosen this directory, if it is this one
+     * moved aside, or if the two names are easily confused. A node is emptied on purpose, often by moving its directory
+     * aside, and then resyncs.
      */
     private static Stream<Path> suspectSiblings(Path data, ServerConfiguration configuration) {
         boolean isStandalone = !configuration.has(ConfigKey.CLUSTER_MEMBERS);

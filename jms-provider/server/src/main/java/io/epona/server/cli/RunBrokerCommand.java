@@ -193,7 +193,8 @@ final class RunBrokerCommand implements Callable<Integer> {
         ServerConfiguration configuration = configuration();
         PrintWriter out = spec.commandLine().getOut();
         if (isPrintConfig) {
-            IgnoredConfigFiles.warnings(configuration).forEach(spec.commandLine().getErr()::println);
+            IgnoredConfigFiles.warnings(configuration)
+                    .forEach(spec.commandLine().getErr()::println);
             configuration.warnings().forEach(spec.commandLine().getErr()::println);
             configuration.lines().forEach(out::println);
             out.flush();

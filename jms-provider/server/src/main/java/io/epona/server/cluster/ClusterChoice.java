@@ -20,8 +20,9 @@ import java.util.Set;
 import picocli.CommandLine.Option;
 
 /**
- * Checks that the leader that responds is that of the cluster which a command means. An application's URL lists both sites, and maybe
- * several shards, and leads to whichever of them responds first. A mixin of every cluster command that asks a leader.
+ * Checks that the leader that responds is that of the cluster which a command means. An application's URL lists both
+ * sites, and maybe several shards, and leads to whichever of them responds first. A mixin of every cluster command that
+ * asks a leader.
  */
 final class ClusterChoice {
     @Option(

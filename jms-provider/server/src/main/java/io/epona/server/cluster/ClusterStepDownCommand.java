@@ -87,8 +87,8 @@ final class ClusterStepDownCommand implements Callable<Integer> {
     }
 
     /**
-     * Returns a leader's own view. The former leader still accepts connections for a moment: it may name a successor that does not serve
-     * yet, or drop the connection, which must then not wait for it to return.
+     * Returns a leader's own view. The former leader still accepts connections for a moment: it may name a successor
+     * that does not serve yet, or drop the connection, which must then not wait for it to return.
      */
     private Optional<ClusterView> poll(String password) {
         String url = options.broker().url().replaceFirst("&+$", "");

@@ -15,8 +15,8 @@ final class FreshClusterView {
     private FreshClusterView() {}
 
     /**
-     * A follower or a link that has just failed still counts for a few seconds. So this waits until each has either worked since the
-     * call began, or counts no more.
+     * A follower or a link that has just failed still counts for a few seconds. So this waits until each has either
+     * worked since the call began, or counts no more.
      *
      * @param minWaitMs does not apply if the node cannot stop
      */

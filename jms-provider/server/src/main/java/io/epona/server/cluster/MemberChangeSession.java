@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/** Requests a change of the members, and follows it across failovers. The leader carries it out, also if this process ends. */
+/**
+ * Requests a change of the members, and follows it across failovers. The leader carries it out, also if this process
+ * ends.
+ */
 final class MemberChangeSession implements AutoCloseable {
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Compares the addresses that a command was given with a cluster's members. Their ports differ, so only the machines count. */
+/**
+ * Compares the addresses that a command was given with a cluster's members. Their ports differ, so only the machines
+ * count.
+ */
 final class MemberHosts {
     private MemberHosts() {}
 

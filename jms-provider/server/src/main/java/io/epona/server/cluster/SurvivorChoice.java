@@ -16,7 +16,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Chooses the node from which to recover after a lost majority, among the results of {@code epona cluster inspect --json}. */
+/**
+ * Chooses the node from which to recover after a lost majority, among the results of
+ * {@code epona cluster inspect --json}.
+ */
 final class SurvivorChoice {
     private SurvivorChoice() {}
 
@@ -47,8 +50,8 @@ final class SurvivorChoice {
     }
 
     /**
-     * The survivor has the latest batch that any node knows as committed, and the most after it. The latest batch alone does not
-     * decide, because a Raft log with a later term can lack confirmed messages.
+     * The survivor has the latest batch that any node knows as committed, and the most after it. The latest batch alone
+     * does not decide, because a Raft log with a later term can lack confirmed messages.
      *
      * @throws IOException if a file is unreadable or empty, or they are of different clusters
      */

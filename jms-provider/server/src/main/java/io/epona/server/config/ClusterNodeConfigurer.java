@@ -30,8 +30,8 @@ public final class ClusterNodeConfigurer {
     private ClusterNodeConfigurer() {}
 
     /**
-     * Shortens the JVM's DNS cache, unless the operator has configured it: a restarted container has a new address, and no
-     * name for a while. Takes effect only before the first lookup in this JVM.
+     * Shortens the JVM's DNS cache, unless the operator has configured it: a restarted container has a new address, and
+     * no name for a while. Takes effect only before the first lookup in this JVM.
      */
     public static void shortenDnsCache() {
         if (Security.getProperty(DNS_TTL) == null && System.getProperty("sun.net.inetaddr.ttl") == null) {

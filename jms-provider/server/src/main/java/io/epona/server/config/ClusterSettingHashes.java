@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 
 /**
  * Supplies a hash of each setting that must be identical on all cluster nodes, so that they can detect configuration
- * drift. The users, permissions and quota files are hashed by content, which may change at any time. Confined to one thread.
+ * drift. The users, permissions and quota files are hashed by content, which may change at any time. Confined to one
+ * thread.
  */
 final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
     /** Settings that may differ between nodes: addresses, paths, identity and certificates. */
@@ -71,7 +72,9 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
 
     private static final Set<ConfigKey> FILES = EnumSet.of(ConfigKey.USERS, ConfigKey.RIGHTS, ConfigKey.QUOTAS);
 
-    /** Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference. */
+    /**
+     * Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference.
+     */
     private static final Set<ConfigKey> ADDED = EnumSet.of(
             ConfigKey.STOMP_ORIGINS,
             ConfigKey.AMQP_IDLE_TIMEOUT_MS,
@@ -128,7 +131,10 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
         configuration.destinationTexts().forEach((key, value) -> fixed.put(key, value.hashCode()));
     }
 
-    /** The hashes by which sites are compared. Defaults are left out, so that releases may differ in their keys. The broker adds those of its users. */
+    /**
+     * The hashes by which sites are compared. Defaults are left out, so that releases may differ in their keys. The
+     * broker adds those of its users.
+     */
     static Map<String, Integer> ofSite(ServerConfiguration configuration) {
         Map<String, Integer> hashes = new HashMap<>();
         for (ConfigKey key : ConfigKey.values()) {

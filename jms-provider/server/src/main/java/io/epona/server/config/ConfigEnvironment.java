@@ -41,12 +41,17 @@ final class ConfigEnvironment {
             "EPONA_HOME",
             "EPONA_VERSION");
 
-    /** The variables that Kubernetes injects, as {@code name=value}, for services such as {@code epona} and {@code epona-http}. */
+    /**
+     * The variables that Kubernetes injects, as {@code name=value}, for services such as {@code epona} and
+     * {@code epona-http}.
+     */
     private static final String SERVICE_LINK = "\\w+_PORT=(tcp|udp|sctp)://.*"
             + "|\\w+_SERVICE_(HOST|PORT(_\\w+)?)=.*"
             + "|\\w+_PORT_\\d+_(TCP|UDP|SCTP)(_\\w+)?=.*";
 
-    /** Ignoring a variant of these, such as {@code EPONA_USERS_PATH}, would leave the broker open or its data elsewhere. */
+    /**
+     * Ignoring a variant of these, such as {@code EPONA_USERS_PATH}, would leave the broker open or its data elsewhere.
+     */
     private static final List<String> CRITICAL = List.of("EPONA_USERS", "EPONA_RIGHTS", "EPONA_DATA");
 
     /** Among shorter names, two edits also connect unrelated words, such as ROOT and HOST. */

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * Validates the keys and values of a running node's configuration file whenever it changes. The file is never reloaded, so an
- * error would otherwise show only when the node has stopped and does not start again. Thread-safe.
+ * Validates the keys and values of a running node's configuration file whenever it changes. The file is never reloaded,
+ * so an error would otherwise show only when the node has stopped and does not start again. Thread-safe.
  */
 final class ConfigFileCheck implements Supplier<String> {
     private final Path file;

@@ -23,7 +23,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/** A per-destination key of the configuration, which applies to names that match a pattern: {@code destinations.<pattern>.<key>}. */
+/**
+ * A per-destination key of the configuration, which applies to names that match a pattern:
+ * {@code destinations.<pattern>.<key>}.
+ */
 public record DestinationConfigKey(DestinationKey definition) implements Comparable<DestinationConfigKey> {
     private static final Set<DestinationKey> SET_DIRECTLY = Set.of(
             DestinationKey.DEAD_LETTER_QUEUE,

@@ -14,8 +14,8 @@ public final class PropertiesFile {
     private PropertiesFile() {}
 
     /**
-     * @param onWarning is told of a lost backslash, a repeated key and a value that seems to end in a comment, but not of
-     *     the value, which may be a password
+     * @param onWarning is told of a lost backslash, a repeated key and a value that seems to end in a comment, but not
+     *     of the value, which may be a password
      * @throws IllegalArgumentException if an escape is malformed
      */
     public static Properties read(Path file, Consumer<String> onWarning) throws IOException {

@@ -14,7 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Creates a shard's supervisor from a configuration. The files are read for each new connection, so they can be renewed. */
+/**
+ * Creates a shard's supervisor from a configuration. The files are read for each new connection, so they can be
+ * renewed.
+ */
 public final class SupervisorConfigurer {
     private static final Map<ConfigKey, UriText> TLS_OPTIONS = Map.of(
             ConfigKey.SHARDS_TLS_TRUST, UriText.TLS_TRUST,

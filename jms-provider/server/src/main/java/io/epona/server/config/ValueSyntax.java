@@ -15,8 +15,8 @@ enum ValueSyntax {
     /** An LDAP filter, which escapes a byte as two hexadecimal digits. */
     FILTER("\\\\\\p{XDigit}{2}"),
     /**
-     * A DN, a name such as {@code CORP\tom}, or a list of those. A comma or semicolon before {@code name=} is a separator
-     * even if it is escaped, and so is a line break or tab after a semicolon.
+     * A DN, a name such as {@code CORP\tom}, or a list of those. A comma or semicolon before {@code name=} is a
+     * separator even if it is escaped, and so is a line break or tab after a semicolon.
      */
     NAME("(?!(?<=;)\\\\[nrt])\\\\[\\p{L}\\p{N}<>]|\\\\[,+;](?![\\s\\\\]*[\\w.-]+\\\\?=)|(?<==)\\\\#");
 
@@ -25,7 +25,10 @@ enum ValueSyntax {
 
     private static final Pattern BACKSLASH = Pattern.compile("\\\\(?:u\\p{XDigit}{4}|.)", Pattern.DOTALL);
 
-    /** The escapes that {@code Properties.store} writes for printable characters, quotes, and the continuation of a line. */
+    /**
+     * The escapes that {@code Properties.store} writes for printable characters, quotes, and the continuation of a
+     * line.
+     */
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:[\\\\ :=#!\"'\\n]|u\\p{XDigit}{4})");
 
     private final Pattern own;

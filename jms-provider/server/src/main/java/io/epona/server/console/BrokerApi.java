@@ -40,7 +40,9 @@ final class BrokerApi {
 
     private record Site(@Inline SiteRow site, List<HealthFinding> findings) implements Row {}
 
-    /** The actual usage and limits of the process, from which the broker's budgets are derived. Only Unix counts files. */
+    /**
+     * The actual usage and limits of the process, from which the broker's budgets are derived. Only Unix counts files.
+     */
     private record ProcessUsage(
             long heapUsedBytes,
             long heapMaxBytes,

@@ -30,7 +30,10 @@ final class DestinationRateTracker {
 
     private record Reading(long readNs, List<RatedDestination> rows, Set<Integer> missingShards) {}
 
-    /** A row of the report {@code destinations} as received, with its rates, which are null until there is an earlier reading. */
+    /**
+     * A row of the report {@code destinations} as received, with its rates, which are null until there is an earlier
+     * reading.
+     */
     record RatedDestination(@Inline Map<String, Object> report, Double inRate, Double outRate) implements Row {
         String destination() {
             return get("destination").toString();

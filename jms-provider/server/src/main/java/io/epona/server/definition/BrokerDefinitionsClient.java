@@ -103,8 +103,8 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
     }
 
     /**
-     * Describes each change that a client could not make, although a journal may hold such a definition. Changes nothing.
-     * Missing permissions and exhausted limits show only when a change is made.
+     * Describes each change that a client could not make, although a journal may hold such a definition. Changes
+     * nothing. Missing permissions and exhausted limits show only when a change is made.
      */
     public List<String> findProblems(DefinitionsPlan plan) throws JMSException {
         List<String> problems = new ArrayList<>();
@@ -249,7 +249,9 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
         }
     }
 
-    /** A user who may not impersonate the former creator becomes the sender, which is better than losing the schedule. */
+    /**
+     * A user who may not impersonate the former creator becomes the sender, which is better than losing the schedule.
+     */
     private void restore(ScheduleDefinition former) throws JMSException {
         try {
             createAs(former.name(), former);
@@ -262,8 +264,9 @@ public final class BrokerDefinitionsClient implements AutoCloseable {
     }
 
     /**
-     * Deleting a schedule needs fewer permissions than creating one, so a user could delete it and then neither replace nor restore it.
-     * The broker checks the permissions before the name, so an empty name asks for them without creating anything.
+     * Deleting a schedule needs fewer permissions than creating one, so a user could delete it and then neither replace
+     * nor restore it. The broker checks the permissions before the name, so an empty name asks for them without
+     * creating anything.
      */
     private void requirePermissions(ScheduleDefinition schedule) throws JMSException {
         try {

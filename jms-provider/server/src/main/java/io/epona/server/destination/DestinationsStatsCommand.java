@@ -83,7 +83,9 @@ final class DestinationsStatsCommand implements Callable<Integer> {
         return options.listingExitCode();
     }
 
-    /** Fetches the destination's row, with the limits in effect: from its properties, or else from the configuration. */
+    /**
+     * Fetches the destination's row, with the limits in effect: from its properties, or else from the configuration.
+     */
     private Optional<DestinationRow> report(EponaAdmin admin) throws JMSException {
         try {
             return BrokerReports.list(admin, ReportType.DESTINATIONS, destination).stream()

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Authenticates and authorizes requests that a node serves without a broker, by the broker's rules. Each request is checked
- * against the users in force. Thread-safe.
+ * Authenticates and authorizes requests that a node serves without a broker, by the broker's rules. Each request is
+ * checked against the users in force. Thread-safe.
  */
 final class FollowerHttpAuthenticator {
     private static final int CACHE_LIMIT = 32;

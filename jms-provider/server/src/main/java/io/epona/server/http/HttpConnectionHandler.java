@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the requests of one socket in order. A request takes a handler thread only once it has been read completely, and
- * ends in a complete {@link HttpResponseWriter} or a closed socket. State is confined to the event loop.
+ * Serves the requests of one socket in order. A request takes a handler thread only once it has been read completely,
+ * and ends in a complete {@link HttpResponseWriter} or a closed socket. State is confined to the event loop.
  */
 final class HttpConnectionHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOGGER = LoggerFactory.getLogger(HttpConnectionHandler.class);

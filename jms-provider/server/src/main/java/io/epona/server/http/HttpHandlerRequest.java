@@ -139,7 +139,10 @@ public final class HttpHandlerRequest implements AutoCloseable {
         return connection;
     }
 
-    /** Rejects a caller whom the broker would not accept. A follower or standby, which has no broker, accepts only monitors. */
+    /**
+     * Rejects a caller whom the broker would not accept. A follower or standby, which has no broker, accepts only
+     * monitors.
+     */
     public void authenticate() throws HttpException {
         if (connections.isPassive()) {
             requireMonitor();

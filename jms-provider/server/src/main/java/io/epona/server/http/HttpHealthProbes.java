@@ -44,8 +44,8 @@ final class HttpHealthProbes {
     }
 
     /**
-     * Reports whether the node counts towards the quorum. A single broker must be ready, unless it is a standby or fenced. The other site plays no part,
-     * or its outage would stop a rolling update here.
+     * Reports whether the node counts towards the quorum. A single broker must be ready, unless it is a standby or
+     * fenced. The other site plays no part, or its outage would stop a rolling update here.
      */
     private HttpHandlerResponse member(HttpHandlerRequest request) {
         if (!local.isClustered()) {

@@ -86,7 +86,9 @@ final class HttpResponseWriter extends OutputStream {
         send(response, Set.of());
     }
 
-    /** @param missingShards those that the response leaves out; a listing adds to it before it generates its first row */
+    /**
+     * @param missingShards those that the response leaves out; a listing adds to it before it generates its first row
+     */
     void send(HttpHandlerResponse response, Set<Integer> missingShards) throws IOException, JMSException {
         this.missingShards = missingShards;
         head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));

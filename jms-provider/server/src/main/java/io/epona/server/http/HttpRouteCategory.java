@@ -3,9 +3,9 @@ package io.epona.server.http;
 import io.epona.protocol.Protocol;
 
 /**
- * A class of routes with a {@link HttpHandlerPool} of its own, so that one class cannot starve another. The thread count
- * bounds the heap that its handlers use. Fewer responses are streamed than there are threads, so slow clients never
- * occupy them all.
+ * A class of routes with a {@link HttpHandlerPool} of its own, so that one class cannot starve another. The thread
+ * count bounds the heap that its handlers use. Fewer responses are streamed than there are threads, so slow clients
+ * never occupy them all.
  */
 public enum HttpRouteCategory {
     /** Health probes. */

@@ -34,7 +34,10 @@ final class HttpUserConnectionCache implements AutoCloseable {
     private final HttpDirectoryAuthenticator directory = new HttpDirectoryAuthenticator(throttle);
     private final FollowerHttpAuthenticator nodeAccess = new FollowerHttpAuthenticator(throttle, directory);
     private final LocalNodeState local;
-    /** Keyed by client address and either Authorization header or certificate, so that the broker knows each caller's address. */
+    /**
+     * Keyed by client address and either Authorization header or certificate, so that the broker knows each caller's
+     * address.
+     */
     private final Map<Object, HttpUserBrokerConnection> byHeader = new LinkedHashMap<>();
 
     private final ScheduledThreadPoolExecutor cleaner = new ScheduledThreadPoolExecutor(1, task -> {

@@ -66,8 +66,8 @@ final class LocalNodeState {
     }
 
     /**
-     * Whether the broker's event loop, or a node's Raft thread, makes no progress for this long. Blocks for at most that
-     * time.
+     * Whether the broker's event loop, or a node's Raft thread, makes no progress for this long. Blocks for at most
+     * that time.
      */
     boolean isStuck(long durationMs) {
         if (node != null && node.isStalled(durationMs)) {
@@ -109,7 +109,9 @@ final class LocalNodeState {
                 .isPresent();
     }
 
-    /** The free space on the journal's disk. Empty without a second site, and while a reseed has removed the journal. */
+    /**
+     * The free space on the journal's disk. Empty without a second site, and while a reseed has removed the journal.
+     */
     Optional<Long> siteDiskFreeBytes() {
         try {
             return siteJournal.isEmpty()

@@ -76,7 +76,8 @@ public final class ManagementHttpServer implements AutoCloseable {
     }
 
     /**
-     * Binds the configured ports. Without {@code http.port}, binds the default port, or any free port if that is in use.
+     * Binds the configured ports. Without {@code http.port}, binds the default port, or any free port if that is in
+     * use.
      *
      * @param more routes of the management port, in addition to the health probes and metrics
      * @throws IOException if the port cannot be bound
@@ -191,7 +192,9 @@ public final class ManagementHttpServer implements AutoCloseable {
         }
     }
 
-    /** Half of the descriptors that the broker leaves to the rest of the process, and an eighth of the direct memory. */
+    /**
+     * Half of the descriptors that the broker leaves to the rest of the process, and an eighth of the direct memory.
+     */
     private static long socketLimit() {
         long fitting = Math.min(
                 ProcessLimits.maxOpenFiles() / 16, ProcessLimits.maxDirectMemory() / 8 / HttpListener.BODY_LIMIT);

@@ -207,7 +207,9 @@ final class BrokerImportTarget implements MessageImportTarget {
         return session.shards().all().stream().allMatch(shard -> shard.protocolVersion() >= version);
     }
 
-    /** Nobody can tell afterwards which messages an earlier broker has dropped, so this is fatal even for messages only. */
+    /**
+     * Nobody can tell afterwards which messages an earlier broker has dropped, so this is fatal even for messages only.
+     */
     private void checkDuplicateIds(ExportFileSurvey survey, BrokerDefinitions current, PrintWriter err)
             throws InvalidImportException, IOException, JMSException {
         boolean keepsAll = hasVersion(Protocol.IMPORT_VERSION);
@@ -332,7 +334,9 @@ final class BrokerImportTarget implements MessageImportTarget {
         }
     }
 
-    /** The broker's properties may have taken a compressed message beyond the length up to which a client may compress. */
+    /**
+     * The broker's properties may have taken a compressed message beyond the length up to which a client may compress.
+     */
     private static EncodedMessageSlice sendable(ImportedMessage message) {
         EncodedMessageSlice slice = new EncodedMessageSlice(message.encoded(), 0, message.encoded().length);
         return message.headers().isCompressed() && slice.plainLength() > Protocol.MAX_MESSAGE_LENGTH

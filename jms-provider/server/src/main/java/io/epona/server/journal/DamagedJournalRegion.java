@@ -47,7 +47,9 @@ final class DamagedJournalRegion {
         return position < damage.endPosition();
     }
 
-    /** Notes a message that was added after the start of the region. Those of a damaged batch may precede the lost ones. */
+    /**
+     * Notes a message that was added after the start of the region. Those of a damaged batch may precede the lost ones.
+     */
     void onMessage(long number, long position) {
         if (contains(position) && lostCount == 0) {
             lastNumberBefore = number;

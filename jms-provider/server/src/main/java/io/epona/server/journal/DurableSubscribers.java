@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Tells which durable subscriptions of a broker receive a published message. Add all of them before the first query. */
+/**
+ * Tells which durable subscriptions of a broker receive a published message. Add all of them before the first query.
+ */
 final class DurableSubscribers {
     private final List<Subscriber> subscribers = new ArrayList<>();
     private final Map<DestinationUri, List<Subscriber>> byTopic = new HashMap<>();

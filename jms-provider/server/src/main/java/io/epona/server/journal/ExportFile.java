@@ -36,7 +36,10 @@ final class ExportFile implements Closeable {
     /** The version that adds the field {@code envelope} to messages, and is written only for a journal that has one. */
     static final long ENVELOPE_VERSION = 4;
 
-    /** The version that adds the fields {@code creator} and {@code committing}, and is written only if one of them is needed. */
+    /**
+     * The version that adds the fields {@code creator} and {@code committing}, and is written only if one of them is
+     * needed.
+     */
     static final long CREATOR_VERSION = 5;
 
     static final long LATEST_VERSION = CREATOR_VERSION;

@@ -18,8 +18,9 @@ import jakarta.jms.Session;
 import java.util.Map;
 
 /**
- * Makes an online import idempotent. Each transaction of the import consumes the {@link ImportCursor} and sends the next one.
- * So the progress is atomic with the messages, and another import of the file waits while a transaction is open or in doubt. Confined to one thread.
+ * Makes an online import idempotent. Each transaction of the import consumes the {@link ImportCursor} and sends the
+ * next one. So the progress is atomic with the messages, and another import of the file waits while a transaction is
+ * open or in doubt. Confined to one thread.
  */
 final class ImportProgress implements AutoCloseable {
     private static final String DUPLICATE_ID = DuplicateDetection.DEFAULT.idKey();
@@ -87,7 +88,10 @@ final class ImportProgress implements AutoCloseable {
         return message;
     }
 
-    /** Moves to the message that begins at a line, and returns whether it is imported already. Blocks until the open transaction holds the cursor. */
+    /**
+     * Moves to the message that begins at a line, and returns whether it is imported already. Blocks until the open
+     * transaction holds the cursor.
+     */
     boolean isImported(long line) throws JMSException {
         currentLine = line;
         if (!holdsCursor) {

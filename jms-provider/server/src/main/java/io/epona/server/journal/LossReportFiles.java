@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Writes the files of a loss report into a directory. Closing deletes them, unless they are finished. Confined to one thread. */
+/**
+ * Writes the files of a loss report into a directory. Closing deletes them, unless they are finished. Confined to one
+ * thread.
+ */
 final class LossReportFiles implements LossReport.Output, Closeable {
     /** Each XA branch may have a file. */
     private static final int OPEN_LIMIT = 16;

@@ -35,7 +35,9 @@ interface MessageImportTarget extends AutoCloseable {
      */
     void add(Map<String, Object> entry, long line) throws InvalidImportException, IOException, JMSException;
 
-    /** Whether the last message has covered this line, too. An import that began at the line would repeat that message. */
+    /**
+     * Whether the last message has covered this line, too. An import that began at the line would repeat that message.
+     */
     default boolean isCovered(Map<String, Object> entry) throws InvalidImportException {
         return false;
     }

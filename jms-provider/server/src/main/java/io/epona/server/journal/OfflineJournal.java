@@ -24,9 +24,9 @@ import java.util.concurrent.locks.LockSupport;
 /**
  * The way in which every offline tool opens a data directory for reading. Confined to one thread.
  *
- * <p>A cluster confirms a message once the Raft log is synced, and syncs the journal later. After a power loss, a node's
- * last batches are therefore only in its Raft log. They are included, committed or not, since a node cannot know which
- * of them the others have confirmed.
+ * <p>A cluster confirms a message once the Raft log is synced, and syncs the journal later. After a power loss, a
+ * node's last batches are therefore only in its Raft log. They are included, committed or not, since a node cannot know
+ * which of them the others have confirmed.
  */
 public final class OfflineJournal implements Closeable {
     /** A node whose journal does not grow for this long is stopped, or waits for a quorum. */

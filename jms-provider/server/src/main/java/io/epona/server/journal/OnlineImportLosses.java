@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the messages that a running broker confirms but does not keep: those that no durable subscription receives, and those
- * that a destination's limit evicts. It sees only what the user may list, and says so. Confined to one thread.
+ * Finds the messages that a running broker confirms but does not keep: those that no durable subscription receives, and
+ * those that a destination's limit evicts. It sees only what the user may list, and says so. Confined to one thread.
  */
 final class OnlineImportLosses implements AutoCloseable {
     private final DurableSubscribers subscribers = new DurableSubscribers();
@@ -62,7 +62,9 @@ final class OnlineImportLosses implements AutoCloseable {
         }
     }
 
-    /** By visible destination, how many messages its limits have evicted. A partitioned one has a row for each shard. */
+    /**
+     * By visible destination, how many messages its limits have evicted. A partitioned one has a row for each shard.
+     */
     private Map<DestinationUri, Long> readEvicted() throws JMSException {
         Map<DestinationUri, Long> counts = new HashMap<>();
         BrokerReports.forEach(

@@ -34,8 +34,8 @@ public final class HistorySearchArgument {
     }
 
     /**
-     * Returns the time from which the destination's history is complete, if a search from {@code from} begins before it. For
-     * {@code *} that is the latest of all visible destinations. Empty for a broker that cannot tell.
+     * Returns the time from which the destination's history is complete, if a search from {@code from} begins before
+     * it. For {@code *} that is the latest of all visible destinations. Empty for a broker that cannot tell.
      */
     public static Optional<Instant> gapUntil(EponaAdmin admin, String destination, String from, Instant now)
             throws JMSException {

@@ -3,7 +3,8 @@ package io.epona.server.message;
 import jakarta.jms.Message;
 
 /**
- * Sends the messages of {@code epona send}, and records each outcome in a {@link SendConfirmationTracker}. Confined to one thread.
+ * Sends the messages of {@code epona send}, and records each outcome in a {@link SendConfirmationTracker}. Confined to
+ * one thread.
  */
 interface LineSender {
     /** @param line the message's input line, starting at 1 */

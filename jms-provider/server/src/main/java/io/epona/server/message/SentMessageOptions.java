@@ -101,7 +101,9 @@ final class SentMessageOptions {
         producer.setTimeToLive(timeToLiveMs);
     }
 
-    /** Sets the properties, and returns the message. One that JMS does not allow is a usage error at the first message. */
+    /**
+     * Sets the properties, and returns the message. One that JMS does not allow is a usage error at the first message.
+     */
     Message withProperties(Message message) {
         try {
             for (Map.Entry<String, Object> property : properties.entrySet()) {

@@ -11,7 +11,10 @@ import java.util.Optional;
 public final class ClusterHealthFindings {
     private ClusterHealthFindings() {}
 
-    /** Returns the most severe first: divergence, loss of quorum, each unhealthy member, broken links, invalid files, unfit followers, then wrong clocks. */
+    /**
+     * Returns the most severe first: divergence, loss of quorum, each unhealthy member, broken links, invalid files,
+     * unfit followers, then wrong clocks.
+     */
     public static List<HealthFinding> in(ClusterView view) {
         List<HealthFinding> findings = new ArrayList<>();
         for (Member member : view.members()) {

@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.OptionalInt;
 
 /**
- * A view of a cluster, as the JSON of {@code /api/cluster} and {@code epona cluster status --url}. Field names are stable.
+ * A view of a cluster, as the JSON of {@code /api/cluster} and {@code epona cluster status --url}. Field names are
+ * stable.
  *
  * @param leader -1 if there is none
  * @param clusterId text, because JavaScript would round a number of 64 bits; empty if unknown
@@ -83,7 +84,9 @@ public record ClusterStatusRow(
                 ClusterHealthFindings.in(view));
     }
 
-    /** The highest that any member reports, since a follower may not have the activation yet; empty if none reports one. */
+    /**
+     * The highest that any member reports, since a follower may not have the activation yet; empty if none reports one.
+     */
     public static OptionalInt activeEffectsVersion(ClusterView view) {
         return view.members().stream()
                 .mapToInt(Member::activeEffectsVersion)

@@ -48,9 +48,11 @@ public final class PrometheusCollector {
     private PrometheusCollector() {}
 
     /**
-     * Collects the metrics of a broker in this JVM, over a connection that does not route. Those of a shard carry its number. Blocks.
+     * Collects the metrics of a broker in this JVM, over a connection that does not route. Those of a shard carry its
+     * number. Blocks.
      *
-     * @param limit the maximum number of destinations with their own series, and likewise of durable subscriptions and users' quotas
+     * @param limit the maximum number of destinations with their own series, and likewise of durable subscriptions and
+     *     users' quotas
      */
     public static List<MetricSnapshot> of(EponaAdmin admin, int limit) throws JMSException {
         BrokerStatusSnapshot status = BrokerStatusSnapshot.of(admin);

@@ -19,7 +19,8 @@ import java.util.TreeMap;
  *
  * @param task describes the drain or cancel in progress; empty for none
  * @param isSupervised whether the supervisor of shard 0 works, and so continues a move
- * @param findings the shards that are unreachable or have another map or other users, and the subscriptions that miss messages
+ * @param findings the shards that are unreachable or have another map or other users, and the subscriptions that miss
+ *     messages
  * @param warnings the other problems, which do not affect exit codes
  */
 public record ShardOverview(

@@ -22,14 +22,16 @@ public final class TerminalReport {
         String verdict = problems.isEmpty()
                 ? "Healthy: no problems found"
                 : "Needs attention: " + FindingPhrases.count(problems.size(), "problem") + " found";
-        out.println(verdict + (warnings.isEmpty() ? "" : ", " + FindingPhrases.count(warnings.size(), "warning")) + ".");
+        out.println(
+                verdict + (warnings.isEmpty() ? "" : ", " + FindingPhrases.count(warnings.size(), "warning")) + ".");
         problems.forEach(problem -> print("! ", problem));
         warnings.forEach(warning -> print("warning: ", warning));
     }
 
     private void print(String prefix, HealthFinding finding) {
         String problem = QUANTITY.matcher(finding.problem())
-                .replaceAll(pair -> withoutUnit(pair.group(1)) + "=" + value(pair.group(1), Long.valueOf(pair.group(2))));
+                .replaceAll(
+                        pair -> withoutUnit(pair.group(1)) + "=" + value(pair.group(1), Long.valueOf(pair.group(2))));
         out.println();
         out.println(prefix + finding.subject() + " " + problem);
         out.println("  Next step: " + finding.remedy());

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a broker's {@link ShardSupervisor} until the broker stops, as it also does when its node loses the leadership. Thread-safe. */
+/**
+ * Runs a broker's {@link ShardSupervisor} until the broker stops, as it also does when its node loses the leadership.
+ * Thread-safe.
+ */
 public final class SupervisorThread implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(SupervisorThread.class);
     private static final long STEP_INTERVAL_MS = 1_000;
@@ -93,7 +96,10 @@ public final class SupervisorThread implements AutoCloseable {
         }
     }
 
-    /** Lets the supervisor disconnect before its broker stops. Blocks briefly: a frozen shard must not delay the shutdown. */
+    /**
+     * Lets the supervisor disconnect before its broker stops. Blocks briefly: a frozen shard must not delay the
+     * shutdown.
+     */
     @Override
     public void close() {
         local.stop();

@@ -76,7 +76,9 @@ public final class AdminCommandOptions {
         return connect(broker.url());
     }
 
-    /** Connects for a command that leaves out unreachable shards with a warning, and returns {@link #listingExitCode}. */
+    /**
+     * Connects for a command that leaves out unreachable shards with a warning, and returns {@link #listingExitCode}.
+     */
     public EponaAdmin connectForListing() throws CommandFailedException, JMSException, IOException {
         EponaAdmin admin = connect();
         partial = new PartialResults(err());

@@ -34,7 +34,9 @@ public record BrokerLogin(EponaUri uri, String url, String user, String password
         return connect(url, user, password);
     }
 
-    /** Opens a connection for a tool, on which the broker never replaces a durable subscription. The caller closes it. */
+    /**
+     * Opens a connection for a tool, on which the broker never replaces a durable subscription. The caller closes it.
+     */
     public static Connection connect(String url, String user, String password) throws JMSException {
         return new EponaConnectionFactory(withOptionOff(url, UriOption.REPLACE_SUBSCRIPTIONS))
                 .createConnection(user, password);

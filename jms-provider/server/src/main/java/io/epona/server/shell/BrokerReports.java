@@ -12,8 +12,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Reads a broker's reports. Code that looks at columns takes records. Code that only prints rows takes them as received, so
- * that it shows exactly the columns of the broker's release. All methods block.
+ * Reads a broker's reports. Code that looks at columns takes records. Code that only prints rows takes them as
+ * received, so that it shows exactly the columns of the broker's release. All methods block.
  */
 public final class BrokerReports {
     private BrokerReports() {}

@@ -46,8 +46,8 @@ public record StandardStreams(InputStream in, OutputStream out, BooleanSupplier 
     }
 
     /**
-     * Standard output in UTF-8, whatever the locale, and buffered. A failed write throws {@link UncheckedIOException}, so that
-     * a listing ends when its pipe is closed or its disk is full.
+     * Standard output in UTF-8, whatever the locale, and buffered. A failed write throws {@link UncheckedIOException},
+     * so that a listing ends when its pipe is closed or its disk is full.
      */
     public PrintWriter bufferedOut() {
         return buffered(out, "standard output");

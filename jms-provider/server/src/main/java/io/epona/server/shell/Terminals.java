@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** Tells whether the process's output goes to a terminal, which Java has no API for. If that is unknown, it does not. */
+/**
+ * Tells whether the process's output goes to a terminal, which Java has no API for. If that is unknown, it does not.
+ */
 public final class Terminals {
     private Terminals() {}
 

@@ -17,7 +17,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
-/** The options of the commands that connect to a site port. TLS options and the login mechanism come from the broker URL. */
+/**
+ * The options of the commands that connect to a site port. TLS options and the login mechanism come from the broker
+ * URL.
+ */
 final class SiteOptions {
     @Option(
             names = "--site",

@@ -17,7 +17,10 @@ import jakarta.jms.Topic;
  */
 public record DurableSubscriptionRequest(
         String topic, String name, String clientId, boolean isShared, String from, String selector) {
-    /** Whether the client id and name are taken. {@link #create} accepts an equal subscription, and an older broker replaces any other. */
+    /**
+     * Whether the client id and name are taken. {@link #create} accepts an equal subscription, and an older broker
+     * replaces any other.
+     */
     public boolean exists(EponaAdmin admin) throws JMSException {
         try {
             return admin.durableSubscriptions().find(clientId, name) != null;

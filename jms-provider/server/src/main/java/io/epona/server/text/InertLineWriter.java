@@ -5,9 +5,9 @@ import java.io.PrintWriter;
 import java.io.Writer;
 
 /**
- * The writer of a command's output. {@link #println(String)} prints exactly one line of {@linkplain InertText inert text},
- * whatever clients have put into the names in it. {@code print} is for what a command has escaped itself, or means as a
- * control sequence.
+ * The writer of a command's output. {@link #println(String)} prints exactly one line of
+ * {@linkplain InertText inert text}, whatever clients have put into the names in it. {@code print} is for what a
+ * command has escaped itself, or means as a control sequence.
  */
 public final class InertLineWriter extends PrintWriter {
     public InertLineWriter(Writer target, boolean flushesLines) {

@@ -3,7 +3,9 @@ package io.epona.server.text;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Text that is generated while it is written, so that it is never in memory as a whole. It can be written repeatedly. */
+/**
+ * Text that is generated while it is written, so that it is never in memory as a whole. It can be written repeatedly.
+ */
 @FunctionalInterface
 public interface LazilyGeneratedText {
     /** @throws IOException only if the sink does */

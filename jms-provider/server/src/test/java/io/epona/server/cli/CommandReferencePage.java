@@ -1,7 +1,5 @@
 package io.epona.server.cli;
 
-import jakarta.jms.Connection;
-import java.net.URI;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -35,7 +33,8 @@ final class CommandReferencePage {
     private final List<String> commonRows;
 
     private CommandReferencePage(CommandSpec root) {
-        commonRows = arguments(child(root, "status")).map(CommandReferencePage::row).toList();
+        commonRows =
+                arguments(child(root, "status")).map(CommandReferencePage::row).toList();
     }
 
     static String render(CommandSpec root) {

@@ -9,8 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Splits a client's bytes into frames. It buffers only what has arrived, whatever length a frame announces, and scans no
- * byte twice. It must not be used after it has thrown {@link StompException}. Not thread-safe.
+ * Splits a client's bytes into frames. It buffers only what has arrived, whatever length a frame announces, and scans
+ * no byte twice. It must not be used after it has thrown {@link StompException}. Not thread-safe.
  */
 public final class FrameReader {
     /** The limit of a frame's command and headers, with their line ends and the empty line, in bytes. */

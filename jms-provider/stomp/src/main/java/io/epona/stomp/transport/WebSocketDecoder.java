@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
 /**
- * Turns a client's WebSocket frames into a stream of bytes, as they arrive. Message boundaries mean nothing to STOMP, so
- * no data frame is buffered, and its length needs no limit.
+ * Turns a client's WebSocket frames into a stream of bytes, as they arrive. Message boundaries mean nothing to STOMP,
+ * so no data frame is buffered, and its length needs no limit.
  */
 final class WebSocketDecoder {
     static final int FINAL = 0x80;

@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 
 /**
  * A file of a backup: a segment from its header to the end of its records. It is named after its content and never
- * modified, so a backup cannot harm the files of the previous one, and the segments of different nodes cannot be confused.
+ * modified, so a backup cannot harm the files of the previous one, and the segments of different nodes cannot be
+ * confused.
  *
  * @param base the segment's position in the log
  * @param sha256 of the whole file, in hexadecimal

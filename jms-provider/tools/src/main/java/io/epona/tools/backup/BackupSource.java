@@ -15,7 +15,10 @@ public interface BackupSource {
     /** Releases a snapshot. Never fails, since the broker also does that by itself. */
     void end(long snapshot);
 
-    /** Reports the snapshot time of a backup that is verified and durable. Never fails, since the backup is valid anyway. */
+    /**
+     * Reports the snapshot time of a backup that is verified and durable. Never fails, since the backup is valid
+     * anyway.
+     */
     void complete(long timeMs);
 
     /** The broker no longer has a snapshot, as after a restart or failover. */

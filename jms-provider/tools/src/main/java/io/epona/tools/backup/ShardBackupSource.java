@@ -11,7 +11,10 @@ public interface ShardBackupSource extends BackupSource {
     /** The shard's current map. */
     ShardMap map() throws IOException;
 
-    /** Takes a snapshot. The shard then sends nothing to other clients until {@link #endHold}, {@link #end} or a short timeout. */
+    /**
+     * Takes a snapshot. The shard then sends nothing to other clients until {@link #endHold}, {@link #end} or a short
+     * timeout.
+     */
     BackupSnapshot beginHeld() throws IOException;
 
     /** The XA branches that the shard has not completed, whether prepared or not. */

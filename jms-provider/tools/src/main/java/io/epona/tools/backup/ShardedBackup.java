@@ -38,7 +38,10 @@ public final class ShardedBackup {
         this.manifests = manifests;
     }
 
-    /** Whether a directory has an intact manifest of such a backup. {@link BackupReader} says what is wrong with any other. */
+    /**
+     * Whether a directory has an intact manifest of such a backup. {@link BackupReader} says what is wrong with any
+     * other.
+     */
     public static boolean isIn(Path directory) {
         try {
             return isSharded(BackupManifest.readLines(DataDirectoryRestore.existing(directory)));
@@ -131,9 +134,10 @@ public final class ShardedBackup {
     /**
      * Like {@link DataDirectoryRestore#run}, for one of the {@link #shards}.
      *
-     * @param isWithAll whether the other shards are restored from this backup too. The deployment then gets an id that depends only on
-     *     the backup, so that clients reject a mix with shards that were not. Branches that only some shards had prepared are rolled
-     *     back; a shard that is restored alone keeps them, since the others may have committed
+     * @param isWithAll whether the other shards are restored from this backup too. The deployment then gets an id that
+     *     depends only on the backup, so that clients reject a mix with shards that were not. Branches that only some
+     *     shards had prepared are rolled back; a shard that is restored alone keeps them, since the others may have
+     *     committed
      */
     public BackupSummary restore(int shard, Path data, boolean isWithAll, BackupProgress progress) throws IOException {
         byte[] digest = BackupRange.newDigest().digest(text().getBytes(StandardCharsets.ISO_8859_1));

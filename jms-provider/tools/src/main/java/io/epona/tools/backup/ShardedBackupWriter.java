@@ -24,11 +24,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 
 /**
- * Like {@link BackupWriter}, for all shards of a deployment. Their snapshots form a consistent cut, because each shard holds its output
- * until all have been taken. If one snapshot is lost, all are taken again. The caller locks the directory. Single use; blocks.
+ * Like {@link BackupWriter}, for all shards of a deployment. Their snapshots form a consistent cut, because each shard
+ * holds its output until all have been taken. If one snapshot is lost, all are taken again. The caller locks the
+ * directory. Single use; blocks.
  *
- * <p>The cut may fall between the prepares of one XA branch on two shards. Its transaction manager cannot have decided to commit by then,
- * so the manifest has the restore roll it back. Taking the snapshots again would not end under load.
+ * <p>The cut may fall between the prepares of one XA branch on two shards. Its transaction manager cannot have decided
+ * to commit by then, so the manifest has the restore roll it back. Taking the snapshots again would not end under load.
  */
 public final class ShardedBackupWriter {
     private final Path directory;
@@ -168,7 +169,10 @@ public final class ShardedBackupWriter {
         }
     }
 
-    /** Runs a step for each shard on a thread of its own, and waits for all. Of several failures, it throws a permanent one. */
+    /**
+     * Runs a step for each shard on a thread of its own, and waits for all. Of several failures, it throws a permanent
+     * one.
+     */
     private void onAll(ShardStep step) throws IOException {
         SortedMap<Integer, CompletableFuture<Void>> results = new TreeMap<>();
         for (int shard : writers.keySet()) {

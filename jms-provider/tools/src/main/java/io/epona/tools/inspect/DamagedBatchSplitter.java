@@ -17,7 +17,8 @@ public final class DamagedBatchSplitter {
     /**
      * Passes on each message of a damaged record as a complete group at that record's position.
      *
-     * @return false, having done nothing, unless the record is a batch with a usable header and not part of a transaction
+     * @return false, having done nothing, unless the record is a batch with a usable header and not part of a
+     *     transaction
      */
     public static boolean split(
             JournalRecordView damaged, Consumer<JournalRecordView> onUnharmed, Consumer<JournalRecordView> onLost) {

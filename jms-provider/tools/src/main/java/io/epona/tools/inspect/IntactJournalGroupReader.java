@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 /**
  * Reads a journal, omitting the remains of damaged transactions. An inspection treats the records after a damaged range
  * as a group of their own. If they end with a commit and nothing marks the start of the group, its first records may be
- * the damaged ones, so the whole group is reported as lost. Of a damaged batch, the unharmed messages are kept. A standby's records
- * after its last mark are a torn tail. Supports repeated reads. Not thread-safe.
+ * the damaged ones, so the whole group is reported as lost. Of a damaged batch, the unharmed messages are kept. A
+ * standby's records after its last mark are a torn tail. Supports repeated reads. Not thread-safe.
  */
 public final class IntactJournalGroupReader {
     private final ReadOnlyJournalInspector inspection;

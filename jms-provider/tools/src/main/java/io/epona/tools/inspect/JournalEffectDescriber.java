@@ -45,7 +45,8 @@ public final class JournalEffectDescriber {
     }
 
     /**
-     * Describes the effects of a record: one or, for a batch, the {@code MessageAdded} or {@code MessageRelocated} of each message.
+     * Describes the effects of a record: one or, for a batch, the {@code MessageAdded} or {@code MessageRelocated} of
+     * each message.
      *
      * @throws IndexOutOfBoundsException if the record does not match its type; a damaged record may also yield wrong
      *     values

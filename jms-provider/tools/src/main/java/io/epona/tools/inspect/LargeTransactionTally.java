@@ -5,7 +5,10 @@ import io.epona.tools.inspect.EffectRows.PendingAdded;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Tracks the messages of large transactions that have not been committed. A rollback has no record, so it frees nothing. */
+/**
+ * Tracks the messages of large transactions that have not been committed. A rollback has no record, so it frees
+ * nothing.
+ */
 final class LargeTransactionTally {
     private final QueueMemory memory;
     /** By transaction and destination. */

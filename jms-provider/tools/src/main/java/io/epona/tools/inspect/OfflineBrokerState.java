@@ -11,8 +11,8 @@ import io.epona.broker.users.Users;
 import io.epona.protocol.Durability;
 
 /**
- * The state into which a tool recovers a journal, and its page file. Tools do not know the broker's configuration, so it has
- * the default settings. Its clock stands at 0.
+ * The state into which a tool recovers a journal, and its page file. Tools do not know the broker's configuration, so
+ * it has the default settings. Its clock stands at 0.
  */
 public final class OfflineBrokerState implements AutoCloseable {
     /** Longer than any configured retention, so that every transaction outcome in the log is recovered. */

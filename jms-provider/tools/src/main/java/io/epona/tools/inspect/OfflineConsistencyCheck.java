@@ -26,7 +26,8 @@ import java.util.List;
  * @param problems why a broker would reject the journal or recover it incompletely
  */
 public record OfflineConsistencyCheck(boolean isConclusive, List<String> problems) {
-    static final String INCOMPLETE_BOOTSTRAP = "journal is an incomplete seed, which lacks messages and has consumed ones";
+    static final String INCOMPLETE_BOOTSTRAP =
+            "journal is an incomplete seed, which lacks messages and has consumed ones";
 
     private static final int ATTEMPTS = 5;
     /** The time only decides which messages are due and which outcomes are kept, and neither matters here. */

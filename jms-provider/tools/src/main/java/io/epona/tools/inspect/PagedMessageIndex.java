@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.ToLongBiFunction;
 
 /**
- * Maps message numbers to their records. It is a broker's queue underneath, so it is paged like one, and takes no more heap
- * than that. Tools keep nothing else per message. Not thread-safe.
+ * Maps message numbers to their records. It is a broker's queue underneath, so it is paged like one, and takes no more
+ * heap than that. Tools keep nothing else per message. Not thread-safe.
  */
 public final class PagedMessageIndex {
     /** The position of a message that is absent. */

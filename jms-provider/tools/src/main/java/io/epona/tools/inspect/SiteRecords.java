@@ -11,7 +11,10 @@ import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.JournalRecordView;
 import java.util.Optional;
 
-/** Collects a site's records in one pass over its journal: the role, the marks, and a standby's records after its last mark. Not thread-safe. */
+/**
+ * Collects a site's records in one pass over its journal: the role, the marks, and a standby's records after its last
+ * mark. Not thread-safe.
+ */
 public final class SiteRecords {
     static final long NO_TAIL = Long.MAX_VALUE;
 

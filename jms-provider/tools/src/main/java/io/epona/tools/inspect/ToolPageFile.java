@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The page file of a tool. Tools run when the data directory is read-only or its disk is full, and the temporary directory
- * often shares that disk. So if a write fails, the whole file moves to the next directory that takes it. The operating
- * system deletes it, even if the process is killed. Not thread-safe.
+ * The page file of a tool. Tools run when the data directory is read-only or its disk is full, and the temporary
+ * directory often shares that disk. So if a write fails, the whole file moves to the next directory that takes it. The
+ * operating system deletes it, even if the process is killed. Not thread-safe.
  */
 public final class ToolPageFile implements ScratchFile, AutoCloseable {
     private static final int COPY_LENGTH = 64 * 1024;

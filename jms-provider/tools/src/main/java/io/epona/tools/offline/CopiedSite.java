@@ -17,7 +17,10 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
 
-/** Decides the site's state in a copy of a journal that lacks some of the original's records, and so must not pass for it at the other site. */
+/**
+ * Decides the site's state in a copy of a journal that lacks some of the original's records, and so must not pass for
+ * it at the other site.
+ */
 public final class CopiedSite {
     /**
      * The size of any segment that must be created to append to the copy. The broker's own setting is not known here.
@@ -27,8 +30,9 @@ public final class CopiedSite {
     private CopiedSite() {}
 
     /**
-     * Takes a restored backup out of its deployment, whose standby and clients know a later state. Its marks stay, and those of a new deployment
-     * count on from them. A backup from before any deployment is only flagged, since the original may have got a standby later. Blocks.
+     * Takes a restored backup out of its deployment, whose standby and clients know a later state. Its marks stay, and
+     * those of a new deployment count on from them. A backup from before any deployment is only flagged, since the
+     * original may have got a standby later. Blocks.
      *
      * @param directory the directory of the segments
      */
@@ -50,7 +54,8 @@ public final class CopiedSite {
     }
 
     /**
-     * Fences a standby that has lost records. It would otherwise follow from its last mark, and a switchover would make the loss the primary's.
+     * Fences a standby that has lost records. It would otherwise follow from its last mark, and a switchover would make
+     * the loss the primary's.
      *
      * @return what the operator must know
      */

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * Journals the prepared XA branches of an import, and the outcomes of completed ones. What a branch sent stays invisible,
- * and is dropped by recovery, unless {@link #finish} completes. Not thread-safe.
+ * Journals the prepared XA branches of an import, and the outcomes of completed ones. What a branch sent stays
+ * invisible, and is dropped by recovery, unless {@link #finish} completes. Not thread-safe.
  */
 final class ImportedXaBranchWriter {
     private final BrokerState state;

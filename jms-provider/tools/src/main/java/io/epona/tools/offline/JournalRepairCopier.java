@@ -123,7 +123,10 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
         recordCount++;
     }
 
-    /** Keeps the copy, which starts at position 0, from passing for a complete history. A site's log records its drops itself. Call after the last record. */
+    /**
+     * Keeps the copy, which starts at position 0, from passing for a complete history. A site's log records its drops
+     * itself. Call after the last record.
+     */
     public void noteDrops(SiteRecords site) {
         if (lastDroppedNumber > 0 && site.state().role() == SiteRole.NONE && !site.isRoleUnknown()) {
             effects.producerAdvanced(HistoryGaps.DROPS_PRODUCER, lastDroppedNumber);
@@ -131,7 +134,9 @@ public final class JournalRepairCopier implements JournalVisitor, AutoCloseable 
         }
     }
 
-    /** Keeps the copy of a site's journal from passing for the original. Call after the last record, if any are lost. */
+    /**
+     * Keeps the copy of a site's journal from passing for the original. Call after the last record, if any are lost.
+     */
     public void noteLoss(SiteRecords site) {
         long before = writer.journal().appendPosition();
         CopiedSite.afterRepair(site, writer.journal()).ifPresent(notes::add);

@@ -57,8 +57,8 @@ public final class OfflineMessageImporter implements AutoCloseable {
     /** A number that is further ahead would date all later messages of the broker in the future. */
     private static final long MAX_CLOCK_SKEW_US = TimeUnit.DAYS.toMicros(1);
     /**
-     * A requeue record with the due time 0 keeps the sender's delay, so "at once" is written as a time in the past: the first
-     * one without a meaning of its own.
+     * A requeue record with the due time 0 keeps the sender's delay, so "at once" is written as a time in the past: the
+     * first one without a meaning of its own.
      */
     private static final long PAST_MS = QueueEntryDeadlines.DEAD_LETTER_DUE_MS + 1;
 
@@ -224,7 +224,10 @@ public final class OfflineMessageImporter implements AutoCloseable {
         return add(message, () -> {});
     }
 
-    /** Like {@link #add(ImportedMessage)}. The progress is recorded in the message's record group, unless a branch has sent it. */
+    /**
+     * Like {@link #add(ImportedMessage)}. The progress is recorded in the message's record group, unless a branch has
+     * sent it.
+     */
     public boolean add(ImportedMessage message, Progress progress) throws InvalidImportException, IOException {
         if (writer.journal().isFull()) {
             // Writing on until the journal fails would leave an unknown number of unconfirmed messages in it.

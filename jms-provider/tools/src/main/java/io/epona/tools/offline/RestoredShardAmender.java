@@ -17,7 +17,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 
-/** Appends to the journal of a restored shard, before a broker can use it. Methods block until the change is durable. */
+/**
+ * Appends to the journal of a restored shard, before a broker can use it. Methods block until the change is durable.
+ */
 public final class RestoredShardAmender {
     private RestoredShardAmender() {}
 

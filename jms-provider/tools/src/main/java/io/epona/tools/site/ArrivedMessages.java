@@ -21,9 +21,10 @@ import java.util.function.LongPredicate;
 
 /**
  * Finds the lost messages that have reached the new site since its promotion: by an earlier import, or because it has
- * dead-lettered them too. They are compared by a hash of their id, destination, timestamp and body, in a paged index: an AMQP sender
- * chooses its ids, and may use one again. An external body is not compared, since it may be deleted. Without an id, the other
- * headers and the properties are compared too. Each arrival accounts for one lost message. Not thread-safe.
+ * dead-lettered them too. They are compared by a hash of their id, destination, timestamp and body, in a paged index:
+ * an AMQP sender chooses its ids, and may use one again. An external body is not compared, since it may be deleted.
+ * Without an id, the other headers and the properties are compared too. Each arrival accounts for one lost message. Not
+ * thread-safe.
  */
 final class ArrivedMessages {
     /**

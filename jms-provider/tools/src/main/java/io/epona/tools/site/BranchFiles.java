@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Names the files of the messages that depend on the outcome of an XA branch, which only its transaction manager knows. Not thread-safe. */
+/**
+ * Names the files of the messages that depend on the outcome of an XA branch, which only its transaction manager knows.
+ * Not thread-safe.
+ */
 final class BranchFiles {
     static final String PREFIX = "branch-";
 

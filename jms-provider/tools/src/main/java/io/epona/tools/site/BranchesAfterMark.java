@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Follows the XA branches that were prepared at the mark. They are in doubt at the new site, which publishes their sends itself if they commit there.
- * Not thread-safe.
+ * Follows the XA branches that were prepared at the mark. They are in doubt at the new site, which publishes their
+ * sends itself if they commit there. Not thread-safe.
  */
 final class BranchesAfterMark {
     private final long lastNumberAtMark;

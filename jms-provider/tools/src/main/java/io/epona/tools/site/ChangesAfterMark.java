@@ -280,7 +280,10 @@ final class ChangesAfterMark {
         return historyReaders;
     }
 
-    /** By queue, the messages that were sent after the mark, and removed by a handover. {@link #consumedCount} excludes them. */
+    /**
+     * By queue, the messages that were sent after the mark, and removed by a handover. {@link #consumedCount} excludes
+     * them.
+     */
     Map<Integer, PagedMessageIndex> sentAndHandedOver() {
         return sentAndHandedOver;
     }

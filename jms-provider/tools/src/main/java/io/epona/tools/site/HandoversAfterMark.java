@@ -7,8 +7,8 @@ import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.storage.handover.IncomingHandover;
 import io.epona.broker.storage.handover.OutgoingHandover;
 import io.epona.protocol.shard.TransferFragment;
-import io.epona.protocol.wire.TransferOutcome;
 import io.epona.protocol.wire.HandoverScope;
+import io.epona.protocol.wire.TransferOutcome;
 import io.epona.tools.inspect.PagedMessageIndex;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,7 +84,12 @@ final class HandoversAfterMark {
                     .mapToLong(OutgoingHandover.TakenMessage::number)
                     .toArray();
             Taken taken = new Taken(
-                    transfer.number(), transfer.mapVersion(), transfer.target(), transfer.destination(), numbers, isOpenAtMark);
+                    transfer.number(),
+                    transfer.mapVersion(),
+                    transfer.target(),
+                    transfer.destination(),
+                    numbers,
+                    isOpenAtMark);
             takenByNumber.put(transfer.number(), taken);
             takenInOrder.add(taken);
             for (long number : numbers) {
@@ -126,7 +131,8 @@ final class HandoversAfterMark {
      */
     boolean wasStoredAtMark(TransferId id) {
         IncomingHandover incoming = atMark.shards().incoming();
-        return incoming.outcomeOf(new TransferFragment(id.number(), id.mapVersion(), id.source(), 0, 0, 0, 0, new byte[0]))
+        return incoming.outcomeOf(
+                        new TransferFragment(id.number(), id.mapVersion(), id.source(), 0, 0, 0, 0, new byte[0]))
                 == TransferOutcome.STORED;
     }
 

@@ -18,8 +18,9 @@ import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 
 /**
- * Compares the last state of a former primary with its state at the mark of a forced promotion, by queue and message number. The broker's recovery
- * builds both, so it does not matter which operation has added or removed a message. All that is kept for each message is paged, except for XA locks and handovers.
+ * Compares the last state of a former primary with its state at the mark of a forced promotion, by queue and message
+ * number. The broker's recovery builds both, so it does not matter which operation has added or removed a message. All
+ * that is kept for each message is paged, except for XA locks and handovers.
  */
 public final class LossReport {
     /** A list of the messages that the new site delivers again. */

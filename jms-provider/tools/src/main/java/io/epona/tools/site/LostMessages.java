@@ -27,7 +27,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Exports the messages that the old primary has and the new one did not start with, each into the file that says what to do with it. Single use. */
+/**
+ * Exports the messages that the old primary has and the new one did not start with, each into the file that says what
+ * to do with it. Single use.
+ */
 final class LostMessages {
     private final SiteLog oldSite;
     private final JournalExportSource atEnd;

@@ -1,9 +1,9 @@
 package io.epona.tools.site;
 
 import io.epona.tools.inspect.PagedMessageIndex;
-import io.epona.tools.site.HandoversAfterMark.TransferId;
 import io.epona.tools.site.HandoversAfterMark.Stored;
 import io.epona.tools.site.HandoversAfterMark.Taken;
+import io.epona.tools.site.HandoversAfterMark.TransferId;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;

@@ -14,7 +14,10 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
-/** Lists the messages that the new primary started with and the old one no longer has, by queue and in order. Single use. */
+/**
+ * Lists the messages that the new primary started with and the old one no longer has, by queue and in order. Single
+ * use.
+ */
 final class RedeliveryList {
     private final StateAtMark promoted;
     private final LossReport.Output output;

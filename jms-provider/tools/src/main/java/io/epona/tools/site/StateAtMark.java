@@ -19,10 +19,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The state at the mark of a forced promotion, according to the log of either site. The broker's recovery reads the log up to the mark.
+ * The state at the mark of a forced promotion, according to the log of either site. The broker's recovery reads the log
+ * up to the mark.
  *
- * <p>A primary keeps the files for that, except beyond its lag limit and on a nearly full disk. Without them recovery yields only a part of the
- * state, to which {@link ChangesAfterMark} adds the messages that compaction has copied since. Not thread-safe.
+ * <p>A primary keeps the files for that, except beyond its lag limit and on a nearly full disk. Without them recovery
+ * yields only a part of the state, to which {@link ChangesAfterMark} adds the messages that compaction has copied
+ * since. Not thread-safe.
  */
 final class StateAtMark implements Closeable {
     private final SiteLog log;

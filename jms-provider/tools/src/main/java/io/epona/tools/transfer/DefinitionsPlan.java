@@ -52,7 +52,9 @@ public final class DefinitionsPlan {
         }
     }
 
-    /** @param mayOverwrite whether a property with another value or a different schedule is updated, or is a conflict */
+    /**
+     * @param mayOverwrite whether a property with another value or a different schedule is updated, or is a conflict
+     */
     public DefinitionsPlan(BrokerDefinitions current, BrokerDefinitions wanted, boolean mayOverwrite) {
         this.mayOverwrite = mayOverwrite;
         wanted.destinations()

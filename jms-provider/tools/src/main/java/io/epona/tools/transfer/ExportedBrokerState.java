@@ -27,7 +27,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Everything in an export but the messages: definitions, XA branches, and the progress of clients and of the broker. */
+/**
+ * Everything in an export but the messages: definitions, XA branches, and the progress of clients and of the broker.
+ */
 public final class ExportedBrokerState {
     /** The field that gives the kind of an entry. Messages do not have it. */
     public static final String RECORD = "record";

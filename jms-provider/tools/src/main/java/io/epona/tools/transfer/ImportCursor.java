@@ -7,12 +7,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The progress of a file that is imported with {@code --once}. It is the only message in the file's progress queue, and is replaced atomically with
- * the imported messages. Online and offline imports share it.
+ * The progress of a file that is imported with {@code --once}. It is the only message in the file's progress queue, and
+ * is replaced atomically with the imported messages. Online and offline imports share it.
  *
  * @param line the last line that is imported
- * @param isUnfinishedOffline whether an offline import has written it, and has not finished. Only another offline import can continue that, since
- *     it may have stored a publication for some of its subscriptions only.
+ * @param isUnfinishedOffline whether an offline import has written it, and has not finished. Only another offline
+ *     import can continue that, since it may have stored a publication for some of its subscriptions only.
  */
 public record ImportCursor(long line, boolean isUnfinishedOffline) {
     /** Nothing is imported. */
@@ -62,7 +62,10 @@ public record ImportCursor(long line, boolean isUnfinishedOffline) {
         return equals(END) ? END_TEXT : line + (isUnfinishedOffline ? UNFINISHED : "");
     }
 
-    /** The message's string properties. On a partitioned queue, the group keeps all cursors on the shard that has the duplicate id. */
+    /**
+     * The message's string properties. On a partitioned queue, the group keeps all cursors on the shard that has the
+     * duplicate id.
+     */
     public Map<String, String> properties(DestinationUri queue) {
         return Map.of(PROPERTY, format(), "JMSXGroupID", queue.name());
     }
@@ -75,7 +78,8 @@ public record ImportCursor(long line, boolean isUnfinishedOffline) {
     /**
      * Whether the message of a line is imported.
      *
-     * @param publicationLine the first line of the same publication. An online import publishes that to the subscriptions of all its lines.
+     * @param publicationLine the first line of the same publication. An online import publishes that to the
+     *     subscriptions of all its lines.
      */
     public boolean covers(long messageLine, long publicationLine) {
         return (isUnfinishedOffline ? messageLine : publicationLine) <= line;

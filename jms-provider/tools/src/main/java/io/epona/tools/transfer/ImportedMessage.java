@@ -69,8 +69,8 @@ public record ImportedMessage(
     }
 
     /**
-     * The lowest message limit under which a client may send it. The broker's properties can take a stored message beyond the limit
-     * under which it was sent.
+     * The lowest message limit under which a client may send it. The broker's properties can take a stored message
+     * beyond the limit under which it was sent.
      *
      * @param countsStamp whether the broker is too old to exempt the sender's stamp
      */

@@ -150,7 +150,9 @@ public final class JournalExportSource implements AutoCloseable {
         return membership.map() == null ? OptionalInt.empty() : OptionalInt.of(membership.shard());
     }
 
-    /** Whether the shard has an open transfer, which its target may have stored too, or expects the backlog of a move. */
+    /**
+     * Whether the shard has an open transfer, which its target may have stored too, or expects the backlog of a move.
+     */
     public boolean isInHandover() {
         return state.shards().outgoing().open() != null || state.shards().arriving() != null;
     }

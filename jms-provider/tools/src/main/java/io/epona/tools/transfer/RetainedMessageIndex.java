@@ -26,7 +26,10 @@ public final class RetainedMessageIndex {
     private final BrokerState state;
     private final Set<DestinationUri> destinations;
     private final PagedMessageIndex messages;
-    /** The messages of large transactions, by transaction, destination and ordinal. They get their numbers at the commit. */
+    /**
+     * The messages of large transactions, by transaction, destination and ordinal. They get their numbers at the
+     * commit.
+     */
     private final Map<Long, Map<DestinationUri, PagedMessageIndex>> pending = new HashMap<>();
 
     /** The due times in runs that differ from the sender's, by message number, in place of positions. */

@@ -20,8 +20,8 @@ import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.JournalConfig;
 import io.epona.protocol.Durability;
 import io.epona.protocol.row.Row;
-import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -36,7 +36,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A message is handed over to shard 1 and back, behind a non-persistent one. The mark and the end of the logs fall after every step. */
+/**
+ * A message is handed over to shard 1 and back, behind a non-persistent one. The mark and the end of the logs fall
+ * after every step.
+ */
 @Extended
 class HandoverLossReportTest {
     private static final int QUEUE = 1;

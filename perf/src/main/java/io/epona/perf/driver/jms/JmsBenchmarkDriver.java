@@ -86,8 +86,7 @@ public final class JmsBenchmarkDriver implements BenchmarkDriver {
                 : connection.createSession(mode);
     }
 
-    private static Destination destination(MeasurementContext context, Session session, int index)
-            throws JMSException {
+    private static Destination destination(MeasurementContext context, Session session, int index) throws JMSException {
         String name = context.destinationName(index);
         return context.workload().destinations().isTopic() ? session.createTopic(name) : session.createQueue(name);
     }

@@ -11,7 +11,8 @@ import java.net.URI;
 import java.util.function.Consumer;
 
 /**
- * RabbitMQ 4 over AMQP 1.0 with Qpid JMS. That client cannot declare quorum queues, so RabbitMQ's own does that before a measurement.
+ * RabbitMQ 4 over AMQP 1.0 with Qpid JMS. That client cannot declare quorum queues, so RabbitMQ's own does that before
+ * a measurement.
  */
 public final class RabbitMqAmqpDriver implements BenchmarkDriver {
     private static final String FACTORY = "org.apache.qpid.jms.JmsConnectionFactory";

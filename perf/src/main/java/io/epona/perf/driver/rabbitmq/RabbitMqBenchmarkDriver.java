@@ -43,7 +43,9 @@ public final class RabbitMqBenchmarkDriver implements BenchmarkDriver {
         return factory.newConnection(List.of(node));
     }
 
-    /** Checks that every node sees a queue of the first, since nodes that failed to form a cluster accept clients too. */
+    /**
+     * Checks that every node sees a queue of the first, since nodes that failed to form a cluster accept clients too.
+     */
     @Override
     public void checkReady() throws IOException, TimeoutException {
         try (Connection first = connect(nodes.get(0))) {

@@ -17,7 +17,8 @@ import java.util.function.IntPredicate;
  * successors, unless it belongs to a message group.
  *
  * <p>Any thread creates the streams and logs before the workers start, and each belongs to one worker. Workers share no
- * state, and a message takes a few bits. The counts are thread-safe. Call {@link #check} after the workers have stopped.
+ * state, and a message takes a few bits. The counts are thread-safe. Call {@link #check} after the workers have
+ * stopped.
  */
 public final class DeliveryLedger {
     private final int firstStreamId;

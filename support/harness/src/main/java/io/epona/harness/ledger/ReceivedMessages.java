@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The deliveries to one consumer, and how each was settled. A stream's messages must arrive in order within each lane: a
- * small number that the caller derives from the message, such as the index of its priority.
+ * The deliveries to one consumer, and how each was settled. A stream's messages must arrive in order within each lane:
+ * a small number that the caller derives from the message, such as the index of its priority.
  *
  * <p>Confined to the consumer's thread, except for {@link #consumedCount}. Recording allocates only to grow its arrays.
  */

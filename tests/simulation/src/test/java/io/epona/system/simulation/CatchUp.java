@@ -7,8 +7,8 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 
 /**
- * A subscriber that works off a backlog of long messages as fast as its link allows, while a publisher with a short send
- * timeout sends small ones to another topic of the same subscription.
+ * A subscriber that works off a backlog of long messages as fast as its link allows, while a publisher with a short
+ * send timeout sends small ones to another topic of the same subscription.
  */
 final class CatchUp {
     static final long LINK_BYTES_PER_S = 8 * Scenario.MIB;

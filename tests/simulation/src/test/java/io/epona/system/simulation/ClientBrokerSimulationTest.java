@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * The real client, and STOMP and AMQP clients, against the real broker and gateways, under faults, on a virtual clock.
  *
  * <p>{@code -Depona.seed=n} runs one seed and writes its trace, {@code -Depona.minutes=n} runs fresh ones for so long,
- * {@code -Depona.firstSeed=n} chooses where those begin, and {@code -Depona.feature=NAME} enables a feature in every trial.
+ * {@code -Depona.firstSeed=n} chooses where those begin, and {@code -Depona.feature=NAME} enables a feature in every
+ * trial.
  */
 class ClientBrokerSimulationTest {
     private static final Logger LOGGER = LoggerFactory.getLogger("simulation");

@@ -36,7 +36,8 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Consumers with growing windows join a busy queue or shared subscription, and stall for seconds. None closes or rolls
- * back, so a group must be in order across all of them. Each must receive other messages in order too, except after a recall.
+ * back, so a group must be in order across all of them. Each must receive other messages in order too, except after a
+ * recall.
  */
 class CompetingOrderSimulationTest {
     private static final int SEED_COUNT = 12;

@@ -11,7 +11,8 @@ import java.util.Random;
 
 /**
  * Consumes one source in batches, by {@code receive} or with a listener. It is done when the faults have ended and no
- * message has come for a while. It keeps an idle consumer open, so that one that a fault has left without deliveries is found.
+ * message has come for a while. It keeps an idle consumer open, so that one that a fault has left without deliveries is
+ * found.
  */
 final class ConsumerWorker implements Worker {
     private static final int RECEIVE_TIMEOUT_MS = 2_500;
@@ -114,8 +115,8 @@ final class ConsumerWorker implements Worker {
     }
 
     /**
-     * Unacknowledged messages may time out, and a move recalls none that are acknowledged individually. In those cases a listener must not
-     * wait for the rest of its batch forever.
+     * Unacknowledged messages may time out, and a move recalls none that are acknowledged individually. In those cases
+     * a listener must not wait for the rest of its batch forever.
      */
     private boolean isBatchOverdue(RecordingSession session) {
         boolean mayBlockMove = workload.scenario.has(Feature.SHARD_MOVES) && mode == Mode.INDIVIDUAL;
@@ -170,7 +171,10 @@ final class ConsumerWorker implements Worker {
         }
     }
 
-    /** Exceeds the acknowledgement timeout, once. Only an outage or a slow link may then keep the acknowledgement from failing. */
+    /**
+     * Exceeds the acknowledgement timeout, once. Only an outage or a slow link may then keep the acknowledgement from
+     * failing.
+     */
     private void hang(RecordingSession session) throws JMSException {
         mayHang = false;
         isHanging = true;

@@ -14,7 +14,10 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Draws changes of durable subscriptions, queues and properties, and knows what every shard must have once they have succeeded. */
+/**
+ * Draws changes of durable subscriptions, queues and properties, and knows what every shard must have once they have
+ * succeeded.
+ */
 final class DefinitionModel {
     static final List<String> TOPICS = List.of("prices", "quotes");
     /** Each matches every message. */

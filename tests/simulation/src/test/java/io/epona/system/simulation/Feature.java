@@ -6,8 +6,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * The parts of the workload and the settings of which a seed enables a random subset. A new one goes at the end, where it does not
- * change the features that a seed draws.
+ * The parts of the workload and the settings of which a seed enables a random subset. A new one goes at the end, where
+ * it does not change the features that a seed draws.
  */
 enum Feature {
     ASYNC_SENDS,
@@ -28,7 +28,10 @@ enum Feature {
     BLOCKING_QUEUE,
     /** Producers also send where they may not. */
     PERMISSIONS,
-    /** Clients are anonymous. In the other trials, three of four, each logs in as a user with only the permissions for its job. */
+    /**
+     * Clients are anonymous. In the other trials, three of four, each logs in as a user with only the permissions for
+     * its job.
+     */
     NO_LOGINS,
     /** Non-persistent messages fill most of the heap budget from the start. */
     SMALL_HEAP,
@@ -39,9 +42,14 @@ enum Feature {
     /** An outage outlasts the broker's retention of producers. */
     LONG_OUTAGE,
     CLUSTER,
-    /** Two shards with partitioned and whole destinations, and messages with groups. Each fault of a broker hits one. */
+    /**
+     * Two shards with partitioned and whole destinations, and messages with groups. Each fault of a broker hits one.
+     */
     SHARDS,
-    /** An operator replaces and readdresses shards, adds a third, moves slots and drains it, and is interrupted. Only with shards. */
+    /**
+     * An operator replaces and readdresses shards, adds a third, moves slots and drains it, and is interrupted. Only
+     * with shards.
+     */
     SHARD_MOVES,
     SHARED_SOCKETS,
     /** The link of the consumers' machine is always slow. Only in a scenario without faults. */
@@ -58,13 +66,19 @@ enum Feature {
     LARGE_SENDERS,
     /** The consumed queues and the topic have a delivery rate that producers exceed. */
     DELIVERY_RATES,
-    /** The brokers verify senders, and JMS producers also forge them. Only with users or anonymous clients with permissions. */
+    /**
+     * The brokers verify senders, and JMS producers also forge them. Only with users or anonymous clients with
+     * permissions.
+     */
     VERIFIED_SENDER,
     /** Queues and the topic have an acknowledgement timeout, and consumers sometimes hang beyond it. */
     ACK_TIMEOUT,
     /** The producers' users have a send rate, and another user stays at its other quotas. Only with logins. */
     QUOTAS,
-    /** Each broker has a standby at a second site, which faults hit too. Only a trial with faults switches over under load. */
+    /**
+     * Each broker has a standby at a second site, which faults hit too. Only a trial with faults switches over under
+     * load.
+     */
     STANDBY,
     /** The resume timeout fails only calls. No connection may then fail because of an outage. */
     RESUME_FOREVER,
@@ -73,7 +87,9 @@ enum Feature {
     /** {@code acknowledge} does not wait, so only the close of its session confirms it. */
     ASYNC_ACKNOWLEDGE;
 
-    /** Draws about half of the features. Those after {@link #LARGE_SENDERS} take no numbers from the trial's generator. */
+    /**
+     * Draws about half of the features. Those after {@link #LARGE_SENDERS} take no numbers from the trial's generator.
+     */
     static Set<Feature> draw(long seed, Random random) {
         SplittableRandom later = new SplittableRandom(seed).split();
         Set<Feature> features = EnumSet.noneOf(Feature.class);

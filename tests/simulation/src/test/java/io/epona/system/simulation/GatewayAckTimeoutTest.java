@@ -186,7 +186,10 @@ class GatewayAckTimeoutTest {
         });
     }
 
-    /** The simulated AMQP client always has the same container id, like one that fails over while its listener hangs. The STOMP client has no id. */
+    /**
+     * The simulated AMQP client always has the same container id, like one that fails over while its listener hangs.
+     * The STOMP client has no id.
+     */
     @ParameterizedTest
     @EnumSource
     void shouldDeadLetterOnlyOneMessageForAHungClientThatKeepsReconnecting(GatewayProtocol protocol) {

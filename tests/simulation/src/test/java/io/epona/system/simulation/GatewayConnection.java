@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 
-/** A STOMP or AMQP connection that records in the history what it does. It pipelines unless a method says that it waits. */
+/**
+ * A STOMP or AMQP connection that records in the history what it does. It pipelines unless a method says that it waits.
+ */
 final class GatewayConnection {
     private final Workload workload;
     private final Scenario scenario;
@@ -190,7 +192,9 @@ final class GatewayConnection {
         }
     }
 
-    /** Acknowledges a delivery of an earlier subscription or connection. That may remove its own message, and no other. */
+    /**
+     * Acknowledges a delivery of an earlier subscription or connection. That may remove its own message, and no other.
+     */
     void acknowledgeLate(Delivery delivery, Work work) {
         workload.history.setOutcome(work, Outcome.UNKNOWN);
         errors.allow(ErrorCode.TAKEN_BY_OTHERS);

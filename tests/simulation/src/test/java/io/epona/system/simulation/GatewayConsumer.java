@@ -13,7 +13,8 @@ import java.util.Random;
 
 /**
  * Consumes one source through a gateway, in batches. It leaves often, in any way and with messages prefetched, and
- * acknowledges some of them after it has come back. It is done when the faults have ended and no message has come for a while.
+ * acknowledges some of them after it has come back. It is done when the faults have ended and no message has come for a
+ * while.
  */
 final class GatewayConsumer implements GatewayWorker {
     private static final long RECEIVE_TIMEOUT_NS = VirtualScheduler.ms(2_500);

@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Random;
 
-/** Pipelines bursts of messages through a gateway, each possibly a transaction, and often leaves without their outcomes. */
+/**
+ * Pipelines bursts of messages through a gateway, each possibly a transaction, and often leaves without their outcomes.
+ */
 final class GatewayProducer implements GatewayWorker {
     private final Workload workload;
     private final Random random;

@@ -41,8 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Kills or pauses a client while it changes a definition of a partitioned destination on one shard after the other. Afterwards the
- * shards agree without anybody's help, and a subscription that still exists misses no further message.
+ * Kills or pauses a client while it changes a definition of a partitioned destination on one shard after the other.
+ * Afterwards the shards agree without anybody's help, and a subscription that still exists misses no further message.
  */
 class InterruptedDefinitionSimulationTest {
     private static final int SEED_COUNT = 12;
@@ -86,7 +86,10 @@ class InterruptedDefinitionSimulationTest {
         private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
         private static final long REPAIR_NS = TimeUnit.MINUTES.toNanos(1);
 
-        /** Long enough for a repair, and below the request timeout, which could end the call before it has created anything. */
+        /**
+         * Long enough for a repair, and below the request timeout, which could end the call before it has created
+         * anything.
+         */
         private static final long CREATION_PAUSE_NS = SlowChangeCheck.REPAIR_DELAY_NS + TimeUnit.SECONDS.toNanos(10);
 
         private static final int ROUNDS = 4;
@@ -164,7 +167,9 @@ class InterruptedDefinitionSimulationTest {
             }
         }
 
-        /** Pauses each creation later than the last, by less than a round trip, until one has ended before its pause. */
+        /**
+         * Pauses each creation later than the last, by less than a round trip, until one has ended before its pause.
+         */
         void pauseCreations() {
             for (int delayMs = 0; ; delayMs += 2) {
                 String name = "paused" + delayMs;

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Queue;
 
 /**
- * Checks that dead-lettering depends on the job. A delivery may count if a worker has begun the job, or has left when it
- * was next in line. Those that were prefetched behind it only mark the job as redelivered.
+ * Checks that dead-lettering depends on the job. A delivery may count if a worker has begun the job, or has left when
+ * it was next in line. Those that were prefetched behind it only mark the job as redelivered.
  */
 final class JobLedger {
     static final int MAX_DELIVERIES = 4;

@@ -29,8 +29,8 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
 /**
- * Fails one shard in the middle of a transaction manager's two-phase commit on two. The random faults rarely hit those moments, and
- * the history shows neither what a backup has nor when a manager's commit has released a group.
+ * Fails one shard in the middle of a transaction manager's two-phase commit on two. The random faults rarely hit those
+ * moments, and the history shows neither what a backup has nor when a manager's commit has released a group.
  */
 final class ManagedBranchFaults {
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
@@ -130,7 +130,10 @@ final class ManagedBranchFaults {
         workload.observer.count(isRecovered ? "recovered commit in order" : "manager's commit in order", "");
     }
 
-    /** The branch receives from the healthy shard and sends to the other. It usually does the reverse too, which takes a commit in two steps. */
+    /**
+     * The branch receives from the healthy shard and sends to the other. It usually does the reverse too, which takes a
+     * commit in two steps.
+     */
     private XAResource prepareForwarding(XAConnection connection, Xid xid, int failed)
             throws JMSException, XAException {
         Session plain = connection.createSession(Session.AUTO_ACKNOWLEDGE);
@@ -166,8 +169,8 @@ final class ManagedBranchFaults {
     }
 
     /**
-     * A restore rolls back a branch that the backup has prepared on one shard and open on another. One that it has on only one shard looks
-     * complete, so its manager must never get to commit it.
+     * A restore rolls back a branch that the backup has prepared on one shard and open on another. One that it has on
+     * only one shard looks complete, so its manager must never get to commit it.
      */
     private void backUpBetweenPrepares(int late) {
         Xid xid = xid("backup");

@@ -23,14 +23,17 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Ordinary applications on the queues of one rule: an idle cached consumer, a slow listener, a worker with a long job, and listeners whose
- * messages have a time to live or a limit that evicts. No move may cost them a message, or keep a listener waiting for long.
- * Only an outage of a broker or a lack of room excuses a pause, an expiry or an eviction.
+ * Ordinary applications on the queues of one rule: an idle cached consumer, a slow listener, a worker with a long job,
+ * and listeners whose messages have a time to live or a limit that evicts. No move may cost them a message, or keep a
+ * listener waiting for long. Only an outage of a broker or a lack of room excuses a pause, an expiry or an eviction.
  */
 final class MoveBystanders {
     static final String DESTINATIONS = "queue://side.#";
 
-    /** A pause that waits for a slow link, a command that dies and its supervisor's takeover, and the deadline of a hold. */
+    /**
+     * A pause that waits for a slow link, a command that dies and its supervisor's takeover, and the deadline of a
+     * hold.
+     */
     private static final long MAX_PAUSE_MS = 16_000;
 
     private static final long LONG_JOB_MS = 25_000;

@@ -107,8 +107,8 @@ final class Observer {
     }
 
     /**
-     * A slow link may take longer for a large message than a move waits during its pause. A transacted send fails at its commit. If the
-     * shard is removed before it responds, the outcome is unknown.
+     * A slow link may take longer for a large message than a move waits during its pause. A transacted send fails at
+     * its commit. If the shard is removed before it responds, the outcome is unknown.
      */
     private boolean hasMissedPause(JMSException e) {
         ErrorCode code = codeOf(e);

@@ -23,7 +23,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** A queue with delayed messages, their duplicate ids and a schedule. Nobody uses it during the trial, but its moves must keep all of them. */
+/**
+ * A queue with delayed messages, their duplicate ids and a schedule. Nobody uses it during the trial, but its moves
+ * must keep all of them.
+ */
 final class ParkedWork {
     private static final String QUEUE = "parked";
     static final String DESTINATION = "queue://" + QUEUE;

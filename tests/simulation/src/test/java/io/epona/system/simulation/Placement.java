@@ -24,7 +24,10 @@ final class Placement {
         return movable.contains(target);
     }
 
-    /** Notes that the destination's backlog must change shards without a consumer, which a message without a group or id cannot. */
+    /**
+     * Notes that the destination's backlog must change shards without a consumer, which a message without a group or id
+     * cannot.
+     */
     void setNeedsKeys(Target target) {
         needingKeys.add(target);
     }

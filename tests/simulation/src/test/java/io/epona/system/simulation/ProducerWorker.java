@@ -34,7 +34,9 @@ final class ProducerWorker implements Worker {
         this.remainingBursts = 10 + random.nextInt(30);
     }
 
-    /** Sends to a queue without consumers, and to one that refuses, in groups of its own, so that nothing may delay it. */
+    /**
+     * Sends to a queue without consumers, and to one that refuses, in groups of its own, so that nothing may delay it.
+     */
     static ProducerWorker bystander(Workload workload) {
         // A move pauses senders, so its queues must be ones that stay where they are.
         List<Target> targets = Stream.of(Target.SINK, Target.REFUSING)

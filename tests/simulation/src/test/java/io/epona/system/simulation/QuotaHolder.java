@@ -11,8 +11,8 @@ import jakarta.jms.Session;
 import java.util.Optional;
 
 /**
- * An application that uses all that its quotas allow, and keeps asking for more. Under every fault it must keep what it has, get nothing
- * more, and get it all again once its lost connections are gone.
+ * An application that uses all that its quotas allow, and keeps asking for more. Under every fault it must keep what it
+ * has, get nothing more, and get it all again once its lost connections are gone.
  */
 final class QuotaHolder {
     static final Login LOGIN = Login.CHECKING_APPLICATION;

@@ -175,7 +175,9 @@ final class RecordingSession {
         }
     }
 
-    /** A listener is about to return. Its automatic acknowledgement is void after the timeout, which only the log says. */
+    /**
+     * A listener is about to return. Its automatic acknowledgement is void after the timeout, which only the log says.
+     */
     void onListenerReturning() {
         hasReliableAcknowledgements &= !mayHaveTimedOut();
     }
@@ -240,7 +242,9 @@ final class RecordingSession {
         void run() throws JMSException;
     }
 
-    /** A commit with an unknown outcome is repeated to learn it; then only a rollback says that it has had no effect. */
+    /**
+     * A commit with an unknown outcome is repeated to learn it; then only a rollback says that it has had no effect.
+     */
     private void settle(String name, Work settled, Call call, int maxAttempts) {
         history.setOutcome(settled, Outcome.UNKNOWN);
         for (int attempt = 1; attempt <= maxAttempts && settled.outcome() == Outcome.UNKNOWN; attempt++) {

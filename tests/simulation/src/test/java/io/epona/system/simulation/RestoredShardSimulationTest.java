@@ -41,9 +41,10 @@ import org.junit.jupiter.api.TestFactory;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores shards alone after the map and the definitions have changed, while clients publish and go on changing them, and brokers
- * crash. In the end every shard has exactly the right definitions, and a subscription that is newer than the backup has every confirmed
- * message. The history checker of the main simulation could not allow for what a restore loses.
+ * Restores shards alone after the map and the definitions have changed, while clients publish and go on changing them,
+ * and brokers crash. In the end every shard has exactly the right definitions, and a subscription that is newer than
+ * the backup has every confirmed message. The history checker of the main simulation could not allow for what a restore
+ * loses.
  */
 class RestoredShardSimulationTest {
     private static final int SEED_COUNT = 4;
@@ -264,7 +265,10 @@ class RestoredShardSimulationTest {
             });
         }
 
-        /** Each attempt connects to any shard. Nothing is closed in a finally block, which would also run when the trial ends. */
+        /**
+         * Each attempt connects to any shard. Nothing is closed in a finally block, which would also run when the trial
+         * ends.
+         */
         private void repeat(Change change) {
             for (boolean isDone = false;
                     !isDone;

@@ -26,8 +26,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * What a seed enables, and the settings that client and broker must agree on. One seed in four is <em>healthy</em>: it has no
- * faults, and there every call must succeed unless its own destination rejects it.
+ * What a seed enables, and the settings that client and broker must agree on. One seed in four is <em>healthy</em>: it
+ * has no faults, and there every call must succeed unless its own destination rejects it.
  */
 record Scenario(
         Set<Feature> features,

@@ -27,7 +27,10 @@ final class SenderLedger {
         return workload.uses(Feature.VERIFIED_SENDER, 20);
     }
 
-    /** Returns the properties with which a JMS client names a sender: none, its own, those of a forwarded message, or a forgery. */
+    /**
+     * Returns the properties with which a JMS client names a sender: none, its own, those of a forwarded message, or a
+     * forgery.
+     */
     Map<String, Object> onJmsSend(int id, Login login, boolean isForged) {
         String user = onSend(id, login);
         if (isForged) {

@@ -28,7 +28,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 
-/** Sets up the shards of a scenario that has them, changes them while the applications run, and checks that nothing stays in doubt. */
+/**
+ * Sets up the shards of a scenario that has them, changes them while the applications run, and checks that nothing
+ * stays in doubt.
+ */
 final class ShardOperator {
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(30);
     /** Longer than the shards take to resolve a transaction. */
@@ -111,7 +114,10 @@ final class ShardOperator {
         operate("place", shards -> shards.move(destinations, List.of(shard), false, MoveOptions.DEFAULT));
     }
 
-    /** Sometimes has the applications run on a replaced shard. Later, the history checker would miss the messages that it has lost. */
+    /**
+     * Sometimes has the applications run on a replaced shard. Later, the history checker would miss the messages that
+     * it has lost.
+     */
     void replaceOne(List<SimulatedBroker> brokers) {
         if (scenario.has(Feature.SHARD_MOVES) && workload.random.nextBoolean()) {
             int lost = workload.random.nextInt(2);
@@ -127,7 +133,9 @@ final class ShardOperator {
         return scenario.has(Feature.SHARD_MOVES) && scenario.has(Feature.JOBS);
     }
 
-    /** Only the clients of gateways consume the jobs, and they follow once the move has ended. The history stays behind. */
+    /**
+     * Only the clients of gateways consume the jobs, and they follow once the move has ended. The history stays behind.
+     */
     private void moveJobs() {
         String queue = "queue://" + Source.JOBS.label();
         List<Integer> target = List.of(1 - workload.placement.shardOf(Source.JOBS));
@@ -282,7 +290,10 @@ final class ShardOperator {
                         .anyMatch(shard -> shard.isReachable() && shard.version() != status.version());
     }
 
-    /** The cancel may race with the supervisor, and come too late. However often it is interrupted, it must not undo itself. */
+    /**
+     * The cancel may race with the supervisor, and come too late. However often it is interrupted, it must not undo
+     * itself.
+     */
     private void cancelMove(String queue, List<Integer> targets) {
         List<List<Integer>> before = new ArrayList<>();
         repeat("placement read", shards -> {

@@ -23,8 +23,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Freezes or stops one shard, and checks on the virtual clock that an application on another hardly notices. One that needs the shard
- * uses up no delivery attempts.
+ * Freezes or stops one shard, and checks on the virtual clock that an application on another hardly notices. One that
+ * needs the shard uses up no delivery attempts.
  */
 final class ShardOutage {
     private static final long OUTAGE_NS = VirtualScheduler.ms(30_000);

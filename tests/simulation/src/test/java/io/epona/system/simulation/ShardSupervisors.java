@@ -14,7 +14,10 @@ import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.production.Login;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Runs the real supervisor in each broker's process, so that it pauses and dies with it. One in four sharded trials without standbys has none. */
+/**
+ * Runs the real supervisor in each broker's process, so that it pauses and dies with it. One in four sharded trials
+ * without standbys has none.
+ */
 final class ShardSupervisors {
     private static final long STEP_NS = VirtualScheduler.ms(1_000);
     private static final long LATENCY_NS = 200_000;

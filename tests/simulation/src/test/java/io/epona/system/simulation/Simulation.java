@@ -37,7 +37,9 @@ import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
-/** One trial: the applications of a scenario work under its faults, then everything is drained and the history checked. */
+/**
+ * One trial: the applications of a scenario work under its faults, then everything is drained and the history checked.
+ */
 final class Simulation implements AutoCloseable {
     /** In virtual time; far more than all faults and timeouts of a trial take together. */
     private static final long PHASE_TIMEOUT_NS = TimeUnit.MINUTES.toNanos(30);

@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 public final class SimulationLog extends AppenderBase<ILoggingEvent> implements AutoCloseable {
-    /** Only the fault of a full disk, which may precede the reserve and outlasts deletions, makes the free space negative. */
+    /**
+     * Only the fault of a full disk, which may precede the reserve and outlasts deletions, makes the free space
+     * negative.
+     */
     private static final Pattern SPACE_TAKEN = Pattern.compile("journal waits for disk space.* usableSpace=-");
 
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.epona");

@@ -35,7 +35,9 @@ enum Source {
         return this == DEAD_JOBS ? "DLQ." + JOBS.label() : name().toLowerCase(Locale.ROOT);
     }
 
-    /** The label under which the history has its messages. A job is consumed once, from its queue or as a dead letter. */
+    /**
+     * The label under which the history has its messages. A job is consumed once, from its queue or as a dead letter.
+     */
     String origin() {
         return this == DEAD_JOBS ? JOBS.label() : label();
     }

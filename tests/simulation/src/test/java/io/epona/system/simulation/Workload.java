@@ -110,7 +110,9 @@ final class Workload {
         return durationNs;
     }
 
-    /** A hang is a fault: its unconsumed queue can keep a disk full, and so a poison message from being dead-lettered. */
+    /**
+     * A hang is a fault: its unconsumed queue can keep a disk full, and so a poison message from being dead-lettered.
+     */
     boolean hasHang() {
         return scheduler.nowNs() < hangsUntilNs;
     }

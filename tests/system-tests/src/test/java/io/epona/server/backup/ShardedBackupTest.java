@@ -59,7 +59,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code epona backup} and {@code epona restore} against two embedded shards: the debits are on one, the credits on the other. */
+/**
+ * {@code epona backup} and {@code epona restore} against two embedded shards: the debits are on one, the credits on the
+ * other.
+ */
 @Full
 class ShardedBackupTest {
     private static final int CUTS = Boolean.getBoolean("epona.soak") ? 100 : 4;
@@ -123,7 +126,10 @@ class ShardedBackupTest {
         assertTrue(browse("debits").containsAll(confirmed));
     }
 
-    /** Shard 0 decides: it has committed whatever shard 1 has, which has at least prepared whatever shard 0 has committed. */
+    /**
+     * Shard 0 decides: it has committed whatever shard 1 has, which has at least prepared whatever shard 0 has
+     * committed.
+     */
     private static void assertIsConsistent(Path coordinator, Path other) {
         List<String> debits = run("journal", "export", coordinator).out();
         List<String> credits = run("journal", "export", other).out();

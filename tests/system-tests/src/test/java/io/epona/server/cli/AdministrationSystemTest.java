@@ -73,7 +73,8 @@ class AdministrationSystemTest {
                 output("destinations", "stats", "topic://news"));
         assertEquals(
                 CliExitCode.FAILED,
-                CliResult.run("", withUrl("destinations", "stats", "queue://news")).exitCode());
+                CliResult.run("", withUrl("destinations", "stats", "queue://news"))
+                        .exitCode());
         assertEquals(CliExitCode.USAGE, execute("destinations", "stats", "news"));
     }
 

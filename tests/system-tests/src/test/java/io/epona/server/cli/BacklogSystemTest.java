@@ -34,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A queue so deep that a broker with a small heap must keep nearly all of it on disk: it fills, survives the end of the
- * process, serves at once, drains in order, and leaves no more of the log than an empty queue needs. Figures are printed
- * and not judged, because other work on the machine moves them.
+ * process, serves at once, drains in order, and leaves no more of the log than an empty queue needs. Figures are
+ * printed and not judged, because other work on the machine moves them.
  */
 @Full
 class BacklogSystemTest {

@@ -18,8 +18,9 @@ import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * The result of a command that ran in the test's own JVM, which saves starting one. {@code err} has what the command prints, but
- * not its log. Use {@link CliProcess} where the process matters: signals, heap, locale, the log, and {@code epona run}.
+ * The result of a command that ran in the test's own JVM, which saves starting one. {@code err} has what the command
+ * prints, but not its log. Use {@link CliProcess} where the process matters: signals, heap, locale, the log, and
+ * {@code epona run}.
  */
 public record CliResult(int exitCode, List<String> out, List<String> err) {
     /** @param input all of its standard input */

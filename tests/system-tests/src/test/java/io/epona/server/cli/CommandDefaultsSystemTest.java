@@ -61,7 +61,8 @@ class CommandDefaultsSystemTest {
     @Test
     void shouldStayAnonymousIfTheEnvironmentHasAUserButNoPassword() throws Exception {
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
-                CliProcess status = CliProcess.startWithVariable("EPONA_USER", "ops", "status", "--url", broker.uri())) {
+                CliProcess status =
+                        CliProcess.startWithVariable("EPONA_USER", "ops", "status", "--url", broker.uri())) {
             assertEquals(CliExitCode.OK, status.exitCode(), () -> "stderr=" + status.err());
         }
     }

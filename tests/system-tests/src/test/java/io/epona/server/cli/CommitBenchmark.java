@@ -27,8 +27,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.transaction.xa.XAResource;
 
 /**
- * Measures commits a second on a broker in this JVM, over TCP, beside what the disk can do. Arguments: an empty directory
- * on the disk in question, and seconds for each figure.
+ * Measures commits a second on a broker in this JVM, over TCP, beside what the disk can do. Arguments: an empty
+ * directory on the disk in question, and seconds for each figure.
  */
 final class CommitBenchmark {
     private static final AtomicInteger IDS = new AtomicInteger();

@@ -102,7 +102,8 @@ class FileModesTest {
         Path key = chmod(Files.copy(LoopbackTls.certificateAndKey(), directory.resolve("my key.pem")), "rw-r--r--");
         Path config = Files.writeString(directory.resolve("epona.properties"), "tls.certificate=" + key);
 
-        CliResult run = CliResult.run("", "doctor", "--quick", "--config", config.toString(), "--data", directory.toString());
+        CliResult run =
+                CliResult.run("", "doctor", "--quick", "--config", config.toString(), "--data", directory.toString());
 
         assertTrue(run.err().toString().contains("chmod o-r '" + key + "'"), run::toString);
     }

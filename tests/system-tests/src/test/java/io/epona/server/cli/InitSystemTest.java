@@ -53,14 +53,21 @@ class InitSystemTest {
 
             try (JMSContext context = factory(setup, uri).createContext()) {
                 Queue payroll = context.createQueue("payroll");
-                assertThrows(JMSSecurityRuntimeException.class, () -> context.createProducer().send(payroll, "x"));
+                assertThrows(
+                        JMSSecurityRuntimeException.class,
+                        () -> context.createProducer().send(payroll, "x"));
             }
             CliResult anonymous = CliResult.run("", "status", "--url", uri);
             assertTrue(anonymous.err().toString().contains("EPONA-6002"), anonymous::toString);
         }
         for (String secret : List.of(
-                "admin.password", "app.password", "users.txt", "certificates/broker.pem", "certificates/authority.p12")) {
-            assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(setup.resolve(secret))));
+                "admin.password",
+                "app.password",
+                "users.txt",
+                "certificates/broker.pem",
+                "certificates/authority.p12")) {
+            assertEquals(
+                    "rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(setup.resolve(secret))));
         }
     }
 

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Exports and imports of messages alone, in format version 1: what comes out of one journal goes into another, or to a broker. */
+/**
+ * Exports and imports of messages alone, in format version 1: what comes out of one journal goes into another, or to a
+ * broker.
+ */
 @Extended
 class JournalTransferSystemTest {
     private static final String HEADER = "{\"epona\":\"messages\",\"version\":1}";
@@ -102,7 +105,8 @@ class JournalTransferSystemTest {
         try (EponaBroker broker = other.startBroker()) {
             AllMessageTypes.subscribe(broker.uri());
 
-            CliResult imported = CliResult.run(String.join("\n", export.out()), "journal", "import", "--url", broker.uri());
+            CliResult imported =
+                    CliResult.run(String.join("\n", export.out()), "journal", "import", "--url", broker.uri());
 
             assertEquals(CliExitCode.OK, imported.exitCode(), () -> text(imported));
             assertSays(imported, "ok=true imported=" + AllMessageTypes.EXPORTED_COUNT + " leftOut=0 ");

@@ -34,9 +34,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Large transactions of a producer over two queues, and of a mover from one queue to another, while the broker, whose heap is
- * small, is killed again and again: each transaction that was confirmed is there as a whole and in order, of each that was
- * rolled back there is nothing, and what was moved is in one place.
+ * Large transactions of a producer over two queues, and of a mover from one queue to another, while the broker, whose
+ * heap is small, is killed again and again: each transaction that was confirmed is there as a whole and in order, of
+ * each that was rolled back there is nothing, and what was moved is in one place.
  */
 @Full
 class LargeTransactionKillSystemTest {

@@ -117,7 +117,8 @@ class SendReceiveSystemTest {
 
         assertEquals(
                 LINES,
-                CliResult.run("", "receive", QUEUE, "--url", url, "--count", "4").out());
+                CliResult.run("", "receive", QUEUE, "--url", url, "--count", "4")
+                        .out());
     }
 
     @Test

@@ -27,7 +27,8 @@ class ShardsDemoSystemTest {
 
     @Test
     void shouldRejectOneShardAndShardsWithACluster() {
-        assertEquals(CliExitCode.USAGE, CliResult.run("", "demo", "--shards", "1").exitCode());
+        assertEquals(
+                CliExitCode.USAGE, CliResult.run("", "demo", "--shards", "1").exitCode());
         assertEquals(
                 CliExitCode.USAGE,
                 CliResult.run("", "demo", "--shards", "3", "--cluster").exitCode());

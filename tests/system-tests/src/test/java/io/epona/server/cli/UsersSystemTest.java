@@ -251,11 +251,11 @@ class UsersSystemTest {
         try (CliProcess broker = CliProcess.start("run", "--memory", "--port", "0", "--users", file)) {
             String url = broker.awaitReady();
 
-            CliResult sent =
-                    CliResult.run("one\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", right);
+            CliResult sent = CliResult.run(
+                    "one\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", right);
             assertEquals(0, sent.exitCode(), sent.err()::toString);
-            CliResult refused =
-                    CliResult.run("two\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
+            CliResult refused = CliResult.run(
+                    "two\n", "send", "queue://q", "--url", url, "--user", "alice", "--password-file", wrong);
             assertEquals(CliExitCode.FAILED, refused.exitCode());
             assertTrue(refused.err().toString().contains("EPONA-6001"), refused.err()::toString);
             CliResult received = CliResult.run(

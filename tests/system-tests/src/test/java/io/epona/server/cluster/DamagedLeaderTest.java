@@ -76,7 +76,8 @@ class DamagedLeaderTest {
             damage(nodes, context);
 
             assertEquals(
-                    1, CliResult.exitCodeOf("backup", directory.resolve("backup").toString(), "--url", nodes.uri()));
+                    1,
+                    CliResult.exitCodeOf("backup", directory.resolve("backup").toString(), "--url", nodes.uri()));
             InMemoryNodes.await(() -> hasFoundDamage(nodes), "the damage is found");
             context.createProducer().send(context.createQueue("q"), "next");
             assertEquals("next", consumer.receiveBody(String.class, 30_000));

@@ -89,7 +89,10 @@ final class InMemoryNodes implements AutoCloseable {
         await(() -> nodes.stream().map(BrokerNode::batchId).distinct().count() == 1, "all nodes have the same");
     }
 
-    /** Stops all nodes at the same batch. The term ends first, since a leader goes on compacting while its followers stop. */
+    /**
+     * Stops all nodes at the same batch. The term ends first, since a leader goes on compacting while its followers
+     * stop.
+     */
     void closeAtSameBatch() {
         awaitSame();
         cluster.elect(InMemoryConsensus.NOBODY);

@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/** A client that sends numbers and receives them again, behind a backlog, so that a loss, a duplicate or an exception fails it. */
+/**
+ * A client that sends numbers and receives them again, behind a backlog, so that a loss, a duplicate or an exception
+ * fails it.
+ */
 final class OrderedLoad implements AutoCloseable {
     private static final int BACKLOG = 200;
     private static final long LIMIT_MS = 60_000;

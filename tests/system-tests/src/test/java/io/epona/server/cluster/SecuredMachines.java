@@ -35,7 +35,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Node processes with users and TLS between them. Each machine has a loopback address, a certificate and a file of its own. */
+/**
+ * Node processes with users and TLS between them. Each machine has a loopback address, a certificate and a file of its
+ * own.
+ */
 final class SecuredMachines implements AutoCloseable {
     private static final int COUNT = 5;
 
@@ -198,7 +201,9 @@ final class SecuredMachines implements AutoCloseable {
         return CliResult.run("", words.stream().skip(1).toArray(String[]::new));
     }
 
-    /** Waits until all members are healthy and have the effects version of this release; returns the leader's number. */
+    /**
+     * Waits until all members are healthy and have the effects version of this release; returns the leader's number.
+     */
     int awaitHealthy() throws JMSException {
         long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(90);
         try (EponaAdmin admin = EponaAdmin.connect(url(), "ops", HttpBrokerFixture.PASSWORD)) {

@@ -135,7 +135,8 @@ class DeliveryRateTest {
                 "queue://" + QUEUE,
                 "--url",
                 rig.broker().uri());
-        CliResult run = CliResult.run("", Stream.concat(start, Stream.of(arguments)).toArray(String[]::new));
+        CliResult run =
+                CliResult.run("", Stream.concat(start, Stream.of(arguments)).toArray(String[]::new));
         assertEquals(0, run.exitCode(), run::toString);
         return String.join("\n", run.out());
     }

@@ -42,8 +42,8 @@ import java.util.stream.Collectors;
 import org.slf4j.LoggerFactory;
 
 /**
- * A broker with TLS and its HTTP port, whose log is recorded. Its users file has the administrator {@code ops}, and the role
- * {@code shop} may use the queue {@code orders}.
+ * A broker with TLS and its HTTP port, whose log is recorded. Its users file has the administrator {@code ops}, and the
+ * role {@code shop} may use the queue {@code orders}.
  */
 final class DirectoryBroker implements AutoCloseable {
     static final long TIMEOUT_MS = 60_000;

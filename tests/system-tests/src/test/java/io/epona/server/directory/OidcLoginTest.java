@@ -90,7 +90,8 @@ class OidcLoginTest {
         try (DirectoryBroker broker = new DirectoryBroker(files, certificates, settings, UnaryOperator.identity());
                 JMSContext context = broker.connect(OIDC, "ops", token)) {
             assertSendsAndReceives(context);
-            CliResult sent = CliResult.run("text", "send", "queue://orders", "--url", broker.uri("&tokenFile=" + longToken));
+            CliResult sent =
+                    CliResult.run("text", "send", "queue://orders", "--url", broker.uri("&tokenFile=" + longToken));
 
             assertEquals(0, sent.exitCode(), sent::toString);
             assertContains(

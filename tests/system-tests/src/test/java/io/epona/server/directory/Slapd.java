@@ -25,7 +25,10 @@ final class Slapd implements AutoCloseable {
 
     private static final Path PROGRAM = Path.of("/usr/sbin/slapd");
 
-    /** Like Active Directory, it takes a bind without a password for an anonymous one. Only the service account may read. */
+    /**
+     * Like Active Directory, it takes a bind without a password for an anonymous one. Only the service account may
+     * read.
+     */
     private static final String CONFIGURATION = """
             include /etc/ldap/schema/core.schema
             include /etc/ldap/schema/cosine.schema

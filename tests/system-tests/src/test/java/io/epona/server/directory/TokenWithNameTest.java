@@ -35,7 +35,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A token in the place of a password, on a broker that also has LDAP. Each token is of alice, who is no administrator. */
+/**
+ * A token in the place of a password, on a broker that also has LDAP. Each token is of alice, who is no administrator.
+ */
 @Full
 class TokenWithNameTest {
     /** A stranger, and the administrator of the users file. */

@@ -13,7 +13,9 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.LoggerFactory;
 
-/** Blocks a broker's event loop in a log call until it is closed, as a full pipe on standard error would in the server. */
+/**
+ * Blocks a broker's event loop in a log call until it is closed, as a full pipe on standard error would in the server.
+ */
 public final class BlockedEventLoop implements AutoCloseable {
     private final Logger logger = (Logger) LoggerFactory.getLogger("io.epona.broker");
     private final CountDownLatch blocked = new CountDownLatch(1);

@@ -137,8 +137,8 @@ class ExportedHistoryTest {
         }
         try (EponaBroker broker = start(target);
                 EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
-            CliResult online =
-                    CliResult.run(file, "journal", "import", "--url", broker.uri().toString());
+            CliResult online = CliResult.run(
+                    file, "journal", "import", "--url", broker.uri().toString());
             assertEquals(0, online.exitCode(), online::toString);
             admin.setTopicProperties("news", false, Map.of("retentionMs", "1d"));
             admin.createQueue("copies");
@@ -192,7 +192,8 @@ class ExportedHistoryTest {
         List<String> bodies = archive(source);
 
         CliResult export = CliResult.run("", "journal", "export", source.toString());
-        CliResult imported = CliResult.run(String.join("\n", export.out()), "journal", "import", target.toString(), "--json");
+        CliResult imported =
+                CliResult.run(String.join("\n", export.out()), "journal", "import", target.toString(), "--json");
 
         assertEquals(0, export.exitCode(), export.err()::toString);
         assertTrue(imported.out().get(0).startsWith("{\"ok\":true,\"imported\":" + COUNT + ","), imported::toString);

@@ -94,7 +94,8 @@ class ExportedQuotaTest {
     @Test
     void shouldWriteVersion5OnlyIfACreatorIsExported() throws Exception {
         assertEquals(
-                0, CliResult.run(exported, "journal", "import", target.toString()).exitCode());
+                0,
+                CliResult.run(exported, "journal", "import", target.toString()).exitCode());
         try (EponaBroker broker =
                 EponaBroker.builder().dataDirectory(target).port(0).start()) {
             CliResult.run("text\n", "send", "queue://uncounted", "--url", broker.uri());

@@ -255,7 +255,8 @@ class ExportedStateTest {
 
         assertSays(4, "branch is not exported", CliResult.run("", "journal", "export", data, "--queue", "paid"));
         assertSays(4, "branch is not exported", CliResult.run("", "journal", "export", data, "--messages-only"));
-        assertSays(0, "\"branch\"", CliResult.run("", "journal", "export", data, "--queue", "paid", "--queue", "locked"));
+        assertSays(
+                0, "\"branch\"", CliResult.run("", "journal", "export", data, "--queue", "paid", "--queue", "locked"));
         assertEquals(
                 3,
                 CliResult.run("", "journal", "export", data, "--queue", "empty")

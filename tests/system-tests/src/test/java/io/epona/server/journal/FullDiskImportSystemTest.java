@@ -44,7 +44,8 @@ class FullDiskImportSystemTest {
                 Pattern.compile("imported=(\\d+) .* line=(\\d+) .*disk is full").matcher(summary);
         assertTrue(stopped.find(), summary);
         assertStored(stopped.group(1), data);
-        assertEquals(0, CliResult.exitCodeOf("journal", "import", data, "--file", file, "--from-line", stopped.group(2)));
+        assertEquals(
+                0, CliResult.exitCodeOf("journal", "import", data, "--file", file, "--from-line", stopped.group(2)));
         assertStored("" + COUNT, data);
     }
 

@@ -161,7 +161,8 @@ class ImportOnceTest {
     }
 
     private CliResult importOffline(String file, String option) {
-        return CliResult.run(file, "journal", "import", directory.resolve("data").toString(), option);
+        return CliResult.run(
+                file, "journal", "import", directory.resolve("data").toString(), option);
     }
 
     @Test

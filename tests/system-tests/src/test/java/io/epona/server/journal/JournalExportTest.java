@@ -60,7 +60,8 @@ class JournalExportTest {
     }
 
     private void assertExportsOnly(String queue, String body) {
-        CliResult run = CliResult.run("", "journal", "export", directory.toString(), "--queue", queue, "--messages-only");
+        CliResult run =
+                CliResult.run("", "journal", "export", directory.toString(), "--queue", queue, "--messages-only");
         assertEquals(2, run.out().size(), run::toString);
         assertTrue(run.out().get(1).contains(body), run::toString);
     }

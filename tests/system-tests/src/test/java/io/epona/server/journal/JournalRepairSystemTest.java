@@ -129,7 +129,8 @@ class JournalRepairSystemTest {
         List<String> before = original.listing();
 
         CliResult repair = repair();
-        CliResult export = CliResult.run("", "journal", "export", original.directory().toString(), "--messages-only");
+        CliResult export =
+                CliResult.run("", "journal", "export", original.directory().toString(), "--messages-only");
 
         assertEquals(CliExitCode.INCOMPLETE, repair.exitCode(), () -> text(repair));
         assertSays(repair, "segment: file=0000000000040000.epj offset=0 ");
@@ -157,7 +158,8 @@ class JournalRepairSystemTest {
         original = written.inSmallSegments(original.directory());
         original.addNextSegment();
 
-        CliResult verify = CliResult.run("", "journal", "verify", original.directory().toString());
+        CliResult verify =
+                CliResult.run("", "journal", "verify", original.directory().toString());
         CliResult repair = repair();
 
         assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify));

@@ -27,7 +27,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The oracle is the export of each site's own journal: the standby's state, plus the report's messages, less its redeliveries, is the primary's. */
+/**
+ * The oracle is the export of each site's own journal: the standby's state, plus the report's messages, less its
+ * redeliveries, is the primary's.
+ */
 @Extended
 class LossReportRandomTest {
     @TempDir
@@ -80,7 +83,8 @@ class LossReportRandomTest {
             assertBranchInputs(atMark, atEnd, both);
 
             Path alone = directory.resolve("alone");
-            CliResult run = TwoSites.run("site", "loss-report", sites.primary.data, "--mark", sites.mark(), "--to", alone);
+            CliResult run =
+                    TwoSites.run("site", "loss-report", sites.primary.data, "--mark", sites.mark(), "--to", alone);
             if (dropped == Dropped.MARK) {
                 assertTrue(run.toString().contains("the mark is dropped"), run::toString);
                 assertTrue(Collections.disjoint(promoted, read(alone, "lost.jsonl")));
@@ -119,7 +123,10 @@ class LossReportRandomTest {
                 .toList();
     }
 
-    /** Removes the dropped segments, as a nearly full disk does. The old site alone then lacks redeliveries, but lists no wrong one. */
+    /**
+     * Removes the dropped segments, as a nearly full disk does. The old site alone then lacks redeliveries, but lists
+     * no wrong one.
+     */
     private static void checkWithoutKeptFiles(TwoSites sites, List<Entry> promoted, List<Entry> last, Path directory)
             throws IOException {
         Path old = sites.primary.data;
@@ -200,8 +207,8 @@ class LossReportRandomTest {
     }
 
     /**
-     * Live messages keep compaction from running, until they are purged. While the standby pins the log, the part before its mark must then exceed
-     * twice the workload's queued and retained messages.
+     * Live messages keep compaction from running, until they are purged. While the standby pins the log, the part
+     * before its mark must then exceed twice the workload's queued and retained messages.
      */
     private static void addBallast(TwoSites sites, int megabytes) {
         for (int i = 0; i < megabytes; i++) {

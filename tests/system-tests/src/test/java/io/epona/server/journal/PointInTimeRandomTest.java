@@ -21,7 +21,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A restore to a time equals the primary's export at that time, across compaction and restarts, for at least {@code site.historyMs}. */
+/**
+ * A restore to a time equals the primary's export at that time, across compaction and restarts, for at least
+ * {@code site.historyMs}.
+ */
 @Extended
 class PointInTimeRandomTest {
     private static final int ROUNDS = 3;

@@ -73,7 +73,8 @@ class ShardJournalToolsTest {
         }
         assertResult(CliExitCode.FAILED, conflict, run(export(SHARD, BRANCH), "import", other));
         String ordinary = BRANCH.replace(",\"shards\":[0,1]", "");
-        assertResult(CliExitCode.OK, "has not become the exported shard", run(export(SHARD, ordinary), "import", other));
+        assertResult(
+                CliExitCode.OK, "has not become the exported shard", run(export(SHARD, ordinary), "import", other));
     }
 
     private static String export(String... records) {

@@ -105,7 +105,8 @@ class SiteJournalToolsTest {
         prepare(uri, "1:02:01", "unknown");
         expect(0, "", "subscriptions", "create", "desk", "topic://news", "--client-id", "app", "--url", uri);
         assertEquals(
-                0, CliResult.run("headline", "send", "topic://news", "--url", uri).exitCode());
+                0,
+                CliResult.run("headline", "send", "topic://news", "--url", uri).exitCode());
     }
 
     @Test

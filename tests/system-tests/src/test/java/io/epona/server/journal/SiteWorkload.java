@@ -20,7 +20,9 @@ import java.util.Set;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
-/** Random operations of every kind that adds or removes messages. Its transactions stay open from one call to the next. */
+/**
+ * Random operations of every kind that adds or removes messages. Its transactions stay open from one call to the next.
+ */
 final class SiteWorkload implements AutoCloseable {
     static final String SEEKING_SUBSCRIPTION = "seeker";
 

@@ -27,9 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The tools read what a broker holds, in less heap than it had, while their temporary directory fills up. Half of the messages
- * are in a queue with retention. The others are in two subscriptions, and come from large transactions, of which as many again were rolled
- * back. {@code -Psoak} has ten million messages; {@code -Depona.toolsBacklog=N} chooses the number.
+ * The tools read what a broker holds, in less heap than it had, while their temporary directory fills up. Half of the
+ * messages are in a queue with retention. The others are in two subscriptions, and come from large transactions, of
+ * which as many again were rolled back. {@code -Psoak} has ten million messages; {@code -Depona.toolsBacklog=N} chooses
+ * the number.
  */
 @Full
 class SmallHeapToolsSystemTest {
@@ -78,7 +79,8 @@ class SmallHeapToolsSystemTest {
                 }
             }
             assertEquals(
-                    0, CliResult.exitCodeOf("backup", directory.resolve("backup").toString(), "--url", uri));
+                    0,
+                    CliResult.exitCodeOf("backup", directory.resolve("backup").toString(), "--url", uri));
             assertEquals(0, broker.terminate());
         }
     }

@@ -101,7 +101,8 @@ class HandoverBackupTest {
                     HandoverSteps.takeMoving(admin, 0, HandoverSteps.carry(admin, 0, 1, BacklogReceipt.NONE));
             if (stage == Stage.PARTLY_PUT) {
                 assertEquals(
-                        TransferOutcome.PENDING, HandoverSteps.put(admin, 1, next).outcome());
+                        TransferOutcome.PENDING,
+                        HandoverSteps.put(admin, 1, next).outcome());
             } else if (stage == Stage.STORED) {
                 assertEquals(
                         TransferOutcome.STORED,

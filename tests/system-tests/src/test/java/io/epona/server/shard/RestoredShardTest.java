@@ -42,7 +42,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The commands around a shard that is restored alone, or has missed a change. The brokers are embedded, and so have no supervisors. */
+/**
+ * The commands around a shard that is restored alone, or has missed a change. The brokers are embedded, and so have no
+ * supervisors.
+ */
 @Extended
 class RestoredShardTest {
     private static final int MESSAGE_COUNT = 20;

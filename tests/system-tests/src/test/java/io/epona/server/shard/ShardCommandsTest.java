@@ -284,11 +284,12 @@ class ShardCommandsTest {
             out(0, "send queue://orders --count 1 --group g" + group + source);
         }
         out(0, "subscriptions create desk topic://news" + source);
-        CliResult.run("", "schedules", "create", "daily", "topic://news", "--cron", "0 3 1 1 *", "--url", shards.uri(2));
+        CliResult.run(
+                "", "schedules", "create", "daily", "topic://news", "--cron", "0 3 1 1 *", "--url", shards.uri(2));
         List<String> definitions = out(0, "definitions export" + source);
         shards.stop(2);
-        CliResult export =
-                CliResult.run("", "journal", "export", directory.resolve("data2").toString());
+        CliResult export = CliResult.run(
+                "", "journal", "export", directory.resolve("data2").toString());
 
         out(0, "definitions apply " + Files.write(directory.resolve("definitions.json"), definitions));
         out(0, "journal import --file " + Files.write(directory.resolve("export.jsonl"), export.out()));

@@ -25,7 +25,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 
-/** Brokers with their supervisors as {@code epona run} starts them, but in this JVM. They have the logins of {@link ProductionConditions}. */
+/**
+ * Brokers with their supervisors as {@code epona run} starts them, but in this JVM. They have the logins of
+ * {@link ProductionConditions}.
+ */
 final class SupervisedShards implements AutoCloseable {
     private static final long TIMEOUT_MS = 60_000;
 

@@ -234,7 +234,9 @@ class ClusterSiteSystemTest {
         return leader;
     }
 
-    /** As an operator does, repeats the command while the standby catches up, or after an election has interrupted it. */
+    /**
+     * As an operator does, repeats the command while the standby catches up, or after an election has interrupted it.
+     */
     private static void switchTo(String site) throws Exception {
         await(() -> command("switchover", site), run -> run.exitCode() == 0);
     }

@@ -38,7 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the manual's commands for shards on real brokers, with TLS and the narrowest permissions. Each user has the role of its name. */
+/**
+ * Runs the manual's commands for shards on real brokers, with TLS and the narrowest permissions. Each user has the role
+ * of its name.
+ */
 @Timeout(240)
 @Full
 class ShardedSiteRunbookTest {
@@ -178,7 +181,10 @@ class ShardedSiteRunbookTest {
         assertOrders(factory, Stream.concat(kept.stream(), lost.stream()).toList());
     }
 
-    /** Shard 0 has handed over both kept and lost messages. Each shard has a send of the branch that the promotion has rolled back. */
+    /**
+     * Shard 0 has handed over both kept and lost messages. Each shard has a send of the branch that the promotion has
+     * rolled back.
+     */
     private void importLostMessages(List<String> consumedIds) throws Exception {
         List<String> redelivered = new ArrayList<>();
         for (int shard = 0; shard < 2; shard++) {

@@ -38,7 +38,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the manual's commands in a shell, against two processes with TLS, users and permissions that have the manual's settings. */
+/**
+ * Runs the manual's commands in a shell, against two processes with TLS, users and permissions that have the manual's
+ * settings.
+ */
 @Timeout(480)
 @Full
 class StandbyRunbooksSystemTest {

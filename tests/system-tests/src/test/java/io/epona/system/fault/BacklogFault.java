@@ -62,7 +62,9 @@ final class BacklogFault {
         inject(rig, BacklogFault::fillAll);
     }
 
-    /** The backlog outgrows the disk of a node that is down. It must not hold up the others, and return after the drain. */
+    /**
+     * The backlog outgrows the disk of a node that is down. It must not hold up the others, and return after the drain.
+     */
     static void outgrowOne(FaultTestCluster rig) throws Exception {
         inject(rig, BacklogFault::outgrowOne);
     }

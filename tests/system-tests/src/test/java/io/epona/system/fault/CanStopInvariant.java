@@ -6,11 +6,17 @@ import io.epona.server.cli.CliResult;
 import io.epona.server.shell.CliExitCode;
 import java.io.IOException;
 
-/** Whenever {@code epona cluster can-stop} allows a stop, that stop costs no outage: clients go on while the node stays down. */
+/**
+ * Whenever {@code epona cluster can-stop} allows a stop, that stop costs no outage: clients go on while the node stays
+ * down.
+ */
 final class CanStopInvariant {
     private CanStopInvariant() {}
 
-    /** Stops the node if the command allows it, as an operator's script does. If it returns true, the caller starts it again. */
+    /**
+     * Stops the node if the command allows it, as an operator's script does. If it returns true, the caller starts it
+     * again.
+     */
     static boolean stopIfAllowed(FaultTestCluster rig, ClusterNodeProcess node)
             throws IOException, InterruptedException {
         if (!allows(rig, node)) {

@@ -19,7 +19,10 @@ final class ClockFaults {
                 new Fault("clock-behind", Needs.PROCESSES, rig -> step(rig, SHIFT.negated())));
     }
 
-    /** As after a power failure, with a hardware clock in local time. The former leader's log makes it the likeliest next one. */
+    /**
+     * As after a power failure, with a hardware clock in local time. The former leader's log makes it the likeliest
+     * next one.
+     */
     private static void bootAhead(FaultTestCluster rig) throws Exception {
         ClusterNodeProcess node = rig.leader();
         if (node.hasOwnClock()) {

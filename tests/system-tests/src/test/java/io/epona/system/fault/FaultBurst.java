@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Faults that follow each other without waiting for recovery. A burst starts from a healthy cluster. Used by one thread. */
+/**
+ * Faults that follow each other without waiting for recovery. A burst starts from a healthy cluster. Used by one
+ * thread.
+ */
 final class FaultBurst {
     private static final int MIN_INTERVAL_MS = 300;
     private static final int MAX_INTERVAL_MS = 1_800;
@@ -51,7 +54,9 @@ final class FaultBurst {
         INTERVAL,
         /** A node enters an election, begins a resync or becomes leader. */
         ROLE_CHANGE,
-        /** An interval in which some node leads. Otherwise a slow machine would commit next to nothing during a burst. */
+        /**
+         * An interval in which some node leads. Otherwise a slow machine would commit next to nothing during a burst.
+         */
         LEADER
     }
 

@@ -8,8 +8,9 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Injects the faults of a round one after the other, and checks after each that the cluster has recovered by itself. To the model
- * it is the broker: a restart is the next faults, up to one that causes a failover. Used by one thread at a time.
+ * Injects the faults of a round one after the other, and checks after each that the cluster has recovered by itself. To
+ * the model it is the broker: a restart is the next faults, up to one that causes a failover. Used by one thread at a
+ * time.
  */
 final class FaultInjector implements ModelBroker {
     /** A node prints this whenever it starts to serve. */
@@ -53,7 +54,10 @@ final class FaultInjector implements ModelBroker {
         }
     }
 
-    /** The model's request that a crash interrupts is repeated at the next leader, which must not reject it for a full disk. */
+    /**
+     * The model's request that a crash interrupts is repeated at the next leader, which must not reject it for a full
+     * disk.
+     */
     private Fault nextForModel() {
         for (Fault fault : plan) {
             if (fault != FullDiskFaults.BACKLOG) {

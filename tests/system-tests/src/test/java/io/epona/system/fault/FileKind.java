@@ -46,7 +46,9 @@ enum FileKind {
         }
     }
 
-    /** Aeron names them {@code RECORDING-POSITION.rec}. Only the log has more than one file, and it is recorded first. */
+    /**
+     * Aeron names them {@code RECORDING-POSITION.rec}. Only the log has more than one file, and it is recorded first.
+     */
     private static List<Path> recordings(Path data, boolean isLog) {
         List<Path> files = list(data.resolve("cluster/archive"), ".rec");
         Comparator<Path> byPosition = Comparator.comparingLong(FileKind::position);

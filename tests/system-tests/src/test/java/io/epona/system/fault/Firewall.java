@@ -5,8 +5,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Drops packets between nodes with nftables, in the test's own network namespace. Each node runs with a group id of its own, by
- * which its packets are marked as they leave. They are dropped as they arrive, so that the sender gets no error.
+ * Drops packets between nodes with nftables, in the test's own network namespace. Each node runs with a group id of its
+ * own, by which its packets are marked as they leave. They are dropped as they arrive, so that the sender gets no
+ * error.
  */
 final class Firewall {
     private static final int FIRST_GROUP = 61_000;

@@ -23,7 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Kills a broker, and a cluster's leader, at random moments under the load of AMQP or STOMP clients, and checks their ledger. */
+/**
+ * Kills a broker, and a cluster's leader, at random moments under the load of AMQP or STOMP clients, and checks their
+ * ledger.
+ */
 @Full
 class GatewayKillSystemTest {
     private static final int KILLS = Integer.getInteger("epona.gatewayKills", 2);

@@ -45,7 +45,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Hands a backlog between an embedded shard 0 and a shard 1 of real processes, which is full, fails over, or has an older release. */
+/**
+ * Hands a backlog between an embedded shard 0 and a shard 1 of real processes, which is full, fails over, or has an
+ * older release.
+ */
 @Extended
 class HandoverFaultSystemTest {
     private static final MoveOptions PATIENT = new MoveOptions(Duration.ofSeconds(90), false, line -> {});
@@ -187,7 +190,10 @@ class HandoverFaultSystemTest {
         }
     }
 
-    /** The leader dies between two fragments of a transfer, and again when only the target knows that it has stored that. */
+    /**
+     * The leader dies between two fragments of a transfer, and again when only the target knows that it has stored
+     * that.
+     */
     private void moveThroughFailovers(ProcessCluster cluster, int source, int target) throws Exception {
         HandoverSteps.assign(admin, RULE, target);
         BacklogReceipt partial =

@@ -14,7 +14,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** The test's own client: it fills the Raft log on demand, and sends messages that stay to the end. One thread at a time. */
+/**
+ * The test's own client: it fills the Raft log on demand, and sends messages that stay to the end. One thread at a
+ * time.
+ */
 final class LogFillingClient implements AutoCloseable {
     private static final int BULK_MESSAGES_PER_MIB = 4;
     private static final int BULK_BODY_SIZE = (1 << 20) / BULK_MESSAGES_PER_MIB;

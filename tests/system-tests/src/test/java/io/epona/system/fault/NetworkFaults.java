@@ -6,8 +6,8 @@ import io.epona.system.fault.Fault.Needs;
 import java.util.List;
 
 /**
- * Partitions, packet loss, and paths that pass only some datagrams. While two nodes reach each other and nothing disturbs them,
- * clients must be served, also after any stop that {@link CanStopInvariant can-stop} allows.
+ * Partitions, packet loss, and paths that pass only some datagrams. While two nodes reach each other and nothing
+ * disturbs them, clients must be served, also after any stop that {@link CanStopInvariant can-stop} allows.
  */
 final class NetworkFaults {
     private static final List<Integer> LOSS_PERCENTS = List.of(1, 5, 10, 20);

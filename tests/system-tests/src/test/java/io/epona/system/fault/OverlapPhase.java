@@ -13,12 +13,20 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/** Bursts of overlapping faults. After each, the cluster must serve and become whole without an operator. Used by one thread. */
+/**
+ * Bursts of overlapping faults. After each, the cluster must serve and become whole without an operator. Used by one
+ * thread.
+ */
 final class OverlapPhase {
-    /** A burst may keep the cluster from serving for longer than a client tries by default. The test's waits have a deadline. */
+    /**
+     * A burst may keep the cluster from serving for longer than a client tries by default. The test's waits have a
+     * deadline.
+     */
     static final String CLIENT_OPTIONS = "?resumeTimeoutMs=0";
 
-    /** The bursts of each mode before a new cluster takes over, which bounds the logs and the messages that are kept. */
+    /**
+     * The bursts of each mode before a new cluster takes over, which bounds the logs and the messages that are kept.
+     */
     private static final int BURSTS_PER_ROUND = 6;
 
     private static final int MAX_CYCLES = 4;
@@ -92,7 +100,8 @@ final class OverlapPhase {
     }
 
     /**
-     * Sends messages that stay until the round ends. The ledger alone would miss a confirmed message that is consumed and then lost.
+     * Sends messages that stay until the round ends. The ledger alone would miss a confirmed message that is consumed
+     * and then lost.
      *
      * @return when the first send that began after the faults was confirmed
      */

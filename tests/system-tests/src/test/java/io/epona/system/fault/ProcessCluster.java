@@ -68,7 +68,10 @@ final class ProcessCluster implements AutoCloseable {
         return command;
     }
 
-    /** Gives the nodes the users, permissions, certificate and heap of {@link ProductionConditions}. Call it before {@link #start}. */
+    /**
+     * Gives the nodes the users, permissions, certificate and heap of {@link ProductionConditions}. Call it before
+     * {@link #start}.
+     */
     void secure() {
         isSecured = true;
         for (ClusterNodeProcess node : nodes) {

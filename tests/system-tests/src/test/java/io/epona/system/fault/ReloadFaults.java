@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 
-/** The certificate of all nodes is replaced by one that they would reject from each other. They must keep the previous one. */
+/**
+ * The certificate of all nodes is replaced by one that they would reject from each other. They must keep the previous
+ * one.
+ */
 final class ReloadFaults {
     /** Only for a cluster with TLS. */
     static final Fault BAD_RELOAD = new Fault("bad-reload", Needs.PROCESSES, ReloadFaults::replaceCertificate);
@@ -20,8 +23,8 @@ final class ReloadFaults {
     private static void replaceCertificate(FaultTestCluster rig) throws Exception {
         Path certificate = rig.cluster.certificate();
         Path other = Files.createTempDirectory(rig.directory, "foreign").resolve("certificates");
-        CliResult created =
-                CliResult.run("", "certificate", "create", "--directory", other.toString(), "--host", "elsewhere.example");
+        CliResult created = CliResult.run(
+                "", "certificate", "create", "--directory", other.toString(), "--host", "elsewhere.example");
         assertEquals(0, created.exitCode(), created::toString);
         Path valid = Files.copy(certificate, other.resolve("valid.pem"));
         ClusterNodeProcess node = rig.anyNode();

@@ -15,7 +15,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** The role that each node last reported. Each is polled by a thread of its own, since a paused node does not respond. Thread-safe. */
+/**
+ * The role that each node last reported. Each is polled by a thread of its own, since a paused node does not respond.
+ * Thread-safe.
+ */
 final class RoleMonitor implements AutoCloseable {
     private static final long POLL_INTERVAL_MS = 100;
     private static final long MAX_AGE_NS = TimeUnit.SECONDS.toNanos(1);
@@ -90,7 +93,9 @@ final class RoleMonitor implements AutoCloseable {
         return sample != null && System.nanoTime() - sample.requestedNs < MAX_AGE_NS ? sample.role : Role.UNREACHABLE;
     }
 
-    /** Judged by roles alone: a node that is electing while another leads counts as catching up, even if it is cut off. */
+    /**
+     * Judged by roles alone: a node that is electing while another leads counts as catching up, even if it is cut off.
+     */
     List<Activity> activities() {
         List<Role> roles = nodes.stream().map(this::recentRole).toList();
         Activity ofElecting = roles.contains(Role.LEADER) ? Activity.CATCH_UP : Activity.ELECTION;

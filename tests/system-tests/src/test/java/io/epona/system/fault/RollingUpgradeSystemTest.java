@@ -107,8 +107,8 @@ class RollingUpgradeSystemTest {
     }
 
     /**
-     * Kills the leader while the voter is down and behind. Only the successor has the whole log, so it must win the election, and it
-     * commits nothing until the voter has caught up. All nodes keep their releases.
+     * Kills the leader while the voter is down and behind. Only the successor has the whole log, so it must win the
+     * election, and it commits nothing until the voter has caught up. All nodes keep their releases.
      *
      * @param leader is killed even if a spurious election has deposed it, which leads to the same outcome
      */

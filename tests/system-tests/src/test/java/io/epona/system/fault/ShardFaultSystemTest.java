@@ -41,8 +41,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The cluster fault test with Raft groups as shards. Clients enter through each, and their ledgers' queues are partitioned. Each step
- * injects a fault into all groups at once, while these queues move. The system properties are in docs/internals/testing.md.
+ * The cluster fault test with Raft groups as shards. Clients enter through each, and their ledgers' queues are
+ * partitioned. Each step injects a fault into all groups at once, while these queues move. The system properties are in
+ * docs/internals/testing.md.
  */
 @Full
 class ShardFaultSystemTest {

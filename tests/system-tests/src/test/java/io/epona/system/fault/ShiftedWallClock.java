@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A wall clock that a test can step, for a process that it starts. A preloaded library shifts the time that the C library
- * returns, so the JVM and Aeron see the step, too. The monotonic clock stays as it is. Linux only.
+ * A wall clock that a test can step, for a process that it starts. A preloaded library shifts the time that the C
+ * library returns, so the JVM and Aeron see the step, too. The monotonic clock stays as it is. Linux only.
  */
 public final class ShiftedWallClock {
     private static final String SOURCE = """

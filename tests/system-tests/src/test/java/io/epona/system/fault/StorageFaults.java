@@ -111,8 +111,8 @@ final class StorageFaults {
     }
 
     /**
-     * A power loss cuts the leader's last write short. The write is of a message that is sent while both followers are paused, and
-     * they are killed without waking, so neither that message nor anything behind it was confirmed.
+     * A power loss cuts the leader's last write short. The write is of a message that is sent while both followers are
+     * paused, and they are killed without waking, so neither that message nor anything behind it was confirmed.
      */
     private static void tearWrite(FaultTestCluster rig) throws Exception {
         ClusterNodeProcess leader = rig.leader();

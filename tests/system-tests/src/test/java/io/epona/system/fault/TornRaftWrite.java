@@ -12,8 +12,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * Leaves a killed node's Raft log as a power loss in the middle of a write does: it ends in a frame of which only the first sector
- * has reached the disk. The frame is added, since any frame that the log has may have been acknowledged.
+ * Leaves a killed node's Raft log as a power loss in the middle of a write does: it ends in a frame of which only the
+ * first sector has reached the disk. The frame is added, since any frame that the log has may have been acknowledged.
  */
 final class TornRaftWrite {
     private static final int SECTOR_SIZE = 512;

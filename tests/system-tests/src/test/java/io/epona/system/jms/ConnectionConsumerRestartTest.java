@@ -24,7 +24,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Connection consumers whose broker is started again while server sessions have messages, in every mode of a session. */
+/**
+ * Connection consumers whose broker is started again while server sessions have messages, in every mode of a session.
+ */
 @Extended
 class ConnectionConsumerRestartTest extends JmsTest {
     private static final long DEADLINE_MS = 60_000;

@@ -19,8 +19,9 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
 /**
- * Options with which a child JVM starts on less than half the CPU time: the test JVM's choice of JIT compilers, and a class data
- * archive of the jars. The first test JVM that needs the archive builds it, as the launcher does for the product. Thread-safe.
+ * Options with which a child JVM starts on less than half the CPU time: the test JVM's choice of JIT compilers, and a
+ * class data archive of the jars. The first test JVM that needs the archive builds it, as the launcher does for the
+ * product. Thread-safe.
  */
 public final class QuickJvm {
     private static final List<String> JARS = entries(true);

@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/** Like {@link ProcessBroker}, but in this JVM: it starts quickly, always stops gracefully, and has no pattern settings. */
+/**
+ * Like {@link ProcessBroker}, but in this JVM: it starts quickly, always stops gracefully, and has no pattern settings.
+ */
 final class EmbeddedModelBroker implements ModelBroker {
     private static final int SEGMENT_LENGTH = 64 * 1024;
     private static final int CRASH_ONE_IN = 10;

@@ -23,7 +23,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The model-based test with an export and an import into a new directory in place of each restart. Clients resume as
- * after a restart, so whatever the broker had stored must be in the export. The import's own export must be the same again.
+ * after a restart, so whatever the broker had stored must be in the export. The import's own export must be the same
+ * again.
  *
  * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.minutes=n} fresh ones for so long.
  */

@@ -97,7 +97,10 @@ final class JmsApplication implements AutoCloseable {
         return xid;
     }
 
-    /** Ends the branch that an empty receive began. The model does not know it, and it would keep a closed connection open. */
+    /**
+     * Ends the branch that an empty receive began. The model does not know it, and it would keep a closed connection
+     * open.
+     */
     void dropEmptyBranch() throws XAException {
         if (isInBranch) {
             resource.rollback(endBranch());
@@ -108,7 +111,10 @@ final class JmsApplication implements AutoCloseable {
         return resource;
     }
 
-    /** Returns when the connection is resumed, and the broker has all that was sent. Unsubscribing waits for every shard. */
+    /**
+     * Returns when the connection is resumed, and the broker has all that was sent. Unsubscribing waits for every
+     * shard.
+     */
     void roundTrip() throws JMSException {
         try (Session session = connection.createSession()) {
             session.unsubscribe("round-trip");

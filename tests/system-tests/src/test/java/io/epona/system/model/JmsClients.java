@@ -52,8 +52,8 @@ final class JmsClients implements ClientDriver {
     private final List<ObservedDelivery> deliveries = new ArrayList<>();
 
     /**
-     * Names go into Xids, which must differ between trials: a closed connection with an active branch stays known to the
-     * client, in the whole process, until it is garbage-collected.
+     * Names go into Xids, which must differ between trials: a closed connection with an active branch stays known to
+     * the client, in the whole process, until it is garbage-collected.
      */
     private final String namePrefix = "app" + Long.toString(System.nanoTime(), Character.MAX_RADIX) + ".";
 

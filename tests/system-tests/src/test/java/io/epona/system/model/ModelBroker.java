@@ -25,7 +25,9 @@ public interface ModelBroker extends AutoCloseable {
     /** Stops the serving broker, which loses non-persistent state, and returns once a broker serves again. */
     void restart(boolean isGraceful);
 
-    /** Replaces the broker with one restored from a fresh backup. One that has other traffic, too, is killed instead. */
+    /**
+     * Replaces the broker with one restored from a fresh backup. One that has other traffic, too, is killed instead.
+     */
     default void restoreFromBackup() {
         restart(false);
     }

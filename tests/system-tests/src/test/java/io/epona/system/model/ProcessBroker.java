@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/** A broker process with small segments, under {@link ProductionConditions}. Its data is verified each time that it has ended. */
+/**
+ * A broker process with small segments, under {@link ProductionConditions}. Its data is verified each time that it has
+ * ended.
+ */
 final class ProcessBroker implements ModelBroker {
     private static final int SEGMENT_LENGTH = 64 * 1024;
 

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/** Two brokers as shards, with each destination whole on one of them. The seed chooses the shard whose URI clients have. */
+/**
+ * Two brokers as shards, with each destination whole on one of them. The seed chooses the shard whose URI clients have.
+ */
 final class TwoShards implements ModelBroker {
     private final List<ModelBroker> shards;
     private final Random random;
@@ -44,7 +46,9 @@ final class TwoShards implements ModelBroker {
         return shards.get(0).takesCrash(chance);
     }
 
-    /** The model's restart loses all non-persistent state, so both restart. Either goes first, while the other serves. */
+    /**
+     * The model's restart loses all non-persistent state, so both restart. Either goes first, while the other serves.
+     */
     @Override
     public void restart(boolean isGraceful) {
         int first = random.nextInt(2);

@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
  * A row of the manual's tables of operations.
  *
  * @param operation the first cell, without links and without the commands after its colon
- * @param alternatives each is enough by itself. A grant is the end of a rule, such as {@code send queue://{name}}, or {@link #MONITOR}
+ * @param alternatives each is enough by itself. A grant is the end of a rule, such as {@code send queue://{name}}, or
+ *     {@link #MONITOR}
  */
 record ManualRow(String operation, List<Set<String>> alternatives) {
     static final String MONITOR = "the role monitor";

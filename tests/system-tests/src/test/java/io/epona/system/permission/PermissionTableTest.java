@@ -27,8 +27,8 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Performs each operation of the manual's tables in every way that {@code probes.txt} lists. It must succeed with the named permissions
- * alone, and be denied to a user who has every permission but one of them.
+ * Performs each operation of the manual's tables in every way that {@code probes.txt} lists. It must succeed with the
+ * named permissions alone, and be denied to a user who has every permission but one of them.
  */
 @Extended
 class PermissionTableTest {
@@ -36,8 +36,9 @@ class PermissionTableTest {
             Pattern.compile("<sbe:message name=\"(\\w+)\" id=\"(\\d+)\"[^>]*>\\s*<field name=\"request\"");
 
     /**
-     * The frames that the proxy cannot see. {@code Load} and {@code TimeOutDeliveries} move deliveries that the client already has, gateways check destinations within
-     * the process, and a client reaches shards at the addresses of the shard map.
+     * The frames that the proxy cannot see. {@code Load} and {@code TimeOutDeliveries} move deliveries that the client
+     * already has, gateways check destinations within the process, and a client reaches shards at the addresses of the
+     * shard map.
      */
     private static final Set<String> UNSEEN = Set.of(
             "Load",
@@ -51,8 +52,9 @@ class PermissionTableTest {
             "EndBackupHold");
 
     /**
-     * These need a cluster, a second site, a lost shard or 30 seconds. Their requests have probes: {@code admin stepDown},
-     * {@code admin changeMembers}, the other shard commands, and the reports {@code cluster}, {@code site} and {@code consumers}.
+     * These need a cluster, a second site, a lost shard or 30 seconds. Their requests have probes:
+     * {@code admin stepDown}, {@code admin changeMembers}, the other shard commands, and the reports {@code cluster},
+     * {@code site} and {@code consumers}.
      */
     private static final Set<String> WITHOUT_PROBE = Set.of(
             "epona cluster step-down",

@@ -23,7 +23,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.transaction.xa.XAResource;
 
-/** The destinations and other things of one attempt. The administrator creates each when its placeholder is first filled in. */
+/**
+ * The destinations and other things of one attempt. The administrator creates each when its placeholder is first filled
+ * in.
+ */
 final class Scene implements AutoCloseable {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 

@@ -1,2 +1,5 @@
-/** Checks the manual's table of permissions against a broker. Start with {@link io.epona.system.permission.PermissionTableTest}. */
+/**
+ * Checks the manual's table of permissions against a broker. Start with
+ * {@link io.epona.system.permission.PermissionTableTest}.
+ */
 package io.epona.system.permission;

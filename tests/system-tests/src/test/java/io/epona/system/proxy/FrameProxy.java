@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Stands between clients and a broker and sees each frame that passes. A rule may change a frame, hold it up, or cut the
- * connection at any byte of it. Thread-safe.
+ * Stands between clients and a broker and sees each frame that passes. A rule may change a frame, hold it up, or cut
+ * the connection at any byte of it. Thread-safe.
  */
 public final class FrameProxy implements AutoCloseable {
     /** Lets everything pass. */

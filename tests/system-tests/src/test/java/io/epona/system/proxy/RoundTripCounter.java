@@ -11,7 +11,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Relays one socket, and withholds the broker's bytes until the client is silent. Each time that it passes some on is a round trip. */
+/**
+ * Relays one socket, and withholds the broker's bytes until the client is silent. Each time that it passes some on is a
+ * round trip.
+ */
 public final class RoundTripCounter implements AutoCloseable {
     private static final int SILENCE_MS = 50;
 

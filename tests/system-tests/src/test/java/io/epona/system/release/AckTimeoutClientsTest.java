@@ -31,7 +31,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The acknowledgement timeout over real sockets, for clients that do not apply it themselves: the first release, and Qpid JMS. */
+/**
+ * The acknowledgement timeout over real sockets, for clients that do not apply it themselves: the first release, and
+ * Qpid JMS.
+ */
 @Extended
 class AckTimeoutClientsTest {
     private static final long DEADLINE_MS = 30_000;

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /** The server of an earlier release, with the versions that its own classes state. */
 public record ReleasedBuild(List<Path> jars, int wireVersion, int effectsVersion) {
     /**
-     * Returns the build that {@code epona.upgradeFrom} names, or skips the test. The property names the directory of the
-     * server's jar, with the others beside it or in {@code lib}.
+     * Returns the build that {@code epona.upgradeFrom} names, or skips the test. The property names the directory of
+     * the server's jar, with the others beside it or in {@code lib}.
      */
     public static ReleasedBuild assumeGiven() throws IOException, ReflectiveOperationException {
         String directory = System.getProperty("epona.upgradeFrom", "");

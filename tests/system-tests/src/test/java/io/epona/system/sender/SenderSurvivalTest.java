@@ -81,8 +81,8 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
     private Path export() throws Exception {
         stopBroker();
         Path export = directory.resolve("export.jsonl");
-        succeeds(
-                CliResult.run("", "journal", "export", directory.resolve("data").toString(), "--file", export.toString()));
+        succeeds(CliResult.run(
+                "", "journal", "export", directory.resolve("data").toString(), "--file", export.toString()));
         return export;
     }
 
@@ -90,8 +90,8 @@ class SenderSurvivalTest extends VerifyingBrokerTest {
     void shouldSurviveAnOfflineImport() throws Exception {
         Path export = exportOfAliceAndNobody();
 
-        succeeds(
-                CliResult.run("", "journal", "import", directory.resolve("copy").toString(), "--file", export.toString()));
+        succeeds(CliResult.run(
+                "", "journal", "import", directory.resolve("copy").toString(), "--file", export.toString()));
         broker = builder("copy").start();
 
         assertEquals("alice", receiveSender("orders"));

@@ -239,7 +239,10 @@ class VerifiedSenderTest extends VerifyingBrokerTest {
         assertEquals(LONG_NAME, receiveSender("bills"));
     }
 
-    /** The stamp takes the message beyond the longest that a client sends in one record, and the dead letter adds to that. */
+    /**
+     * The stamp takes the message beyond the longest that a client sends in one record, and the dead letter adds to
+     * that.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"", "?compression=lz4"})
     void shouldStoreAndDeadLetterAMessageAtTheDefaultLimit(String options) throws Exception {

@@ -30,7 +30,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A broker that verifies senders. Everybody has {@code all} permissions, and only {@code relay} may impersonate, on one queue. */
+/**
+ * A broker that verifies senders. Everybody has {@code all} permissions, and only {@code relay} may impersonate, on one
+ * queue.
+ */
 abstract class VerifyingBrokerTest {
     static final long TIMEOUT_MS = 30_000;
     static final String USER_ID = "JMSXUserID";

@@ -57,7 +57,8 @@ class AmqpEnvelopeTest {
     }
 
     private static void run(Object... arguments) {
-        CliResult run = CliResult.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
+        CliResult run =
+                CliResult.run("", Stream.of(arguments).map(Object::toString).toArray(String[]::new));
         assertEquals(0, run.exitCode(), run::toString);
     }
 

@@ -18,10 +18,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Moves of a message and a row together, in each of which the broker, the process that moves with its transaction manager,
- * or both are killed at a named point: before a call of one of the two resources, after it, or when the broker has done it
- * and its response is under way. After recovery each move is on both sides or on neither, as the point demands. What an
- * operator has decided is reported until it is forgotten.
+ * Moves of a message and a row together, in each of which the broker, the process that moves with its transaction
+ * manager, or both are killed at a named point: before a call of one of the two resources, after it, or when the broker
+ * has done it and its response is under way. After recovery each move is on both sides or on neither, as the point
+ * demands. What an operator has decided is reported until it is forgotten.
  *
  * <p>By default every point is tested with one of the three victims, chosen by {@code -Depona.seed=…}.
  * {@code -Depona.matrix.rounds=N}, which {@code -Psoak} sets, tests every point with every victim N times;

@@ -33,9 +33,9 @@ import org.h2.jdbcx.JdbcDataSource;
  * Moves messages from one queue to another and writes a row for each into a database, each move in a transaction of
  * Narayana. First it recovers what a former process has left. To be killed at any time.
  *
- * <p>Arguments: URI of the broker, directory, and what to do: {@code move} until no message is left, {@code recover} and
- * print the rows, or {@code serve}, which reads commands: {@code move N POINT}, stopping there until a line comes, and
- * {@code check N}, which recovers and prints the rows. N is repeated in what is printed.
+ * <p>Arguments: URI of the broker, directory, and what to do: {@code move} until no message is left, {@code recover}
+ * and print the rows, or {@code serve}, which reads commands: {@code move N POINT}, stopping there until a line comes,
+ * and {@code check N}, which recovers and prints the rows. N is repeated in what is printed.
  */
 final class TransferProcess implements AutoCloseable {
     static final String MOVED = "moved";

@@ -29,7 +29,9 @@ public record BrokerSetup(long seed, Set<ModelTestFeature> features, Map<String,
         return all;
     }
 
-    /** The broker's message limit: above the default in trials with maximum bodies, unless there may be older clients. */
+    /**
+     * The broker's message limit: above the default in trials with maximum bodies, unless there may be older clients.
+     */
     public int messageLimit() {
         return (has(ModelTestFeature.MAXIMUM_BODIES) && !isCompressing() ? 19 : 16) * 1024 * 1024;
     }
@@ -44,7 +46,10 @@ public record BrokerSetup(long seed, Set<ModelTestFeature> features, Map<String,
         return seed % 2 == 0 ? 0 : 100;
     }
 
-    /** Whether a simulated broker has the users and permissions of a deployment, as most do. This changes nothing in the model. */
+    /**
+     * Whether a simulated broker has the users and permissions of a deployment, as most do. This changes nothing in the
+     * model.
+     */
     public boolean hasLogins() {
         return has(ModelTestFeature.USERS) || new SplittableRandom(~seed).nextInt(8) != 0;
     }

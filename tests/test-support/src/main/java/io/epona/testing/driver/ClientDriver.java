@@ -18,8 +18,8 @@ public interface ClientDriver {
     BrokerResponse commit(ModelSessionId session, List<ObservedDelivery> consumed);
 
     /**
-     * Rolls back or recovers. A branch returns only these deliveries; other sessions return all, and their consumers lose their
-     * credit.
+     * Rolls back or recovers. A branch returns only these deliveries; other sessions return all, and their consumers
+     * lose their credit.
      *
      * @param seen of each consumer, the first deliveries, which the application has seen
      */

@@ -40,6 +40,9 @@ public interface FaultDriver {
     /** Fills or frees the broker's disk, and returns whether the broker considers it full. */
     boolean setDiskFull(boolean isFull);
 
-    /** Fails unless the log shrinks to the documented bound. Nothing is queued any more, and at most so many bytes are retained. */
+    /**
+     * Fails unless the log shrinks to the documented bound. Nothing is queued any more, and at most so many bytes are
+     * retained.
+     */
     void checkLogIsBounded(long retainedLength);
 }

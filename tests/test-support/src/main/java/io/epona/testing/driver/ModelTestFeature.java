@@ -43,7 +43,10 @@ public enum ModelTestFeature {
     /** Settings for all destinations in the broker's configuration. */
     PATTERN_SETTINGS,
     NO_AUTO_CREATE,
-    /** Clients log in with a password. In other trials that {@link BrokerSetup#hasLogins have logins}, they have a certificate. */
+    /**
+     * Clients log in with a password. In other trials that {@link BrokerSetup#hasLogins have logins}, they have a
+     * certificate.
+     */
     USERS,
     /** Enough traffic for the journal to be compacted many times. */
     CHURN,

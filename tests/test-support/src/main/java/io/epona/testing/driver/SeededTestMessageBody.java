@@ -6,7 +6,10 @@ public record SeededTestMessageBody(int seed, int length) {
     private static final int PERIOD = 61;
     /** Beyond the window of the compressor, and a prime, so that a misplaced block of any usual size is noticed. */
     private static final int LONG_PERIOD = 65_537;
-    /** The letter for each value of the generator's upper half: a division per byte would be a hot spot of the simulation. */
+    /**
+     * The letter for each value of the generator's upper half: a division per byte would be a hot spot of the
+     * simulation.
+     */
     private static final byte[] LETTER_TABLE = letterTable();
 
     private static byte[] letterTable() {

@@ -14,9 +14,9 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Puts the messages that the broker has added to a queue in this step into the order that it has chosen: among each other, and
- * between the sends of a burst, since a send may evict a message to a dead-letter queue that a route copies the next send to.
- * The sends keep their own order.
+ * Puts the messages that the broker has added to a queue in this step into the order that it has chosen: among each
+ * other, and between the sends of a burst, since a send may evict a message to a dead-letter queue that a route copies
+ * the next send to. The sends keep their own order.
  */
 final class ArrivalOrderModel {
     /** The rank of a copy that a browser does not see. */
@@ -67,7 +67,10 @@ final class ArrivalOrderModel {
                 .collect(Collectors.groupingBy(copy -> copy.source, LinkedHashMap::new, Collectors.toList()));
     }
 
-    /** Those that a browser does not see any more were evicted or replaced, so they came before those that took their place. */
+    /**
+     * Those that a browser does not see any more were evicted or replaced, so they came before those that took their
+     * place.
+     */
     private void adopt(List<ModelMessageCopy> added, List<ModelMessageCopy> sent, List<ObservedDelivery> browsed) {
         List<ModelMessageCopy> all = new ArrayList<>(sent);
         all.addAll(added);

@@ -23,9 +23,10 @@ import java.util.stream.IntStream;
 /**
  * The state that a correct broker has after the operations so far.
  *
- * <p>An operation is applied to the broker and to the model. Then {@link #settle} does what a broker does by itself, and checks
- * the deliveries that were observed. The model decides everything except what the manual leaves open: which consumer gets a
- * message, and in which order messages arrive that the broker moves at the same time. Both are observed.
+ * <p>An operation is applied to the broker and to the model. Then {@link #settle} does what a broker does by itself,
+ * and checks the deliveries that were observed. The model decides everything except what the manual leaves open: which
+ * consumer gets a message, and in which order messages arrive that the broker moves at the same time. Both are
+ * observed.
  */
 public final class BrokerReferenceModel {
     private final BrokerSetup setup;
@@ -203,7 +204,9 @@ public final class BrokerReferenceModel {
         return gone;
     }
 
-    /** A standby without lag is promoted by force, and all clients are new. It cannot know which queues had consumers. */
+    /**
+     * A standby without lag is promoted by force, and all clients are new. It cannot know which queues had consumers.
+     */
     public void promote() {
         topology.sources().forEach(source -> source.hasHadConsumer = true);
         restart(IntStream.range(0, ModelSessionId.CLIENTS).boxed().collect(Collectors.toSet()));

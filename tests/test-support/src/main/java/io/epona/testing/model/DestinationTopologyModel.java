@@ -257,7 +257,9 @@ public final class DestinationTopologyModel {
                 .sum();
     }
 
-    /** Publishes the copies of one send of a client, except for duplicates and the copies that routes take from those. */
+    /**
+     * Publishes the copies of one send of a client, except for duplicates and the copies that routes take from those.
+     */
     List<ModelMessageCopy> publishSent(ModelMessage sent, List<ModelMessage> copies, ModelConnectionId sender) {
         List<ModelMessageCopy> added = new ArrayList<>();
         Set<ModelDestinationName> dropping = new HashSet<>();

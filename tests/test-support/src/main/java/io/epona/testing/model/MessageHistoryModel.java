@@ -74,8 +74,8 @@ public final class MessageHistoryModel {
     }
 
     /**
-     * Whether new properties would apply limits or a last-value key to a message whose arrival time the manual leaves open: one
-     * that was delayed, and already due when its subscription got it from history.
+     * Whether new properties would apply limits or a last-value key to a message whose arrival time the manual leaves
+     * open: one that was delayed, and already due when its subscription got it from history.
      */
     public boolean wouldRestrictOpenArrival(ModelDestinationName modelDestinationName, Map<String, String> changes) {
         ModelDestinationPolicy policy = topology.policy(modelDestinationName).with(changes);

@@ -17,7 +17,9 @@ final class MessageLifecycleModel {
     private static final List<Integer> SUSPECTED_DELAYS_S = List.of(1, 2, 4, 8, 16);
 
     private final DestinationTopologyModel topology;
-    /** Where last values have become due in this step, and where some have expired, were evicted or may have been taken. */
+    /**
+     * Where last values have become due in this step, and where some have expired, were evicted or may have been taken.
+     */
     private final Set<ModelQueue> keyedArrivals = new HashSet<>();
 
     private final Set<ModelQueue> keyedDepartures = new HashSet<>();
@@ -193,8 +195,9 @@ final class MessageLifecycleModel {
     }
 
     /**
-     * Ends a step; whether the broker has had a choice in it between replacing a value and delivering, evicting or expiring it,
-     * because the newer one came by the broker's own doing, or in whether a limit still counts a message that has just expired.
+     * Ends a step; whether the broker has had a choice in it between replacing a value and delivering, evicting or
+     * expiring it, because the newer one came by the broker's own doing, or in whether a limit still counts a message
+     * that has just expired.
      */
     boolean endStep() {
         topology.unordered.stream().filter(this::isKeyed).forEach(copy -> keyedArrivals.add(copy.source));

@@ -44,7 +44,10 @@ public final class ModelDestination {
     /** When that began. */
     long retainedSinceMs;
 
-    /** The latest arrival time among the messages that later ones may have pushed beyond {@code retentionBytes}; 0 for none. */
+    /**
+     * The latest arrival time among the messages that later ones may have pushed beyond {@code retentionBytes}; 0 for
+     * none.
+     */
     long outgrownUntilMs;
 
     ModelDestination(ModelDestinationName modelDestinationName) {

@@ -91,8 +91,8 @@ final class ModelDispatchRules {
     }
 
     /**
-     * Of what became ready in this step, the broker may have delivered some before it had the rest. A group, however, waits for its
-     * message with a redelivery delay.
+     * Of what became ready in this step, the broker may have delivered some before it had the rest. A group, however,
+     * waits for its message with a redelivery delay.
      */
     private boolean precedes(ModelMessageCopy first, ModelMessageCopy second) {
         boolean cameBefore = first.enteredStep == topology.step
@@ -108,7 +108,9 @@ final class ModelDispatchRules {
                 && (first.readyStep < topology.step || cameBefore || isAwaited);
     }
 
-    /** Whether an earlier message of its group has become due in this step, which the broker may not have released yet. */
+    /**
+     * Whether an earlier message of its group has become due in this step, which the broker may not have released yet.
+     */
     private static boolean mayStillWaitForGroup(ModelMessageCopy copy) {
         return copy.source.released.stream()
                 .anyMatch(other -> other.sharesGroupWith(copy)

@@ -22,10 +22,15 @@ final class ModelMessageArrival {
     boolean isFlagOptional;
 
     boolean isCancelled;
-    /** The broker added it together with others, and a browser could not see their order: it had left, or was delayed. */
+    /**
+     * The broker added it together with others, and a browser could not see their order: it had left, or was delayed.
+     */
     boolean isOrderUnknown;
 
-    /** The sends that the model puts before it, and that a browser could not see. The broker may have added it between them. */
+    /**
+     * The sends that the model puts before it, and that a browser could not see. The broker may have added it between
+     * them.
+     */
     List<ModelMessageArrival> unseenSends = List.of();
 
     ModelMessageArrival(ModelMessage message, String cause, boolean isReplayed, long dueMs) {

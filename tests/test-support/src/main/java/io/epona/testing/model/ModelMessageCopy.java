@@ -108,8 +108,8 @@ public final class ModelMessageCopy {
     }
 
     /**
-     * Whether a delivery looks like this copy; other copies of the same message may look the same. A routed copy has the id of its
-     * original, and may meet it or another copy in a dead-letter queue or a wildcard subscription.
+     * Whether a delivery looks like this copy; other copies of the same message may look the same. A routed copy has
+     * the id of its original, and may meet it or another copy in a dead-letter queue or a wildcard subscription.
      */
     boolean matches(ObservedDelivery seen) {
         return message().id().equals(seen.id())

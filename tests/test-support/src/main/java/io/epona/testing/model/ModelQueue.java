@@ -23,7 +23,10 @@ public final class ModelQueue {
     /** The open ones. */
     final List<ModelConsumer> consumers = new ArrayList<>();
 
-    /** The copies that held their group back until their redelivery delay ended in this step. They may have expired, too. */
+    /**
+     * The copies that held their group back until their redelivery delay ended in this step. They may have expired,
+     * too.
+     */
     final Set<ModelMessageCopy> released = new LinkedHashSet<>();
 
     /** The step in which a pause of its receivers last ended. */

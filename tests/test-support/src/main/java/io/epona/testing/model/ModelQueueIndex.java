@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * The copies of a source, arranged so that checking a delivery does not scan them all. It is valid while nothing happens to the
- * source except deliveries.
+ * The copies of a source, arranged so that checking a delivery does not scan them all. It is valid while nothing
+ * happens to the source except deliveries.
  */
 final class ModelQueueIndex {
     /** In the order of delivery. */

@@ -60,7 +60,10 @@ public final class RoutesModel {
         targetsOf(route).stream().filter(target -> !found.contains(target)).forEach(found::add);
     }
 
-    /** A queue with wildcards stands for those that exist and match. A wildcard subscription's dead-letter queue has such a name. */
+    /**
+     * A queue with wildcards stands for those that exist and match. A wildcard subscription's dead-letter queue has
+     * such a name.
+     */
     private List<ModelDestinationName> targetsOf(ModelRoute route) {
         return route.targets().stream()
                 .flatMap(target -> isWildcardQueue(target)

@@ -13,7 +13,10 @@ public final class SchedulesModel {
     private final DestinationTopologyModel topology;
     private final Map<ModelScheduleSpec, Long> nextDueMs = new LinkedHashMap<>();
 
-    /** The closed destination for which a postponed schedule waits. Like a blocked send, it is not routed again meanwhile. */
+    /**
+     * The closed destination for which a postponed schedule waits. Like a blocked send, it is not routed again
+     * meanwhile.
+     */
     private final Map<ModelScheduleSpec, Wait> waits = new HashMap<>();
 
     private record Wait(ModelDestination target, int propertyChanges) {}

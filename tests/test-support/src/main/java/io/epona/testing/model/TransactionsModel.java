@@ -90,7 +90,10 @@ public final class TransactionsModel {
                 sends.replaceAll(send -> session.client() == client ? route(send.message()) : send));
     }
 
-    /** Whether the routes have changed so that the session's transaction would reach other destinations if it were sent again. */
+    /**
+     * Whether the routes have changed so that the session's transaction would reach other destinations if it were sent
+     * again.
+     */
     public boolean isRoutedDifferentlyNow(ModelSessionId session) {
         return !sends(session).stream()
                 .allMatch(send -> topology.routes()

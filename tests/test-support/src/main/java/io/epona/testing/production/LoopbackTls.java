@@ -15,7 +15,10 @@ import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** A self-signed certificate for {@code localhost} and {@code 127.0.0.1}. The first use in a JVM runs {@code keytool}. Thread-safe. */
+/**
+ * A self-signed certificate for {@code localhost} and {@code 127.0.0.1}. The first use in a JVM runs {@code keytool}.
+ * Thread-safe.
+ */
 public final class LoopbackTls {
     /** Of the {@link #keyStore}. */
     public static final String STORE_PASSWORD = "changeit";

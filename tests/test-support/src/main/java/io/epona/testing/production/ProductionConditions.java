@@ -6,10 +6,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The users, permissions and sizes with which fixtures start a broker. The files are shared by all tests of a JVM, so a test that
- * changes users or rules writes its own. Thread-safe.
+ * The users, permissions and sizes with which fixtures start a broker. The files are shared by all tests of a JVM, so a
+ * test that changes users or rules writes its own. Thread-safe.
  *
- * <p>If a feature needs a permission that its {@link Login} lacks, add it here only if the manual names it for that feature.
+ * <p>If a feature needs a permission that its {@link Login} lacks, add it here only if the manual names it for that
+ * feature.
  */
 public final class ProductionConditions {
     /** The {@code -Xmx} of a broker process, in MiB. */

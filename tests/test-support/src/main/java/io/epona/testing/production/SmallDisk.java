@@ -9,14 +9,17 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs a process with a directory on a small tmpfs, in a mount namespace of its own. That needs Linux and root; elsewhere the process
- * uses the directory as it is.
+ * Runs a process with a directory on a small tmpfs, in a mount namespace of its own. That needs Linux and root;
+ * elsewhere the process uses the directory as it is.
  *
- * <p>The test's JVM does not see the tmpfs. The directory's content is copied to it by {@link #mount} and back by {@link #close}, so
- * offline tools find the data in place while the process is stopped.
+ * <p>The test's JVM does not see the tmpfs. The directory's content is copied to it by {@link #mount} and back by
+ * {@link #close}, so offline tools find the data in place while the process is stopped.
  */
 public final class SmallDisk implements AutoCloseable {
-    /** The working directory stays the one below the mount point. The script ends with its input, and so with the test's JVM. */
+    /**
+     * The working directory stays the one below the mount point. The script ends with its input, and so with the test's
+     * JVM.
+     */
     private static final String SCRIPT = "cd \"$0\" && mount -t tmpfs -o size=\"$1\" epona \"$0\" && cp -a . \"$0\""
             + " && echo mounted && { read line; find . -mindepth 1 -delete && cp -a \"$0\"/. .; }";
 
@@ -34,7 +37,10 @@ public final class SmallDisk implements AutoCloseable {
         return new SmallDisk(IS_AVAILABLE ? startHolder(Files.createDirectories(directory), size) : null);
     }
 
-    /** Goes before the command of a process that is to use this disk. The process keeps its id, and needs absolute paths. */
+    /**
+     * Goes before the command of a process that is to use this disk. The process keeps its id, and needs absolute
+     * paths.
+     */
     public List<String> commandPrefix() {
         return holder == null
                 ? List.of()

@@ -74,7 +74,8 @@ final class AdminSteps {
         setProperties(
                 trial,
                 destination,
-                new RandomDestinationProperties(trial.features.setup().features(), trial.random, trial.features.queues())
+                new RandomDestinationProperties(
+                                trial.features.setup().features(), trial.random, trial.features.queues())
                         .changes());
     }
 
@@ -111,7 +112,8 @@ final class AdminSteps {
         // After a crash, a transaction is sent again before or after the change.
         boolean isRepeatable = !trial.model.hasVolatileState()
                 && trial.sessions().stream()
-                        .allMatch(each -> trial.model.transactions().pending(each).isEmpty());
+                        .allMatch(
+                                each -> trial.model.transactions().pending(each).isEmpty());
         trial.expect(true, isRepeatable ? trial.crashable(false, call) : call.get());
         trial.topology.routes().set(source, key, route);
     }
@@ -139,9 +141,10 @@ final class AdminSteps {
 
     static void purge(TrialContext trial, ModelDestinationName queue, ModelSelector selector, int limit) {
         trial.note("purge " + queue + " " + selector + " limit=" + limit);
-        BrokerResponse response =
-                sweep(trial, limit == Integer.MAX_VALUE && isQuiet(trial), () -> trial.admin.purge(queue, selector, limit));
-        trial.expectCount(trial.model.sweeps().purge(trial.topology.sourcesOf(queue).get(0), selector, limit), response);
+        BrokerResponse response = sweep(
+                trial, limit == Integer.MAX_VALUE && isQuiet(trial), () -> trial.admin.purge(queue, selector, limit));
+        trial.expectCount(
+                trial.model.sweeps().purge(trial.topology.sourcesOf(queue).get(0), selector, limit), response);
     }
 
     /** A long sweep is done in parts, between which limits and last values take effect. */
@@ -162,7 +165,9 @@ final class AdminSteps {
         int limit = limitFor(trial, target, limit(trial));
         trial.note("move " + queue + " to " + target + " " + selector + " limit=" + limit);
         BrokerResponse response = sweep(
-                trial, limit == Integer.MAX_VALUE && isQuiet(trial), () -> trial.admin.move(queue, target, selector, limit));
+                trial,
+                limit == Integer.MAX_VALUE && isQuiet(trial),
+                () -> trial.admin.move(queue, target, selector, limit));
         trial.expectCount(trial.model.sweeps().move(queue, target, selector, limit), response);
     }
 
@@ -175,14 +180,18 @@ final class AdminSteps {
         // The arrival time of a delayed message that was rescheduled depends on whether the broker has restarted since.
         boolean isArrivalOpen = trial.model.sweeps().hasDelayed(queue)
                 && RandomDestinationProperties.BY_ARRIVAL.stream().anyMatch(trial::has);
-        long dueMs =
-                isArrivalOpen ? -1 : trial.pick(List.of(-1L, 0L, trial.faults.nowMs() + 750, trial.faults.nowMs() + 4_750));
+        long dueMs = isArrivalOpen
+                ? -1
+                : trial.pick(List.of(-1L, 0L, trial.faults.nowMs() + 750, trial.faults.nowMs() + 4_750));
         trial.note("reschedule " + queue + " " + selector + " dueMs=" + dueMs);
         BrokerResponse response = sweep(trial, isQuiet(trial), () -> trial.admin.reschedule(queue, selector, dueMs));
         trial.expectCount(trial.model.sweeps().reschedule(queue, selector, dueMs), response);
     }
 
-    /** Creates or deletes one. Two that are due together race for room, and nobody can browse a subscription for their order. */
+    /**
+     * Creates or deletes one. Two that are due together race for room, and nobody can browse a subscription for their
+     * order.
+     */
     static void schedule(TrialContext trial) {
         List<ModelScheduleSpec> all = trial.model.schedules().all();
         ModelDestinationName destination = trial.destination();

@@ -40,8 +40,9 @@ final class CompoundSteps {
         }
         trial.verify();
         ModelDestinationName topic = trial.pick(trial.features.topics());
-        Map<String, String> rules =
-                new RandomDestinationProperties(trial.features.setup().features(), trial.random, List.of()).backlogRules();
+        Map<String, String> rules = new RandomDestinationProperties(
+                        trial.features.setup().features(), trial.random, List.of())
+                .backlogRules();
         if (!rules.isEmpty()) {
             setProperties(trial, topic, rules);
         }
@@ -101,7 +102,8 @@ final class CompoundSteps {
         }
     }
 
-    private static void setProperties(TrialContext trial, ModelDestinationName destination, Map<String, String> changes) {
+    private static void setProperties(
+            TrialContext trial, ModelDestinationName destination, Map<String, String> changes) {
         AdminSteps.setProperties(trial, destination, changes);
         trial.verify();
     }
@@ -138,7 +140,10 @@ final class CompoundSteps {
         }
     }
 
-    /** Writes about as much as is retained, so that a backlog or a transaction may lie across the log's start, and reads that. */
+    /**
+     * Writes about as much as is retained, so that a backlog or a transaction may lie across the log's start, and reads
+     * that.
+     */
     static void outgrowRetention(TrialContext trial) {
         boolean isAffordable = trial.topology.sources().size() < MAX_SOURCES
                 && (trial.topology.find(ARCHIVE) == null
@@ -163,7 +168,9 @@ final class CompoundSteps {
         }
     }
 
-    /** Other traffic turns the log over, so that a destination's history is archived or copied again, and that is read. */
+    /**
+     * Other traffic turns the log over, so that a destination's history is archived or copied again, and that is read.
+     */
     static void outlastOtherTraffic(TrialContext trial) {
         ModelDestinationName retained = trial.existing(modelDestinationName -> !modelDestinationName.isPattern()
                 && !modelDestinationName.isTemporary()

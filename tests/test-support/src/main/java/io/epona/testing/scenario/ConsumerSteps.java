@@ -84,7 +84,9 @@ final class ConsumerSteps {
                 .filter(isWanted));
     }
 
-    /** Another consumer of a queue or durable subscription, in the session or, if the client id differs, one like it. */
+    /**
+     * Another consumer of a queue or durable subscription, in the session or, if the client id differs, one like it.
+     */
     static ModelConsumerSpec rejoin(TrialContext trial, ModelQueue source, ModelSessionId session) {
         ModelConsumerSpec modelConsumerSpec = source.spec();
         if (modelConsumerSpec == null) {
@@ -221,10 +223,12 @@ final class ConsumerSteps {
         trial.model.consumers().requeue(copy);
     }
 
-    /** A connection consumer gets one message of a group at a time, which the others here do not; so no group is loaded. */
+    /**
+     * A connection consumer gets one message of a group at a time, which the others here do not; so no group is loaded.
+     */
     static void load(TrialContext trial) {
-        ModelConsumer consumer =
-                trial.pick(openConsumers(trial).stream().filter(each -> !each.held().isEmpty()));
+        ModelConsumer consumer = trial.pick(
+                openConsumers(trial).stream().filter(each -> !each.held().isEmpty()));
         if (consumer == null || trial.has(ModelTestFeature.EXCLUSIVE_CONSUMERS)) {
             return;
         }
@@ -237,7 +241,9 @@ final class ConsumerSteps {
         if (!copies.isEmpty()) {
             int id = trial.nextId();
             trial.note("load " + TrialContext.deliveries(copies) + " into consumer " + id + " of " + session);
-            trial.model.consumers().load(copies, trial.clients.load(TrialContext.deliveries(copies), session, id), session);
+            trial.model
+                    .consumers()
+                    .load(copies, trial.clients.load(TrialContext.deliveries(copies), session, id), session);
         }
     }
 

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The end of a trial: after a restart, every message that the model has left must be delivered, and the log must shrink. */
+/**
+ * The end of a trial: after a restart, every message that the model has left must be delivered, and the log must
+ * shrink.
+ */
 final class DrainCheck {
     /** Longer than any delay. */
     private static final int WAIT_SECONDS = 10;
@@ -37,7 +40,9 @@ final class DrainCheck {
         }
         for (String branch : trial.model.transactions().prepared()) {
             SettlementSteps.decide(
-                    trial, branch, trial.model.transactions().decisionsFor(branch).get(0));
+                    trial,
+                    branch,
+                    trial.model.transactions().decisionsFor(branch).get(0));
             trial.verify();
         }
         if (trial.has(ModelTestFeature.VIRTUAL_TIME)) {

@@ -51,7 +51,9 @@ final class FaultSteps {
         }
     }
 
-    /** The manual gives only bounds for the arrival time of a message that is sent while numbers are ahead of the clock. */
+    /**
+     * The manual gives only bounds for the arrival time of a message that is sent while numbers are ahead of the clock.
+     */
     private static boolean isArrivalTimeUsed(TrialContext trial) {
         boolean isOrderedByArrival = trial.has(ModelTestFeature.COUNT_LIMITS)
                 || trial.has(ModelTestFeature.BYTE_LIMITS)
@@ -76,7 +78,10 @@ final class FaultSteps {
         }
     }
 
-    /** Each recovery while the numbers are ahead of the clock skips another minute, and a crash may be followed by several. */
+    /**
+     * Each recovery while the numbers are ahead of the clock skips another minute, and a crash may be followed by
+     * several.
+     */
     private static void passSkipsOfCrash(TrialContext trial) {
         for (int i = 0; i < MAX_RECOVERIES; i++) {
             trial.verify();
@@ -92,8 +97,10 @@ final class FaultSteps {
         long nowMs = trial.faults.nowMs();
         setClock(trial, nowMs - stepMs);
         // A broker that starts with this clock would have messages wait again that were due.
-        boolean isRestarted =
-                trial.has(ModelTestFeature.RESTARTS) && trial.oneIn(2) && trial.mayDrift() && !trial.model.hasDueTimes();
+        boolean isRestarted = trial.has(ModelTestFeature.RESTARTS)
+                && trial.oneIn(2)
+                && trial.mayDrift()
+                && !trial.model.hasDueTimes();
         if (isRestarted) {
             trial.note("restart");
             trial.faults.restart(RestartKind.KILL, Set.of());
@@ -195,8 +202,9 @@ final class FaultSteps {
                 && !trial.topology.routes().hasRoutes(destination));
         if (queue != null) {
             ModelSessionId session = ProducerSteps.plainSession(trial);
-            ModelMessage message =
-                    trial.messages.next(trial.random, queue, 1, trial.faults.nowMs()).asPersistent();
+            ModelMessage message = trial.messages
+                    .next(trial.random, queue, 1, trial.faults.nowMs())
+                    .asPersistent();
             trial.note("send " + session + " " + message);
             if (trial.clients.send(session, List.of(message)).get(0).isAccepted()) {
                 if (trial.topology.isRestricted(queue)) {

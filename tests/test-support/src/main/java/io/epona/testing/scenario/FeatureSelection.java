@@ -14,7 +14,10 @@ import java.util.stream.Stream;
 final class FeatureSelection {
     private static final int MAX_NAME_LENGTH = 1024;
 
-    /** In percent, of features that are expensive or get in the way of others. Every other one has the seed's own chance. */
+    /**
+     * In percent, of features that are expensive or get in the way of others. Every other one has the seed's own
+     * chance.
+     */
     private static final Map<ModelTestFeature, Integer> CHANCES = Map.of(
             ModelTestFeature.VIRTUAL_TIME, 100,
             ModelTestFeature.FAN_OUT, 12,

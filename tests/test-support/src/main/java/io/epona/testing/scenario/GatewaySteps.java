@@ -20,8 +20,8 @@ final class GatewaySteps {
     private GatewaySteps() {}
 
     private static ModelSessionId session(TrialContext trial) {
-        return trial.pick(
-                trial.sessions().stream().filter(session -> trial.features.setup().isGateway(session.client())));
+        return trial.pick(trial.sessions().stream()
+                .filter(session -> trial.features.setup().isGateway(session.client())));
     }
 
     /** Returns some deliveries of an open or closed consumer, which first receives if it has none. */
@@ -45,12 +45,14 @@ final class GatewaySteps {
     }
 
     /**
-     * A worker starts several times. In each incarnation it prefetches, completes some jobs, perhaps out of order, and exits with the
-     * rest unsettled: by closing its consumer, by disconnecting, or by losing its socket.
+     * A worker starts several times. In each incarnation it prefetches, completes some jobs, perhaps out of order, and
+     * exits with the rest unsettled: by closing its consumer, by disconnecting, or by losing its socket.
      */
     static void runWorker(TrialContext trial) {
-        ModelDestinationName queue = trial.existing(destination -> !destination.isTopic() && !destination.isTemporary());
-        ModelSessionId session = new ModelSessionId(session(trial).client(), ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
+        ModelDestinationName queue =
+                trial.existing(destination -> !destination.isTopic() && !destination.isTemporary());
+        ModelSessionId session =
+                new ModelSessionId(session(trial).client(), ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
         int completed = trial.random.nextInt(4);
         for (int trials = trial.random.nextInt(1, MAX_WORKER_INCARNATIONS); trials > 0 && queue != null; trials--) {
             ModelConsumer worker = ConsumerSteps.open(

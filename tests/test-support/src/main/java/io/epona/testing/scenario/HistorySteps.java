@@ -32,11 +32,14 @@ final class HistorySteps {
 
     /** Unlike a replay, a subscription can read a topic only while that has retention. */
     private static boolean isSeekable(TrialContext trial, ModelDestinationName topic, long fromMs) {
-        return isReadable(trial, topic, fromMs) && trial.model.history().hasRetention(topic) && isCountable(trial, topic);
+        return isReadable(trial, topic, fromMs)
+                && trial.model.history().hasRetention(topic)
+                && isCountable(trial, topic);
     }
 
     /** Whether the request took effect; it must have, if all of the history is retained. */
-    private static boolean isDone(TrialContext trial, ModelDestinationName source, long fromMs, BrokerResponse response) {
+    private static boolean isDone(
+            TrialContext trial, ModelDestinationName source, long fromMs, BrokerResponse response) {
         boolean mayBeGap = !trial.model.history().isRetained(source, fromMs);
         trial.expect(response.isAccepted() || !mayBeGap, response);
         return response.isAccepted();
@@ -93,7 +96,10 @@ final class HistorySteps {
                 || trial.model.history().isRetained(subscription.modelDestinationName(), fromMs);
         trial.model
                 .history()
-                .seek(subscription, fromMs, isExact ? Long.MAX_VALUE : added(trial, subscription.modelDestinationName()));
+                .seek(
+                        subscription,
+                        fromMs,
+                        isExact ? Long.MAX_VALUE : added(trial, subscription.modelDestinationName()));
     }
 
     static void seek(TrialContext trial) {
@@ -104,7 +110,8 @@ final class HistorySteps {
         ModelQueue subscription = ConsumerSteps.durableSubscription(
                 trial,
                 source -> isWanted.test(source.modelDestinationName())
-                        && (fromMs == ModelConsumerSpec.NOW || isSeekable(trial, source.modelDestinationName(), fromMs)));
+                        && (fromMs == ModelConsumerSpec.NOW
+                                || isSeekable(trial, source.modelDestinationName(), fromMs)));
         if (subscription == null) {
             return;
         }
@@ -136,7 +143,9 @@ final class HistorySteps {
         ModelDestinationName topic =
                 trial.existing(modelDestinationName -> canSubscribe(trial, modelDestinationName, fromMs));
         if (topic != null) {
-            subscribe(trial, ConsumerSteps.spec(trial, trial.pick(trial.sessions()), topic, "past" + trial.nextId(), fromMs));
+            subscribe(
+                    trial,
+                    ConsumerSteps.spec(trial, trial.pick(trial.sessions()), topic, "past" + trial.nextId(), fromMs));
         }
     }
 
@@ -152,7 +161,9 @@ final class HistorySteps {
     }
 
     static void search(TrialContext trial) {
-        search(trial, trial.existing(modelDestinationName -> trial.model.history().isRetained(modelDestinationName, 0)));
+        search(
+                trial,
+                trial.existing(modelDestinationName -> trial.model.history().isRetained(modelDestinationName, 0)));
     }
 
     /** @param destination null for none */

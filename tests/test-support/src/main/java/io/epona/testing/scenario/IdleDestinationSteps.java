@@ -37,7 +37,9 @@ final class IdleDestinationSteps {
                 trial.oneIn(2) ? ModelDestinationName.queue(name) : ModelDestinationName.topic(name);
         String kind = trial.oneIn(3) ? "auto" : destination.isTopic() ? "topic" : "queue";
         AdminSteps.setProperties(
-                trial, destination, Map.of("kind", kind, "foreignSyntax", trial.pick(List.of("warn", "reject", "allow"))));
+                trial,
+                destination,
+                Map.of("kind", kind, "foreignSyntax", trial.pick(List.of("warn", "reject", "allow"))));
         if (trial.has(ModelTestFeature.GATEWAYS)) {
             trial.verify();
             GatewaySteps.checkKind(trial, name);

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * One step of a trial. Its arguments are drawn from its own seed and from the state that it meets, so every sublist of a trial can be
- * run, too.
+ * One step of a trial. Its arguments are drawn from its own seed and from the state that it meets, so every sublist of
+ * a trial can be run, too.
  */
 record ModelTestOperation(OperationKind kind, long seed) {
     /** Draws the operations of a trial. Each trial favours some kinds over others. */

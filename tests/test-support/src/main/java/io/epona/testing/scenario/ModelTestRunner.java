@@ -16,7 +16,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs seeds against a broker and the reference model. A failure names its seed and the fewest operations found to cause it. */
+/**
+ * Runs seeds against a broker and the reference model. A failure names its seed and the fewest operations found to
+ * cause it.
+ */
 public final class ModelTestRunner {
     private static final Logger LOGGER = LoggerFactory.getLogger(ModelTestRunner.class);
 
@@ -73,7 +76,9 @@ public final class ModelTestRunner {
         }
     }
 
-    /** Everything that a trial does and observes. Two trials of one seed have the same, if the driver is deterministic. */
+    /**
+     * Everything that a trial does and observes. Two trials of one seed have the same, if the driver is deterministic.
+     */
     public List<String> trace(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         FeatureSelection features = new FeatureSelection(seed, supported, random);

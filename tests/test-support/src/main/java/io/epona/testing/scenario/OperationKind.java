@@ -88,7 +88,10 @@ enum OperationKind {
         return features.containsAll(needs) ? weight : 0;
     }
 
-    /** Whether its frequency is drawn. Kinds that were added later must not shift the draws of seeds without their feature. */
+    /**
+     * Whether its frequency is drawn. Kinds that were added later must not shift the draws of seeds without their
+     * feature.
+     */
     boolean isDrawn(Set<ModelTestFeature> features) {
         return Stream.of(ModelTestFeature.ROUTES, ModelTestFeature.GATEWAYS, ModelTestFeature.IDLE_DESTINATIONS)
                 .allMatch(feature -> !needs.contains(feature) || features.contains(feature));

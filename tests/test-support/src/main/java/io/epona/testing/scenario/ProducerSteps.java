@@ -187,7 +187,8 @@ final class ProducerSteps {
             return;
         }
         ModelDestinationName modelDestinationName = temporary.modelDestinationName();
-        boolean isUnused = trial.model.consumersOf(modelDestinationName).stream().allMatch(ModelConsumer::isClosed);
+        boolean isUnused =
+                trial.model.consumersOf(modelDestinationName).stream().allMatch(ModelConsumer::isClosed);
         trial.note("delete " + modelDestinationName);
         trial.expect(isUnused, trial.clients.deleteTemporary(temporary.owner(), modelDestinationName));
         if (isUnused) {

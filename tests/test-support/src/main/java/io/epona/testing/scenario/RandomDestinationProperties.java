@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 /**
  * Draws destination properties.
  *
- * <p>The clock only ever stands shortly after a full second, and every duration ends far from one. So neither jitter nor the
- * moment at which the broker reads its clock decides whether a time has come.
+ * <p>The clock only ever stands shortly after a full second, and every duration ends far from one. So neither jitter
+ * nor the moment at which the broker reads its clock decides whether a time has come.
  */
 final class RandomDestinationProperties {
     /** With byte limits every body is a multiple of this, and every limit lies halfway between two. */

@@ -70,7 +70,8 @@ final class SettlementSteps {
             return;
         }
         String branch = trial.clients.branch(session);
-        trial.note("prepare " + branch + " of " + session + " " + TrialContext.shortened(TrialContext.deliveries(consumed)));
+        trial.note("prepare " + branch + " of " + session + " "
+                + TrialContext.shortened(TrialContext.deliveries(consumed)));
         if (end(trial, session, consumed, () -> trial.clients.prepare(session, TrialContext.deliveries(consumed)))) {
             trial.model.prepare(branch, session, consumed);
         }
@@ -78,7 +79,10 @@ final class SettlementSteps {
 
     /** Commits or prepares; whether that has succeeded. If not, the driver has rolled back. */
     private static boolean end(
-            TrialContext trial, ModelSessionId session, List<ModelMessageCopy> consumed, Supplier<BrokerResponse> call) {
+            TrialContext trial,
+            ModelSessionId session,
+            List<ModelMessageCopy> consumed,
+            Supplier<BrokerResponse> call) {
         if (willSucceed(trial, session, consumed)) {
             // A branch that has consumed nothing but volatile messages is empty after a crash.
             boolean isRepeatable = session.mode() != ModelSessionId.Mode.XA || !trial.model.hasVolatileState();

@@ -121,7 +121,9 @@ final class TrialContext {
                 || modelDestinationName.equals(ProducerSteps.CHURN_QUEUE);
     }
 
-    /** Mostly one of the seed's own queues and topics, which need not exist; now and then one that the broker has made. */
+    /**
+     * Mostly one of the seed's own queues and topics, which need not exist; now and then one that the broker has made.
+     */
     ModelDestinationName destination() {
         ModelDestinationName other = existing(modelDestinationName -> !modelDestinationName.isPattern());
         return other != null && oneIn(4)
@@ -156,8 +158,8 @@ final class TrialContext {
     }
 
     /**
-     * Makes a call, during which the broker may crash. The driver repeats the call then, so the result must be that of the call
-     * followed by a restart. That is so unless something that a restart loses has an effect on what it keeps.
+     * Makes a call, during which the broker may crash. The driver repeats the call then, so the result must be that of
+     * the call followed by a restart. That is so unless something that a restart loses has an effect on what it keeps.
      *
      * @param isVolatile whether the call itself creates something that a restart loses
      */
@@ -219,7 +221,9 @@ final class TrialContext {
         faults.checkHealth();
     }
 
-    /** Another outcome of a race may leave the same counts, and would then show as a failure of some later operation. */
+    /**
+     * Another outcome of a race may leave the same counts, and would then show as a failure of some later operation.
+     */
     private void compareQueues() {
         for (ModelDestination destination : topology.destinations()) {
             ModelDestinationName queue = destination.modelDestinationName();

@@ -26,7 +26,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Where the manual leaves the broker a choice, the model accepts each outcome, and still rejects the wrong ones next to it. */
+/**
+ * Where the manual leaves the broker a choice, the model accepts each outcome, and still rejects the wrong ones next to
+ * it.
+ */
 class BrokerReferenceModelTest {
     private static final long START_MS = 1_000_000;
     private static final ModelSessionId SESSION = new ModelSessionId(0, ModelSessionId.Mode.TRANSACTED);

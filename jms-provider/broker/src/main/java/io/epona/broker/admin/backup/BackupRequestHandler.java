@@ -22,8 +22,9 @@ import org.agrona.concurrent.EpochClock;
 /**
  * Serves snapshots of the log to backup clients. Event loop only; the files are read on a background thread.
  *
- * <p>A shard <em>holds</em> all output to other clients from its snapshot until the backup has the snapshots of all shards. Shards affect
- * each other only through clients, so no snapshot then has a consequence of what another one lacks: they form a consistent cut.
+ * <p>A shard <em>holds</em> all output to other clients from its snapshot until the backup has the snapshots of all
+ * shards. Shards affect each other only through clients, so no snapshot then has a consequence of what another one
+ * lacks: they form a consistent cut.
  */
 public final class BackupRequestHandler {
     private static final long SYNC_POLL_MS = 5;

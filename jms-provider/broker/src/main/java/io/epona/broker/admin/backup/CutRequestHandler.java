@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * A shard's part in the cuts up to which the standbys of all shards apply their logs. Once armed with a cut's token, it writes its mark when
- * it first receives that token, from the supervisor or from a client, and then passes the token on ahead of its output. Event loop only.
+ * A shard's part in the cuts up to which the standbys of all shards apply their logs. Once armed with a cut's token, it
+ * writes its mark when it first receives that token, from the supervisor or from a client, and then passes the token on
+ * ahead of its output. Event loop only.
  */
 public final class CutRequestHandler {
     /** The maximum time from a cut's mark to its end. It bounds the pause of the connections whose output is held. */
@@ -99,7 +100,10 @@ public final class CutRequestHandler {
         armed = new Armed(token, loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CutTokenFrames.LIFETIME_MS));
     }
 
-    /** Writes the mark if this shard is armed with the token. That needs no permission, since only an administrator can arm it. */
+    /**
+     * Writes the mark if this shard is armed with the token. That needs no permission, since only an administrator can
+     * arm it.
+     */
     public void onToken(long token) {
         if (token == CutTokenFrames.BEYOND_SEAL) {
             site.ifPresent(PrimaryCuts::onExposed);

@@ -170,7 +170,8 @@ record BacklogTransfer(
         List<UUID> ids = readIds(transfer, transfer.duplicateIdsLength());
         // An older source sends no such field.
         int length = transfer.undecidedIdsLength();
-        return new BacklogTransfer(scope, queue, entries, schedule, ids, length == 0 ? List.of() : readIds(transfer, length));
+        return new BacklogTransfer(
+                scope, queue, entries, schedule, ids, length == 0 ? List.of() : readIds(transfer, length));
     }
 
     private static List<UUID> readIds(BacklogTransferDecoder transfer, int length) {

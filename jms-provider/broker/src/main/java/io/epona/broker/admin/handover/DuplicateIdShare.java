@@ -5,8 +5,8 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Selects the ids of a source that a target adds to its window. Each may displace one of the target's own or of another source, so all
- * get an equal share.
+ * Selects the ids of a source that a target adds to its window. Each may displace one of the target's own or of another
+ * source, so all get an equal share.
  *
  * @param window the capacity of the target's window
  * @param room how many more ids it takes without displacing any

@@ -18,8 +18,8 @@ import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
-import io.epona.broker.storage.handover.OutgoingHandover.Transfer;
 import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
+import io.epona.broker.storage.handover.OutgoingHandover.Transfer;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.UndecidedIds;
 import io.epona.broker.users.Permission;
@@ -29,13 +29,13 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
-import io.epona.protocol.wire.TransferOutcome;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.wire.HandoverScope;
+import io.epona.protocol.wire.TransferOutcome;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -243,7 +243,8 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
         if (refusal == null && transfer.scope() != HandoverScope.DUPLICATE_IDS) {
             String kind = transfer.scope() == HandoverScope.SCHEDULES ? "schedules" : "messages";
             int count = transfer.messages().size();
-            authorizer.audit("handed over", "destination", locked.queue().uri(), "shard", transfer.target(), kind, count);
+            authorizer.audit(
+                    "handed over", "destination", locked.queue().uri(), "shard", transfer.target(), kind, count);
         }
     }
 

@@ -67,7 +67,9 @@ public final class OpenWork {
         return queues;
     }
 
-    /** Identifies a queue on all shards. A subscription without a name is told from others by its subscriber's session. */
+    /**
+     * Identifies a queue on all shards. A subscription without a name is told from others by its subscriber's session.
+     */
     static long idOf(MessageQueue queue, List<Receiver> receivers) {
         QueueName name = queue.fullName();
         long id = GroupHash.of(String.join("\n", name.uri(), name.clientId(), name.subscription()));

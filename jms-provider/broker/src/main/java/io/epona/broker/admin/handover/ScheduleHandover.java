@@ -13,9 +13,9 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.wire.HandoverScope;
 import java.util.List;
 

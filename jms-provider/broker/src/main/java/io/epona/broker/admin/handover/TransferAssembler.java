@@ -78,7 +78,8 @@ final class TransferAssembler {
         head.writeBytes(bytes);
         if (received == headLength) {
             byte[] encoded = head.toByteArray();
-            content = MessageChecksum.of(encoded, 0, headLength) == headChecksum ? BacklogTransfer.decode(encoded) : null;
+            content =
+                    MessageChecksum.of(encoded, 0, headLength) == headChecksum ? BacklogTransfer.decode(encoded) : null;
             if (content == null) {
                 throw damaged();
             }

@@ -32,7 +32,14 @@ final class TransferReader {
                 ? Arrays.copyOfRange(head, start, Math.min(head.length, start + maxLength))
                 : readBody(start - head.length, maxLength);
         return new TransferFragment(
-                transfer.number(), transfer.mapVersion(), source, transfer.target(), head.length, headChecksum, start, content);
+                transfer.number(),
+                transfer.mapVersion(),
+                source,
+                transfer.target(),
+                head.length,
+                headChecksum,
+                start,
+                content);
     }
 
     private byte[] readBody(int start, int maxLength) {

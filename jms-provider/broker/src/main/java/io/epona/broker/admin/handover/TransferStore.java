@@ -35,9 +35,9 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
@@ -135,7 +135,8 @@ public final class TransferStore {
      * Finds a transfer's queue or subscription. A drain creates a missing queue, because a dead-letter queue may exist
      * only on the drained shard.
      */
-    private MessageQueue queueOf(ConnectionAuthorizer authorizer, BacklogTransfer transfer) throws RequestRejectedException {
+    private MessageQueue queueOf(ConnectionAuthorizer authorizer, BacklogTransfer transfer)
+            throws RequestRejectedException {
         QueueName name = transfer.queue();
         if (!name.isTopic()) {
             MessageQueue queue = destinations.findQueue(name.destination());
@@ -204,7 +205,8 @@ public final class TransferStore {
      * Stores a transfer that was just {@linkplain #admit admitted} in one record group with its outcome, or changes
      * nothing and throws.
      */
-    void store(TransferFragment fragment, BacklogTransfer transfer, MessageQueue queue) throws RequestRejectedException {
+    void store(TransferFragment fragment, BacklogTransfer transfer, MessageQueue queue)
+            throws RequestRejectedException {
         int count = transfer.entries().size();
         heap.charge(HeapBudget.Use.STORAGE, (long) ObjectSizeEstimates.ENTRY * count);
         require(
@@ -241,7 +243,8 @@ public final class TransferStore {
     }
 
     /** Like {@link #store}, but publishes the messages as a move between two queues of one broker does. */
-    void publishMoved(TransferFragment fragment, BacklogTransfer transfer, MessageQueue queue) throws RequestRejectedException {
+    void publishMoved(TransferFragment fragment, BacklogTransfer transfer, MessageQueue queue)
+            throws RequestRejectedException {
         int count = transfer.entries().size();
         heap.charge(HeapBudget.Use.STORAGE, (long) ObjectSizeEstimates.ENTRY * count);
         SendDestination destination = destinations.target(queue.name(), true, DestinationAuthorizer.BROKER);

@@ -15,8 +15,8 @@ import java.util.Map;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Samples the counters of the broker and of a bounded number of destinations at a fixed interval. It costs nothing until
- * it is {@linkplain #start started}. Event loop only.
+ * Samples the counters of the broker and of a bounded number of destinations at a fixed interval. It costs nothing
+ * until it is {@linkplain #start started}. Event loop only.
  *
  * <p>A destination gets a series once it has messages or consumers, while there is room. One that a user asks for
  * replaces the one that was asked for least recently.
@@ -142,7 +142,9 @@ public final class MetricsHistorySampler {
         return total != null;
     }
 
-    /** Returns the series of the broker or of a destination, which is sampled from now on; null if it does not exist. */
+    /**
+     * Returns the series of the broker or of a destination, which is sampled from now on; null if it does not exist.
+     */
     TrafficSeries series(PermissionScope scope) {
         if (scope.kind() == PermissionScope.Kind.BROKER) {
             return total;

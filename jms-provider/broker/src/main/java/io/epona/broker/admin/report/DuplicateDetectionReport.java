@@ -10,8 +10,8 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.report.DuplicateDetectionRow;
 
 /**
- * Reports the duplicate detection in effect for a destination, which need not exist, to a user who may send to it. A sender has no
- * other way to learn which of its messages may be dropped. Without a destination there are no rows.
+ * Reports the duplicate detection in effect for a destination, which need not exist, to a user who may send to it. A
+ * sender has no other way to learn which of its messages may be dropped. Without a destination there are no rows.
  */
 final class DuplicateDetectionReport implements Report<DuplicateDetectionRow> {
     private final DestinationRegistry destinations;

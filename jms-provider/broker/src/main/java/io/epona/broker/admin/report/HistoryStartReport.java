@@ -13,8 +13,8 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.report.HistoryStartRow;
 
 /**
- * Reports from when the history of a destination is complete or, without an argument, that of each. There is no row for one
- * that is unknown, a wildcard, or not visible.
+ * Reports from when the history of a destination is complete or, without an argument, that of each. There is no row for
+ * one that is unknown, a wildcard, or not visible.
  */
 final class HistoryStartReport implements Report<HistoryStartRow> {
 

@@ -5,9 +5,9 @@ import io.epona.protocol.report.ReportType;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Derives the columns of all reports on a short-lived thread. That reflection takes tens of milliseconds in a new JVM, for which
- * the first report would otherwise stall the event loop. The results are shared, so only the first broker starts a thread.
- * Thread-safe.
+ * Derives the columns of all reports on a short-lived thread. That reflection takes tens of milliseconds in a new JVM,
+ * for which the first report would otherwise stall the event loop. The results are shared, so only the first broker
+ * starts a thread. Thread-safe.
  */
 public final class RowTypePreloader {
     private static final long CLOSE_TIMEOUT_MS = 5_000;

@@ -28,9 +28,9 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reports what keeps a move from ending on this shard: the moving rule's open transactions, its subscriptions that are reading history,
- * and its queues that have messages from before a message number, in that order. Without a number, it reports all that keeps the shard
- * from being empty. One page, which may leave the last rows out.
+ * Reports what keeps a move from ending on this shard: the moving rule's open transactions, its subscriptions that are
+ * reading history, and its queues that have messages from before a message number, in that order. Without a number, it
+ * reports all that keeps the shard from being empty. One page, which may leave the last rows out.
  */
 public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     private static final long ALL = Long.MAX_VALUE - 1;

@@ -132,8 +132,8 @@ public final class ShardDefinitionReport implements Report<ShardDefinitionRow> {
     }
 
     /**
-     * Hashes the subscriptions and properties of the destinations that have slots on several shards, in any order. Only a client that
-     * routes can change those, so all shards must agree on them.
+     * Hashes the subscriptions and properties of the destinations that have slots on several shards, in any order. Only
+     * a client that routes can change those, so all shards must agree on them.
      */
     static int hash(DestinationRegistry destinations) {
         ShardMap map = destinations.shards().map();

@@ -16,7 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** Decodes the frames with which a client applies the acknowledgement timeout, answers a recall and starts to fetch. Event loop only. */
+/**
+ * Decodes the frames with which a client applies the acknowledgement timeout, answers a recall and starts to fetch.
+ * Event loop only.
+ */
 public final class AckTimeoutRequestDecoder {
     private final AckTimeoutHandler handler;
 

@@ -71,8 +71,9 @@ import java.util.function.Supplier;
 import org.agrona.DirectBuffer;
 
 /**
- * Decodes administrative requests, and calls their handlers with plain values. A frame is decoded whole before its handler
- * runs, so a truncated one changes nothing. Variable-length fields must be read in the order of the schema. Event loop only.
+ * Decodes administrative requests, and calls their handlers with plain values. A frame is decoded whole before its
+ * handler runs, so a truncated one changes nothing. Variable-length fields must be read in the order of the schema.
+ * Event loop only.
  */
 public final class AdminRequestDecoder {
     private final ResponseSender responses;

@@ -172,7 +172,8 @@ public final class ClientRequestDecoder {
 
     private void openSession(BrokerConnection connection, OpenSessionDecoder frame, int blockLength) {
         long sendTimeoutMs = frame.sendTimeoutMs();
-        long lastSequenceBeforeRestart = blockLength < OpenSessionDecoder.earlyEncodingOffset() ? 0 : frame.lastSequenceBeforeRestart();
+        long lastSequenceBeforeRestart =
+                blockLength < OpenSessionDecoder.earlyEncodingOffset() ? 0 : frame.lastSequenceBeforeRestart();
         if (lastSequenceBeforeRestart > 0) {
             connection.checkMayResumeWork();
         }

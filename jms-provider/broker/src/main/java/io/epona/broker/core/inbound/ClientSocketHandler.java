@@ -196,7 +196,9 @@ public final class ClientSocketHandler {
         }
     }
 
-    /** Whether the connection has been closed or has moved to another socket, so that frames from this one are stale. */
+    /**
+     * Whether the connection has been closed or has moved to another socket, so that frames from this one are stale.
+     */
     private boolean isSuperseded() {
         return state == State.OPEN && connection.clientSocket() != socket;
     }

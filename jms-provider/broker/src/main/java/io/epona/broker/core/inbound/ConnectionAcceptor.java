@@ -123,8 +123,8 @@ public final class ConnectionAcceptor {
     }
 
     /**
-     * After a restart all clients return at once, and closing handshakes for newer ones would let none complete. So they
-     * may use the free part of the heap budget, as their connections will. Those of gateways may use half of it.
+     * After a restart all clients return at once, and closing handshakes for newer ones would let none complete. So
+     * they may use the free part of the heap budget, as their connections will. Those of gateways may use half of it.
      */
     private boolean hasRoom(int pendingCount, boolean isGateway) {
         return pendingCount < GUARANTEED_HANDSHAKES
@@ -132,7 +132,10 @@ public final class ConnectionAcceptor {
                         <= (heap.limit() - heap.used()) / (isGateway ? 2 : 1);
     }
 
-    /** Whether to log a rejected handshake. Every client keeps trying a shard that has lost its data, so that is logged once a minute. */
+    /**
+     * Whether to log a rejected handshake. Every client keeps trying a shard that has lost its data, so that is logged
+     * once a minute.
+     */
     boolean shouldLogRejection(ErrorCode code) {
         if (code != ErrorCode.WRONG_SHARD) {
             return true;

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The directory login of one socket: collects the password or token, and has it verified. A connection that the broker still
- * holds resumes with the credentials of its last login and without a lookup, so that neither an outage of the directory nor
- * the expiry of a token ends it. Event loop only.
+ * The directory login of one socket: collects the password or token, and has it verified. A connection that the broker
+ * still holds resumes with the credentials of its last login and without a lookup, so that neither an outage of the
+ * directory nor the expiry of a token ends it. Event loop only.
  */
 final class DirectoryLogin {
     private final DirectoryLoginRequest request;

@@ -8,13 +8,13 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.BrokerConnection;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
-import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.shard.HoldResolution;
-import io.epona.protocol.wire.TransferOutcome;
+import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.PutBacklogDecoder;
 import io.epona.protocol.wire.ResolveHoldDecoder;
 import io.epona.protocol.wire.TakeBacklogDecoder;
+import io.epona.protocol.wire.TransferOutcome;
 
 /** Decodes the requests by which a client carries stored messages from one shard to another. Event loop only. */
 public record HandoverRequestDecoder(HandoverSource source, HandoverTarget target, HoldDeadline deadline) {

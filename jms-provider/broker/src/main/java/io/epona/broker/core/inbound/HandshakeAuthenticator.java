@@ -22,7 +22,8 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Authenticates the client of one socket before its {@code Hello}, by SCRAM, a directory or a client certificate. Event loop only.
+ * Authenticates the client of one socket before its {@code Hello}, by SCRAM, a directory or a client certificate. Event
+ * loop only.
  */
 final class HandshakeAuthenticator {
     private static final String IN_VM = "vm://";
@@ -108,7 +109,9 @@ final class HandshakeAuthenticator {
         User.checkName(name);
     }
 
-    /** Returns the user name that the client claims, verified or not; null if it has sent none, or a token as its name. */
+    /**
+     * Returns the user name that the client claims, verified or not; null if it has sent none, or a token as its name.
+     */
     String claimedUser() {
         return claimedUser;
     }

@@ -80,7 +80,12 @@ public final class XaRequestDecoder {
                     ErrorCode.PROTOCOL_VIOLATION, "timeout is negative: timeoutMs=" + timeoutMs);
         }
         XaBranchAssociations.XaStartRequest requested = new XaBranchAssociations.XaStartRequest(
-                xid(formatId, globalId, qualifier), part, kind, timeoutMs, firstPart, Math.max(0, frame.backupGeneration()));
+                xid(formatId, globalId, qualifier),
+                part,
+                kind,
+                timeoutMs,
+                firstPart,
+                Math.max(0, frame.backupGeneration()));
         requests.start(connection, session, request, requested);
     }
 

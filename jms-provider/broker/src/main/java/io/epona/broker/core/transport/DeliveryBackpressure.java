@@ -9,7 +9,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** Pauses the deliveries for which the budget of unsent frames has no room, and resumes them in turn. Event loop only. */
+/**
+ * Pauses the deliveries for which the budget of unsent frames has no room, and resumes them in turn. Event loop only.
+ */
 final class DeliveryBackpressure {
     private static final int POLL_MS = 2;
 

@@ -22,9 +22,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sorts the messages of one queue into {@link DestinationBacklog}s, and finds those that newer last values replace. The index
- * observes the queue itself, so it does not matter how a message was added or removed. It is not persisted, but rebuilt
- * from the queue after a restart or a change of settings.
+ * Sorts the messages of one queue into {@link DestinationBacklog}s, and finds those that newer last values replace. The
+ * index observes the queue itself, so it does not matter how a message was added or removed. It is not persisted, but
+ * rebuilt from the queue after a restart or a change of settings.
  *
  * <p>Queue callbacks only update counters and record pending work. Messages are read in {@link #catchUp}, which runs at
  * the end of the duty cycle, when nothing else uses the journal. Event loop only.
@@ -209,7 +209,10 @@ public final class BacklogIndex implements QueueEntryObserver {
         return whole != null ? queue.byteCount() : unscannedBytes + (backlog == null ? 0 : backlog.byteCount());
     }
 
-    /** Whether the queue has a last value that this message would replace. Requires that the index is not {@linkplain #isPending pending}. */
+    /**
+     * Whether the queue has a last value that this message would replace. Requires that the index is not
+     * {@linkplain #isPending pending}.
+     */
     public boolean hasValueFor(EncodedMessage message) {
         DestinationBacklog backlog = backlog(message.text(MessagePart.DESTINATION));
         long number = backlog == null || backlog.lastValues() == null
@@ -289,7 +292,9 @@ public final class BacklogIndex implements QueueEntryObserver {
         }
     }
 
-    /** Removals must free what their messages left behind: with the heap budget exhausted, no send would come to do so. */
+    /**
+     * Removals must free what their messages left behind: with the heap budget exhausted, no send would come to do so.
+     */
     private void awaitShrink(DestinationBacklog backlog) {
         boolean hasStaleKeys =
                 backlog.lastValues() != null && backlog.lastValues().isStale(backlog.messageCount());

@@ -130,7 +130,10 @@ public final class BacklogIndexRegistry {
         return toCatchUp;
     }
 
-    /** The backlogs that may exceed their limits. The caller drains this queue and calls {@link DestinationBacklog#endTrim}. */
+    /**
+     * The backlogs that may exceed their limits. The caller drains this queue and calls
+     * {@link DestinationBacklog#endTrim}.
+     */
     public Queue<DestinationBacklog> toTrim() {
         return toTrim;
     }

@@ -7,9 +7,9 @@ import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.settings.DestinationLimits;
 
 /**
- * The messages of one destination in one queue: all of a JMS queue or plain subscription, or one topic's share of a wildcard
- * subscription. Limits and last values are applied to a backlog, so they never touch another destination's messages. Event loop
- * only.
+ * The messages of one destination in one queue: all of a JMS queue or plain subscription, or one topic's share of a
+ * wildcard subscription. Limits and last values are applied to a backlog, so they never touch another destination's
+ * messages. Event loop only.
  */
 public final class DestinationBacklog {
     /** This many stale heap entries are always tolerated. */

@@ -10,7 +10,9 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 
-/** The newest message of each key in one {@link DestinationBacklog}. Keys whose messages have left are dropped lazily. */
+/**
+ * The newest message of each key in one {@link DestinationBacklog}. Keys whose messages have left are dropped lazily.
+ */
 final class LastValueTable {
     /** No message has this number. */
     static final long NONE = 0;

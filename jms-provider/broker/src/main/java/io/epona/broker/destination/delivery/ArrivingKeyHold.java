@@ -241,7 +241,10 @@ public final class ArrivingKeyHold {
         }
     }
 
-    /** Whether a queue must deliver nothing: all its keys are arriving, or the shard was too old to tell them apart when that began. */
+    /**
+     * Whether a queue must deliver nothing: all its keys are arriving, or the shard was too old to tell them apart when
+     * that began.
+     */
     private boolean holdsAll(MessageQueue queue) {
         QueueHold hold = holdOf(queue);
         return hold != null
@@ -309,7 +312,10 @@ public final class ArrivingKeyHold {
         return lagMs(queue) > 0 || isLeaving(queue) || isConsumed(queue) && holds(queue, chunk, index);
     }
 
-    /** Whether a queue with consumers gets no more messages here, and exceeds a limit only by those that the move recalls from them. */
+    /**
+     * Whether a queue with consumers gets no more messages here, and exceeds a limit only by those that the move
+     * recalls from them.
+     */
     public boolean isLeaving(MessageQueue queue) {
         ShardRule rule = shards.map() == null ? null : shards.map().moving();
         return rule != null

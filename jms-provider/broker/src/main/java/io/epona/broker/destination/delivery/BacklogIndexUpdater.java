@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Queue;
 import org.agrona.concurrent.EpochClock;
 
-/** Keeps each {@link BacklogIndex} up to date, and removes the messages that newer values have replaced. Event loop only. */
+/**
+ * Keeps each {@link BacklogIndex} up to date, and removes the messages that newer values have replaced. Event loop
+ * only.
+ */
 public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSource {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BacklogIndexUpdater.class);
 

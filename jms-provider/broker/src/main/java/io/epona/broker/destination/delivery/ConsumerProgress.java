@@ -1,13 +1,13 @@
 package io.epona.broker.destination.delivery;
 
 /**
- * The settlements since a consumer was opened, and their meaning for the deliveries that it abandons. This is the rule for the
- * clients that report no demand, and it ignores how the consumer has ended: workers close properly after a failure, and are killed while
- * healthy. Event loop only.
+ * The settlements since a consumer was opened, and their meaning for the deliveries that it abandons. This is the rule
+ * for the clients that report no demand, and it ignores how the consumer has ended: workers close properly after a
+ * failure, and are killed while healthy. Event loop only.
  *
- * <p>A client receives in order, so only the oldest unsettled delivery can be held responsible. Even that may merely have
- * been prefetched, by a worker that finished its previous job and then left. A poison message gives itself away later:
- * it returns to the head of its queue, where it is the first delivery to the next worker that starts.
+ * <p>A client receives in order, so only the oldest unsettled delivery can be held responsible. Even that may merely
+ * have been prefetched, by a worker that finished its previous job and then left. A poison message gives itself away
+ * later: it returns to the head of its queue, where it is the first delivery to the next worker that starts.
  */
 public final class ConsumerProgress {
 
@@ -22,7 +22,9 @@ public final class ConsumerProgress {
     private long overdueId;
     private RedeliveryCause ofOverdue;
 
-    /** The settlements of all consumers of one session. A worker that serves several queues leaves a job of each behind. */
+    /**
+     * The settlements of all consumers of one session. A worker that serves several queues leaves a job of each behind.
+     */
     public static final class SessionCount {
         private long count;
 
@@ -37,7 +39,9 @@ public final class ConsumerProgress {
         countAtOpen = session.count;
     }
 
-    /** Notes that the application has acknowledged, failed or taken into a transaction some deliveries up to this id. */
+    /**
+     * Notes that the application has acknowledged, failed or taken into a transaction some deliveries up to this id.
+     */
     public void onSettled(int inFlightBefore, int inFlightAfter, long lastId) {
         if (inFlightBefore > inFlightAfter) {
             session.count += inFlightBefore - inFlightAfter;

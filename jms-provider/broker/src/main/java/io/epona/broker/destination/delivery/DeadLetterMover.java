@@ -124,7 +124,10 @@ public final class DeadLetterMover {
         return pendingBytes >= MAX_PENDING_BYTES;
     }
 
-    /** Dead-letters a message that has expired, was rejected or reached its delivery limit. No consumer may still hold it. */
+    /**
+     * Dead-letters a message that has expired, was rejected or reached its delivery limit. No consumer may still hold
+     * it.
+     */
     DeadLetterOutcome deadLetter(
             MessageQueue queue, QueueEntryChunk chunk, int index, DeadLetterCause cause, long nowMs) {
         String target = cause == DeadLetterCause.EXPIRED

@@ -10,8 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Applies {@code deliveryRate}, with a token bucket for each queue or subscription that has one. A queue is <i>throttled</i> while a
- * consumer could take a message for which there is no token. Only then does it have a timer. Event loop only.
+ * Applies {@code deliveryRate}, with a token bucket for each queue or subscription that has one. A queue is
+ * <i>throttled</i> while a consumer could take a message for which there is no token. Only then does it have a timer.
+ * Event loop only.
  */
 public final class DeliveryRateLimiter {
     /** The tokens of this time are saved up, so that a late timer or a short pause does not lower the rate. */

@@ -167,9 +167,9 @@ public final class DeliveryScheduler {
     }
 
     /**
-     * Runs a task as soon as a consumer has been sent all that it can take of its queue's present messages. The task waits
-     * neither for later messages to become durable, nor for other consumers to drain a backlog once this one has used up its
-     * credit or its ration.
+     * Runs a task as soon as a consumer has been sent all that it can take of its queue's present messages. The task
+     * waits neither for later messages to become durable, nor for other consumers to drain a backlog once this one has
+     * used up its credit or its ration.
      */
     public void afterTurn(QueueConsumer consumer, Runnable task) {
         MessageQueue queue = consumer.queue();
@@ -223,7 +223,10 @@ public final class DeliveryScheduler {
         return clock.time();
     }
 
-    /** Runs the queue's tasks that began when the journal ended at or before this position, or whose consumer can take no more. */
+    /**
+     * Runs the queue's tasks that began when the journal ended at or before this position, or whose consumer can take
+     * no more.
+     */
     private void endTurn(MessageQueue queue, long position) {
         Deque<AfterTurnTask> tasks = afterTurnTasks.isEmpty() ? null : afterTurnTasks.get(queue);
         if (tasks == null) {
@@ -428,7 +431,10 @@ public final class DeliveryScheduler {
         return message;
     }
 
-    /** Postpones the expiration of the message that was just read for delivery, if a move has delayed it, and returns whether it has. */
+    /**
+     * Postpones the expiration of the message that was just read for delivery, if a move has delayed it, and returns
+     * whether it has.
+     */
     public boolean extendExpiration(QueueEntryChunk chunk, int index) {
         long extensionMs = hold.extensionMs(chunk, index);
         if (extensionMs > 0) {

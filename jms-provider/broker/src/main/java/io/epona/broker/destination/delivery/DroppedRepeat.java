@@ -63,7 +63,10 @@ final class DroppedRepeat {
         cutOff = null;
     }
 
-    /** Whether the next message is a copy whose way leads through a destination that dropped it. Another send ends this one. */
+    /**
+     * Whether the next message is a copy whose way leads through a destination that dropped it. Another send ends this
+     * one.
+     */
     boolean isCutOff(SendDestination destination, StoredMessage message) {
         EncodedMessage copy = message.decode();
         String source = copy.isWellFormed() ? routedFrom.valueOf(copy) : null;

@@ -165,8 +165,8 @@ public final class DuplicateFilter {
     }
 
     /**
-     * Whether a message is the routed copy of a duplicate that the route's source has just dropped. The caller then drops
-     * it, too. Call it for each message in send order, before {@link #add}.
+     * Whether a message is the routed copy of a duplicate that the route's source has just dropped. The caller then
+     * drops it, too. Call it for each message in send order, before {@link #add}.
      */
     public boolean dropsCopy(SendDestination destination, StoredMessage message) {
         boolean isDropped = repeat.isOpen() && repeat.isCutOff(destination, message);
@@ -174,7 +174,10 @@ public final class DuplicateFilter {
         return isDropped;
     }
 
-    /** A queue may hold an id twice, as with dead letters, and an import may restore a message whose id is still remembered. */
+    /**
+     * A queue may hold an id twice, as with dead letters, and an import may restore a message whose id is still
+     * remembered.
+     */
     private static boolean isImported(StoredMessage message) {
         return ImportedMessageFlag.isSet(message.buffer(), message.offset());
     }

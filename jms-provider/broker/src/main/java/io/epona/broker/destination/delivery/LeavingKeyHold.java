@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Briefly keeps a move's source from delivering the keys that it gives up. Otherwise a consumer would get the messages that the move has
- * recalled from it again, before the handover takes them. Event loop only.
+ * Briefly keeps a move's source from delivering the keys that it gives up. Otherwise a consumer would get the messages
+ * that the move has recalled from it again, before the handover takes them. Event loop only.
  */
 final class LeavingKeyHold {
     /** The handover polls several times a second. If it cannot go on, the backlog must be consumed here. */

@@ -14,8 +14,8 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * Numbers a message, stores it in a journal record of its own or in memory, and adds it to the queues that have selected
- * it. It also counts the messages that {@link PendingBatch} and large transactions store. Event loop only.
+ * Numbers a message, stores it in a journal record of its own or in memory, and adds it to the queues that have
+ * selected it. It also counts the messages that {@link PendingBatch} and large transactions store. Event loop only.
  */
 public final class MessageAppender {
     static final ProducerSequence NO_ORIGIN = new ProducerSequence(0, 0);
@@ -74,8 +74,8 @@ public final class MessageAppender {
     }
 
     /**
-     * Whether a persistent message for these of a destination's queues is needed after a restart. A subscription that is
-     * catching up reads its messages from the journal, even if the retention has ended.
+     * Whether a persistent message for these of a destination's queues is needed after a restart. A subscription that
+     * is catching up reads its messages from the journal, even if the retention has ended.
      */
     static boolean isKept(SendDestination destination, List<MessageQueue> queues) {
         return destination.isRetained() || destination.hasCatchUpSubscription() || hasDurableQueue(queues);

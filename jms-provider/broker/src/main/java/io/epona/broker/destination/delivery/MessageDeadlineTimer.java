@@ -12,7 +12,9 @@ import org.agrona.concurrent.EpochClock;
  * One timer serves all of them, and none is set while there is no deadline.
  */
 public final class MessageDeadlineTimer {
-    /** How many chunks one duty cycle processes. On a full disk it is one, since the reserve is checked only in between. */
+    /**
+     * How many chunks one duty cycle processes. On a full disk it is one, since the reserve is checked only in between.
+     */
     private static final int PASS_LIMIT = 16;
 
     /** Deadlines are wall-clock times and the clock may be adjusted, so it is checked at this interval. */

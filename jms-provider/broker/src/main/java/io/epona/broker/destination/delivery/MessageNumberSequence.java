@@ -16,8 +16,8 @@ import org.agrona.concurrent.EpochClock;
  * journal, so its number must not be reused after a restart. Numbers therefore {@linkplain MessageNumbers track the
  * wall clock}. If the clock is set back, they count on from the last one; {@link MessageAges} then gives their times.
  *
- * <p>The change to fine numbers has no record of its own: the first one in the journal shows it. If a crash loses all of them,
- * the numbers are coarse again, and so differ from the lost ones.
+ * <p>The change to fine numbers has no record of its own: the first one in the journal shows it. If a crash loses all
+ * of them, the numbers are coarse again, and so differ from the lost ones.
  */
 public final class MessageNumberSequence {
     /** The numbers of messages in memory exceed the last journaled one by less than this. */
@@ -60,7 +60,10 @@ public final class MessageNumberSequence {
         return ++last;
     }
 
-    /** Takes a number that recovery cannot find in the records that use it, and journals it. Call it outside any record group. */
+    /**
+     * Takes a number that recovery cannot find in the records that use it, and journals it. Call it outside any record
+     * group.
+     */
     public long takeWithWatermark() {
         long number = take();
         writeWatermark();
@@ -99,7 +102,10 @@ public final class MessageNumberSequence {
         return number;
     }
 
-    /** Called at the end of a duty cycle. The next message may arrive much later, so its number is aligned with the clock. */
+    /**
+     * Called at the end of a duty cycle. The next message may arrive much later, so its number is aligned with the
+     * clock.
+     */
     public void endCycle() {
         isNewCycle = true;
     }
@@ -129,14 +135,15 @@ public final class MessageNumberSequence {
     }
 
     /**
-     * Called after recovery. A clock behind the recovered numbers is also behind those that were lost: of messages in memory
-     * since the last {@link #advanceWatermark}, and of a tail that was not synced. The skip grows with the step, so that a small one
-     * does not take the numbers far ahead of the clock.
+     * Called after recovery. A clock behind the recovered numbers is also behind those that were lost: of messages in
+     * memory since the last {@link #advanceWatermark}, and of a tail that was not synced. The skip grows with the step,
+     * so that a small one does not take the numbers far ahead of the clock.
      */
     public void skipIfClockWentBack() {
         long aheadUs = MessageNumbers.timeUs(last) - TimeUnit.MILLISECONDS.toMicros(clock.time());
         if (aheadUs > TimeUnit.MILLISECONDS.toMicros(MessageAges.BURST_MS)) {
-            resumeAfter(ages.rescale(MessageNumbers.timeUs(last) + Math.min(WATERMARK_INTERVAL_US + aheadUs, MAX_SKIP_US)));
+            resumeAfter(
+                    ages.rescale(MessageNumbers.timeUs(last) + Math.min(WATERMARK_INTERVAL_US + aheadUs, MAX_SKIP_US)));
         }
     }
 }

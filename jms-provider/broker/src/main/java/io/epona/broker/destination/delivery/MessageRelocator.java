@@ -138,7 +138,9 @@ public final class MessageRelocator {
         }
     }
 
-    /** At most what the message that {@link #find} has just found takes with its queues, together with the pending run. */
+    /**
+     * At most what the message that {@link #find} has just found takes with its queues, together with the pending run.
+     */
     public long lengthToCopy(StoredMessage message) {
         long length = message.length() + (long) (Integer.BYTES + QUEUE_LENGTH) * targets.size() + runLength();
         for (int i = 0; i < redelivering.size(); i++) {
@@ -153,8 +155,8 @@ public final class MessageRelocator {
     }
 
     /**
-     * Relocates the queued messages of a batch. Runs of them stay batches: with a record each, the copies of a segment might
-     * not fit into the reserve of a full disk.
+     * Relocates the queued messages of a batch. Runs of them stay batches: with a record each, the copies of a segment
+     * might not fit into the reserve of a full disk.
      *
      * @param hasRoomFor whether the disk has space for a copy of this size
      * @return false if messages are left for lack of space
@@ -192,9 +194,9 @@ public final class MessageRelocator {
     }
 
     /**
-     * Whether the copy can do without the delivery counts and due times of the found entries. On a full disk, copies must
-     * not be larger than their originals, so counts and redelivery delays are given up if the reserve has no room for them.
-     * This method then journals the {@link RedeliveryFlags} that replace them.
+     * Whether the copy can do without the delivery counts and due times of the found entries. On a full disk, copies
+     * must not be larger than their originals, so counts and redelivery delays are given up if the reserve has no room
+     * for them. This method then journals the {@link RedeliveryFlags} that replace them.
      *
      * @param extraLength by how much a copy with them exceeds the original, besides their own size
      */

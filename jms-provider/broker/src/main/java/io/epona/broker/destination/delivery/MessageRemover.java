@@ -48,8 +48,8 @@ public final class MessageRemover {
     }
 
     /**
-     * Like {@link #remove}, for any number of messages that are removed atomically. A long list is journaled early, in the
-     * caller's record group; the caller journals the rest.
+     * Like {@link #remove}, for any number of messages that are removed atomically. A long list is journaled early, in
+     * the caller's record group; the caller journals the rest.
      */
     public void removeInGroup(MessageQueue queue, QueueEntryChunk chunk, int index, LongArrayList numbers) {
         effects.requireGroup();

@@ -22,15 +22,18 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Tells which messages of a queue that a moving rule concerns have keys that change shards. A message does not record its slot. That
- * follows from its group, from a duplicate id, or else from its message id, which starts with the producer id of its session.
- * Event loop only.
+ * Tells which messages of a queue that a moving rule concerns have keys that change shards. A message does not record
+ * its slot. That follows from its group, from a duplicate id, or else from its message id, which starts with the
+ * producer id of its session. Event loop only.
  */
 public final class MovingKeys {
     /** The result of {@link #targetOf} for a message that stays. */
     public static final int STAYS = -1;
 
-    /** The result of {@link #targetOf} for a message that may have any key, since it has neither a group nor an id, or is corrupt. */
+    /**
+     * The result of {@link #targetOf} for a message that may have any key, since it has neither a group nor an id, or
+     * is corrupt.
+     */
     public static final int UNKNOWN = -2;
 
     /** Stands for all keys of a queue. */
@@ -78,7 +81,10 @@ public final class MovingKeys {
                 .toList();
     }
 
-    /** On a source: the shard to which a message goes, {@link #STAYS} or {@link #UNKNOWN}. A shard that leaves the rule keeps nothing. */
+    /**
+     * On a source: the shard to which a message goes, {@link #STAYS} or {@link #UNKNOWN}. A shard that leaves the rule
+     * keeps nothing.
+     */
     public int targetOf(QueueEntryChunk chunk, int index) {
         int slot = slotOf(chunk, index);
         if (slot == OTHER_RULE) {
@@ -129,7 +135,10 @@ public final class MovingKeys {
         return keyOfSlot(ShardRule.slotOfProducer(producerId));
     }
 
-    /** Adds the key of duplicate ids to those of a transaction, if any of its messages has no group and so may have that key. */
+    /**
+     * Adds the key of duplicate ids to those of a transaction, if any of its messages has no group and so may have that
+     * key.
+     */
     public static Set<Long> withIdKey(ShardRule rule, Set<Long> keys) {
         Set<Long> all = new HashSet<>(keys);
         if (rule.hasPartitions() && keys.stream().anyMatch(MovingKeys::isOfSender)) {

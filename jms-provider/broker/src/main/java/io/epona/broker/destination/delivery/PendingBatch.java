@@ -16,8 +16,8 @@ import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.List;
 
 /**
- * Collects consecutive persistent messages of a run, journals them as one record, and enqueues them together. Event loop
- * only.
+ * Collects consecutive persistent messages of a run, journals them as one record, and enqueues them together. Event
+ * loop only.
  */
 final class PendingBatch {
     private final MessageAppender appender;

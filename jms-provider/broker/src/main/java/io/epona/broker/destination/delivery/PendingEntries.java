@@ -11,8 +11,8 @@ import java.util.List;
 /**
  * The queue entries of the messages that are about to be stored at one position. Event loop only.
  *
- * <p>A <em>span</em> is a range of those messages that go to the same queues. Each queue takes a span in one call. Without
- * selectors there is only one.
+ * <p>A <em>span</em> is a range of those messages that go to the same queues. Each queue takes a span in one call.
+ * Without selectors there is only one.
  */
 final class PendingEntries {
     private final JournalReferenceCounts references;

@@ -13,7 +13,8 @@ import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
- * The hold of one queue on a move's target, and the <em>lag</em> that it has caused: the time that its consumers have lost. Event loop only.
+ * The hold of one queue on a move's target, and the <em>lag</em> that it has caused: the time that its consumers have
+ * lost. Event loop only.
  */
 final class QueueHold {
     /** A consumer that is busy for nine tenths of its time makes up for a lag in ten times as long. */
@@ -134,7 +135,10 @@ final class QueueHold {
         return nowMs < caughtUpMs ? lagMs : 0;
     }
 
-    /** A new filter makes the consumers start again at the head, where they find a transfer that was inserted behind them. */
+    /**
+     * A new filter makes the consumers start again at the head, where they find a transfer that was inserted behind
+     * them.
+     */
     void onInserted() {
         filter = holdsAllKeys() ? filter : null;
     }

@@ -19,7 +19,10 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.agrona.concurrent.EpochClock;
 
-/** Evicts the oldest ready messages of backlogs that exceed a {@code dropOldest} or {@code deadLetter} limit. Event loop only. */
+/**
+ * Evicts the oldest ready messages of backlogs that exceed a {@code dropOldest} or {@code deadLetter} limit. Event loop
+ * only.
+ */
 public final class QueueOverflowEvictor {
     private static final AsyncLogger LOGGER = AsyncLogger.of(QueueOverflowEvictor.class);
 

@@ -117,8 +117,8 @@ public final class QueuedMessageReader implements RunVerifier {
     }
 
     /**
-     * Reading an external body uses the journal, which invalidates the record. A compressed message may be decompressed for
-     * its client, and then takes more credit than its entry says.
+     * Reading an external body uses the journal, which invalidates the record. A compressed message may be decompressed
+     * for its client, and then takes more credit than its entry says.
      */
     private boolean needsOwnRun() {
         return ExternalBody.isIn(buffer, offset, length) || MessageCompression.isCompressed(buffer, offset, length);
@@ -252,7 +252,10 @@ public final class QueuedMessageReader implements RunVerifier {
         return body == null ? null : new ExternalBody(body.id(), body.length(), MessageChecksum.NONE, true);
     }
 
-    /** Returns the bytes from the start of an entry's record: this many, and at least what a record of only that message has. */
+    /**
+     * Returns the bytes from the start of an entry's record: this many, and at least what a record of only that message
+     * has.
+     */
     public byte[] rawRecord(QueueEntryChunk chunk, int index, int recordLength) {
         // The length of an entry includes an external body.
         int messageLength = bodies.findByMessage(chunk.number(index)) == null ? chunk.length(index) : 0;

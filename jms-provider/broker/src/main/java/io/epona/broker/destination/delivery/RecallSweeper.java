@@ -14,12 +14,17 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
-/** Runs the {@linkplain PrefetchRecall#sweep sweeps} of all queues on one timer, which stops while none needs any. Event loop only. */
+/**
+ * Runs the {@linkplain PrefetchRecall#sweep sweeps} of all queues on one timer, which stops while none needs any. Event
+ * loop only.
+ */
 final class RecallSweeper {
     /** Without an acknowledgement timeout, an application is taken to work on a message for at most this long. */
     private static final long MAX_WORK_MS = 300_000;
 
-    /** A timer that is this late shows a pause of the broker, after which acknowledgements wait unread in the sockets. */
+    /**
+     * A timer that is this late shows a pause of the broker, after which acknowledgements wait unread in the sockets.
+     */
     private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final int IDLE_TICKS_AFTER_PAUSE = 5;

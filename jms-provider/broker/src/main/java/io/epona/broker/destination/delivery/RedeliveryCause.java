@@ -3,8 +3,8 @@ package io.epona.broker.destination.delivery;
 import io.epona.broker.message.DeliveryHistory;
 
 /**
- * The reasons why a message in flight returns to its queue, and the table of their effects. Only the application's own failure counts
- * towards {@code maxDeliveries}. The manual's page on redelivery has the same table.
+ * The reasons why a message in flight returns to its queue, and the table of their effects. Only the application's own
+ * failure counts towards {@code maxDeliveries}. The manual's page on redelivery has the same table.
  */
 public enum RedeliveryCause {
     /** The application has not received the message. */

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.SplittableRandom;
 
 /**
- * Computes the delays of {@link RedeliveryCause}. Causes that are not counted back off by how often they have repeated for a message,
- * which is remembered only in memory, and only for the latest messages. Event loop only.
+ * Computes the delays of {@link RedeliveryCause}. Causes that are not counted back off by how often they have repeated
+ * for a message, which is remembered only in memory, and only for the latest messages. Event loop only.
  */
 final class RedeliveryDelays {
     private static final int MAX_MESSAGES = 4_096;
@@ -46,7 +46,8 @@ final class RedeliveryDelays {
     }
 
     /**
-     * Begins a batch of messages that are requeued together. They all back off like the first, so that they stay in order.
+     * Begins a batch of messages that are requeued together. They all back off like the first, so that they stay in
+     * order.
      *
      * @param limitsDeliveries whether the queue dead-letters at {@code maxDeliveries}
      */
@@ -75,8 +76,8 @@ final class RedeliveryDelays {
     }
 
     /**
-     * A sole consumer, such as a forwarder, relies on the order, so its whole queue waits. But one message must not hold up the others for
-     * ever, unless the queue lets a poison message do that too.
+     * A sole consumer, such as a forwarder, relies on the order, so its whole queue waits. But one message must not
+     * hold up the others for ever, unless the queue lets a poison message do that too.
      */
     private long blockedMs(long number) {
         long backoffMs = backoffMs(BACKOFF_MS, repeat(number), MAX_BACKOFF_MS);
@@ -89,8 +90,9 @@ final class RedeliveryDelays {
     }
 
     /**
-     * Workers that shut down together pass a good job along quickly, and a backoff lets them leave before it is dead-lettered.
-     * A delay reorders the queue, so it begins only at the limit, where the message would otherwise have left the queue.
+     * Workers that shut down together pass a good job along quickly, and a backoff lets them leave before it is
+     * dead-lettered. A delay reorders the queue, so it begins only at the limit, where the message would otherwise have
+     * left the queue.
      */
     private long suspectedMs(int failures) {
         long maxMs = LONG_BACKOFF_MS << RedeliveryCause.ALLOWANCE - 1;

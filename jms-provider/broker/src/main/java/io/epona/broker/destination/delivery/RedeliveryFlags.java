@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Marks messages as possibly redelivered after a restart or failover. The journal records who consumes from a queue, but
- * not each delivery. If such a consumer does not come back to say what it holds, it may have seen any message that the
- * queue had, so all of them are flagged. Their delivery attempts are unchanged. Event loop only.
+ * Marks messages as possibly redelivered after a restart or failover. The journal records who consumes from a queue,
+ * but not each delivery. If such a consumer does not come back to say what it holds, it may have seen any message that
+ * the queue had, so all of them are flagged. Their delivery attempts are unchanged. Event loop only.
  *
  * <p>A flag also stands in for the delivery counts that a full disk has no room for. Such a flag takes effect only at
  * the next restart, since the counts are exact until then.
@@ -107,7 +107,9 @@ public final class RedeliveryFlags {
         }
     }
 
-    /** Ends a queue's hold. No client reclaims a delivery of the old site, whose last consumers the journal may lack. */
+    /**
+     * Ends a queue's hold. No client reclaims a delivery of the old site, whose last consumers the journal may lack.
+     */
     public void onForcedPromotion(MessageQueue queue) {
         flag(queue);
         for (Object holder : queue.awaitedHolders().all()) {
@@ -134,8 +136,8 @@ public final class RedeliveryFlags {
     }
 
     /**
-     * Replaces the attachments of a gateway's connection by flags up to its last deliveries, since the broker stops. Only
-     * the final checkpoint shows this. A recovery without it finds the attachments, and flags more.
+     * Replaces the attachments of a gateway's connection by flags up to its last deliveries, since the broker stops.
+     * Only the final checkpoint shows this. A recovery without it finds the attachments, and flags more.
      */
     public void onStopping(List<QueueConsumer> consumers, boolean hadAttachments) {
         for (QueueConsumer consumer : consumers) {

@@ -67,7 +67,8 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     }
 
     /**
-     * Requeues the deliveries in this inclusive range of ids, which a consumer has left without saying which of them it has processed.
+     * Requeues the deliveries in this inclusive range of ids, which a consumer has left without saying which of them it
+     * has processed.
      *
      * @param isAlone whether no other consumer of the connection had a suspect
      */
@@ -101,9 +102,10 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     }
 
     /**
-     * Requeues the {@link CrashSuspects} that the application had received. It was working on the last one, unless it had asked for more
-     * or processes its batch as a whole. The others count too if that gives them new companions. They also count whenever the last is
-     * dead-lettered, or a batch in a fixed order would keep its poison message for ever.
+     * Requeues the {@link CrashSuspects} that the application had received. It was working on the last one, unless it
+     * had asked for more or processes its batch as a whole. The others count too if that gives them new companions.
+     * They also count whenever the last is dead-lettered, or a batch in a fixed order would keep its poison message for
+     * ever.
      */
     private void requeueSuspects(QueueConsumer consumer, long from, long last, boolean isAlone) {
         // A shard does not know which uncounted messages of the other shards were in work.
@@ -209,7 +211,10 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         }
     }
 
-    /** An unflagged message would pass for one that its sender has delayed. Its group would not wait, and it would replace newer values. */
+    /**
+     * An unflagged message would pass for one that its sender has delayed. Its group would not wait, and it would
+     * replace newer values.
+     */
     private boolean needsFlagForDelay(QueueEntryChunk chunk, int index) {
         return chunk.group(index) != MessageGroupKey.NONE || queue.mayEvict();
     }

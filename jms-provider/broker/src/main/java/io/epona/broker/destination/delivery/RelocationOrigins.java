@@ -5,8 +5,8 @@ import java.util.TreeMap;
 
 /**
  * The original positions of the relocated records that are not durable yet. Such a message stays deliverable, since its
- * original is kept until the copy is synced. If it were hidden like a new one, lower priorities would overtake it. Event
- * loop only.
+ * original is kept until the copy is synced. If it were hidden like a new one, lower priorities would overtake it.
+ * Event loop only.
  */
 public final class RelocationOrigins {
     /** Bounded by the backlog of writes at which compaction pauses. */

@@ -56,7 +56,9 @@ public record RemainingKeys(Set<Long> keys, boolean isBusy, long lagMs) {
         return encode(Map.of(queueId, this), Integer.MAX_VALUE);
     }
 
-    /** Encodes reports by the ids of their queues. The result is empty, which releases nothing, if it would be too long. */
+    /**
+     * Encodes reports by the ids of their queues. The result is empty, which releases nothing, if it would be too long.
+     */
     public static byte[] encode(Map<Long, RemainingKeys> reports, int maxLength) {
         long length = Integer.BYTES;
         for (RemainingKeys report : reports.values()) {

@@ -122,7 +122,10 @@ public final class RouteResolver {
                 || route.selector().matches(message.buffer(), message.offset(), message.length());
     }
 
-    /** The destinations to which every way of a message from its source leads through one of {@code stops}. All are URIs. */
+    /**
+     * The destinations to which every way of a message from its source leads through one of {@code stops}. All are
+     * URIs.
+     */
     Set<String> reachedOnlyThrough(Set<String> stops, String source, StoredMessage message) {
         Set<String> reached = reached(source, message, Set.of());
         reached.removeAll(reached(source, message, stops));

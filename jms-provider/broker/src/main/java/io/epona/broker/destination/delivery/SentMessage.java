@@ -21,8 +21,8 @@ import java.nio.charset.StandardCharsets;
  * Reused; event loop only.
  *
  * <p>A malformed message is an error only once it is due, because a resend is answered without a look at it. Its fields
- * mean nothing unless it {@linkplain #isWellFormed is well-formed}. They stay valid if an append recycles the buffer that
- * holds the message; its name and properties do not.
+ * mean nothing unless it {@linkplain #isWellFormed is well-formed}. They stay valid if an append recycles the buffer
+ * that holds the message; its name and properties do not.
  */
 public final class SentMessage {
     private StoredMessage stored;

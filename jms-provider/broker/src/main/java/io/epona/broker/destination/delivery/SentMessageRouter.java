@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * Decides which queues get an admitted message: it drops duplicates, applies selectors, and makes the copies for routes.
- * {@link MessageAppender} and {@link PendingBatch} store the result. Event loop only.
+ * Decides which queues get an admitted message: it drops duplicates, applies selectors, and makes the copies for
+ * routes. {@link MessageAppender} and {@link PendingBatch} store the result. Event loop only.
  *
  * <p>Every message of a client passes through {@link #publishRun}, with the others of its run or as a run of one.
  */
@@ -94,7 +94,10 @@ public final class SentMessageRouter {
         return appender.append(destination, queues, parse(message), origin);
     }
 
-    /** Like {@link #publish}, for a dead letter. It is not counted as sent, and ignores the queue's limits and retention. */
+    /**
+     * Like {@link #publish}, for a dead letter. It is not counted as sent, and ignores the queue's limits and
+     * retention.
+     */
     void store(MessageQueue queue, StoredMessage message) {
         SendDestination destination = destinations.sendDestinations().of(queue);
         appender.store(destination, List.of(queue), queue.isDurable(), parse(message), null);
@@ -104,9 +107,9 @@ public final class SentMessageRouter {
      * Publishes a run of a client's confirmed sends that no route takes.
      *
      * @param origin that of the first message
-     * @param isResent whether an earlier incarnation of the broker may have received them. If only non-durable subscriptions
-     *     accept one, that incarnation may have delivered it and left no record. They may miss a message in a crash, but must not
-     *     get one twice, so it is dropped.
+     * @param isResent whether an earlier incarnation of the broker may have received them. If only non-durable
+     *     subscriptions accept one, that incarnation may have delivered it and left no record. They may miss a message
+     *     in a crash, but must not get one twice, so it is dropped.
      * @return whether all were journaled as persistent
      */
     public boolean publishSent(
@@ -152,7 +155,9 @@ public final class SentMessageRouter {
         return areStored;
     }
 
-    /** Like {@link #publishRouted}, for an unconfirmed send. Its copies need no common record group: a crash loses all. */
+    /**
+     * Like {@link #publishRouted}, for an unconfirmed send. Its copies need no common record group: a crash loses all.
+     */
     public void publishUnconfirmed(
             SendDestination source,
             List<SendDestination> targets,

@@ -4,8 +4,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The credit that one lagging queue withholds from its producers. They are repaid in turn with half of what is consumed,
- * so the backlog shrinks and no producer stops while consumers progress.
+ * The credit that one lagging queue withholds from its producers. They are repaid in turn with half of what is
+ * consumed, so the backlog shrinks and no producer stops while consumers progress.
  */
 final class Bottleneck {
     private static final int CONSUMED_PER_SENT = 2;

@@ -11,12 +11,14 @@ import java.util.function.LongConsumer;
 /**
  * The credit of one session, in bytes. Event loop only.
  *
- * <p>Grants keep {@code credit + processing <= window}. A {@link Bottleneck} withholds a message's credit by shrinking the
- * window, so the credit of the session's other messages keeps circulating in what is left. A quota on the send rate caps
- * {@code credit} itself, whatever the window.
+ * <p>Grants keep {@code credit + processing <= window}. A {@link Bottleneck} withholds a message's credit by shrinking
+ * the window, so the credit of the session's other messages keeps circulating in what is left. A quota on the send rate
+ * caps {@code credit} itself, whatever the window.
  */
 public final class ProducerCredit implements ProducerThrottle.Waiter {
-    /** A shrunken window doubles at this interval. Restoring it at once would let in a burst that delays all consumers. */
+    /**
+     * A shrunken window doubles at this interval. Restoring it at once would let in a burst that delays all consumers.
+     */
     private static final long GROWTH_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long MIN_GROWN_WINDOW = 64 * 1024;
@@ -49,7 +51,10 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
     private boolean hasShrunk;
     private long steadySinceNs;
 
-    /** Whether grants are withheld because the initial credit is still to be sent, and would overwrite them in the client. */
+    /**
+     * Whether grants are withheld because the initial credit is still to be sent, and would overwrite them in the
+     * client.
+     */
     private boolean isOpening;
 
     ProducerCredit(
@@ -110,7 +115,10 @@ public final class ProducerCredit implements ProducerThrottle.Waiter {
         throttle.onMessage();
     }
 
-    /** Accounts for a message whose size the broker has changed since {@link #use}. Its credit is returned by the new size. */
+    /**
+     * Accounts for a message whose size the broker has changed since {@link #use}. Its credit is returned by the new
+     * size.
+     */
     public void resize(int growth) {
         processing += growth;
     }

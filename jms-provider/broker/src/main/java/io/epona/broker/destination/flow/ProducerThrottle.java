@@ -17,8 +17,8 @@ import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * The capacity that all producers share. Withholds all credit while the journal or the message memory is saturated or the
- * message numbers cannot keep up, and rejects messages that do not fit on disk. Event loop only.
+ * The capacity that all producers share. Withholds all credit while the journal or the message memory is saturated or
+ * the message numbers cannot keep up, and rejects messages that do not fit on disk. Event loop only.
  */
 public final class ProducerThrottle {
     /** The size of a record beyond its message: a fixed part, and a part per queue. */
@@ -122,8 +122,8 @@ public final class ProducerThrottle {
     }
 
     /**
-     * Whether more than a million messages arrive per second, and the numbers must stay coarse for an older node. They would
-     * run ahead of the clock, and a restart could reuse those of lost messages.
+     * Whether more than a million messages arrive per second, and the numbers must stay coarse for an older node. They
+     * would run ahead of the clock, and a restart could reuse those of lost messages.
      */
     private boolean isRateExceeded() {
         long nowUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
@@ -156,8 +156,8 @@ public final class ProducerThrottle {
     }
 
     /**
-     * The disk space for this many messages of this total size, each in this many queues. A message above the segment size
-     * also enlarges the reserve, so that compaction can copy it.
+     * The disk space for this many messages of this total size, each in this many queues. A message above the segment
+     * size also enlarges the reserve, so that compaction can copy it.
      */
     long recordLength(int count, int length, int queueCount) {
         return length

@@ -4,8 +4,9 @@ import io.epona.broker.message.queue.MessageQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A queue with a backlog whose consumer is fast and still has to wait for messages, because producers saturate the broker,
- * or a socket or CPU that they share with it. A slow consumer never waits for messages, so it does not delay producers.
+ * A queue with a backlog whose consumer is fast and still has to wait for messages, because producers saturate the
+ * broker, or a socket or CPU that they share with it. A slow consumer never waits for messages, so it does not delay
+ * producers.
  */
 final class StarvedQueue implements BackpressureSource {
     /** The window for unconfirmed sends. Nothing else limits them, so it is all queueing delay. */

@@ -7,9 +7,10 @@
  *
  * <ul>
  *   <li>The broker is saturated: {@link io.epona.broker.destination.flow.ProducerThrottle} stops all credit.
- *   <li>A destination is full or paused: the send waits in its session's {@link io.epona.broker.destination.flow.BlockedSendQueue}.
- *   <li>Consumers lag: their {@link io.epona.broker.destination.flow.Bottleneck} withholds the credit of the messages sent to it, and
- *       of no others, and repays it as they consume.
+ *   <li>A destination is full or paused: the send waits in its session's
+ *       {@link io.epona.broker.destination.flow.BlockedSendQueue}.
+ *   <li>Consumers lag: their {@link io.epona.broker.destination.flow.Bottleneck} withholds the credit of the messages
+ *       sent to it, and of no others, and repays it as they consume.
  * </ul>
  *
  * <p>Whether a destination is full is the {@code destination} package's decision, and whether a socket is writable the

@@ -10,7 +10,10 @@ import io.epona.protocol.Protocol;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where a destination's dead letters go, and which queues keep theirs. See "Settings of dead-letter queues" in the manual. */
+/**
+ * Where a destination's dead letters go, and which queues keep theirs. See "Settings of dead-letter queues" in the
+ * manual.
+ */
 public final class DeadLetterRoutes {
     /** Replaces the names of temporary destinations, which are never reused. */
     private static final String TEMPORARY = "temporary";
@@ -45,7 +48,10 @@ public final class DeadLetterRoutes {
         return policies.policy(source).maxDeliveries() != 0 && deadLettersFailures(source);
     }
 
-    /** Whether messages that consumers fail to process may leave a queue or subscription. A dead-letter queue keeps them. */
+    /**
+     * Whether messages that consumers fail to process may leave a queue or subscription. A dead-letter queue keeps
+     * them.
+     */
     public boolean deadLettersFailures(QueueName source) {
         String name = source.destination();
         if (source.isTopic()) {

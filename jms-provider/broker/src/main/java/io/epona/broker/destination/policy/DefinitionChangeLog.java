@@ -20,8 +20,9 @@ import java.util.function.Consumer;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * A shard's tombstones: the last deletion or redefinition of each definition that was meant for all shards. A shard that was restored
- * alone gives up a definition only on this evidence, so an entry that is evicted or was never written loses nothing. Event loop only.
+ * A shard's tombstones: the last deletion or redefinition of each definition that was meant for all shards. A shard
+ * that was restored alone gives up a definition only on this evidence, so an entry that is evicted or was never written
+ * loses nothing. Event loop only.
  */
 public final class DefinitionChangeLog implements JournaledState {
     /** Of all entries' estimated heap: about 4,000 with ordinary names. */
@@ -69,7 +70,10 @@ public final class DefinitionChangeLog implements JournaledState {
         stableSinceMs = clock == null ? 0 : clock.time();
     }
 
-    /** A positive number that changes whenever a subscription is opened or created, and with a restart; 0 while it has a consumer. */
+    /**
+     * A positive number that changes whenever a subscription is opened or created, and with a restart; 0 while it has a
+     * consumer.
+     */
     public long useStampOf(MessageQueue subscription) {
         return subscription.consumerCount() > 0
                 ? 0

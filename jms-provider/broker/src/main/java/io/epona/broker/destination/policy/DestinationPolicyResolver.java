@@ -151,8 +151,8 @@ public final class DestinationPolicyResolver {
     }
 
     /**
-     * The kind that the settings give a name. A property of its queue or topic overrides the rule, which applies neither
-     * to wildcards nor to dead-letter queues. Properties that contradict each other cancel out.
+     * The kind that the settings give a name. A property of its queue or topic overrides the rule, which applies
+     * neither to wildcards nor to dead-letter queues. Properties that contradict each other cancel out.
      */
     public Addressing.Kind kind(String name) {
         if (kindCount == 0) {
@@ -215,7 +215,10 @@ public final class DestinationPolicyResolver {
         return own == null ? settings.tracking(queue.destination()).trace() : own.trace();
     }
 
-    /** The consumer limits of a queue. A subscription uses those of its topic or wildcard. Needs no lookup if none are set. */
+    /**
+     * The consumer limits of a queue. A subscription uses those of its topic or wildcard. Needs no lookup if none are
+     * set.
+     */
     public ConsumerLimits consumerLimits(QueueName queue) {
         if (consumerLimitCount == 0) {
             return ConsumerLimits.NONE;
@@ -224,7 +227,9 @@ public final class DestinationPolicyResolver {
         return own == null ? settings.consumerLimits(queue.destination()) : own.consumerLimits();
     }
 
-    /** Whether a queue pins its groups. An exclusive queue does not, since all its groups follow the active consumer. */
+    /**
+     * Whether a queue pins its groups. An exclusive queue does not, since all its groups follow the active consumer.
+     */
     public boolean hasStickyGroups(QueueName queue) {
         DestinationProperties own = properties(queue.destination(), queue.isTopic());
         return own.over(settings.grouping(queue.destination())).isSticky() && !own.isExclusive();

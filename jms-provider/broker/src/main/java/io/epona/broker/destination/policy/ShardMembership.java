@@ -59,7 +59,10 @@ public final class ShardMembership implements JournaledState {
         return isRequired && map == null;
     }
 
-    /** Notes that a client's map has a shard at this broker's address. Any client can claim that, so it only serves as advice. */
+    /**
+     * Notes that a client's map has a shard at this broker's address. Any client can claim that, so it only serves as
+     * advice.
+     */
     public void onExpectedAs(int number) {
         expectedShard = number;
     }

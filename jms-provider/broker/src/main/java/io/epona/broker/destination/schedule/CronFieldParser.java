@@ -13,7 +13,10 @@ final class CronFieldParser {
 
     private CronFieldParser() {}
 
-    /** Parses the days of the week into 1 (Monday) to 7 (Sunday). Sunday can start or end a range, however it is written. */
+    /**
+     * Parses the days of the week into 1 (Monday) to 7 (Sunday). Sunday can start or end a range, however it is
+     * written.
+     */
     static BitSet parseWeekdays(String text) {
         BitSet days = parse("dayOfWeek", text, 0, LAST_SUNDAY, DAY_NAMES, true);
         if (days.get(0)) {

@@ -240,8 +240,8 @@ public final class CronScheduler {
     }
 
     /**
-     * A restored shard may have a schedule that another has taken over, and a move's source must not add to the backlog that it hands over.
-     * Neither applies while this shard is too old for a handover.
+     * A restored shard may have a schedule that another has taken over, and a move's source must not add to the backlog
+     * that it hands over. Neither applies while this shard is too old for a handover.
      */
     private void checkIsPlacedHere(CronSchedule schedule) throws RequestRejectedException {
         ShardMembership shards = destinations.shards();

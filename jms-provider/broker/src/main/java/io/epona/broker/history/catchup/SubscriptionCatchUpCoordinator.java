@@ -32,8 +32,8 @@ import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Runs the subscriptions that start in history or {@linkplain SubscriptionSeek seek} into it. Each receives its topic's retained
- * messages and, once caught up, live ones: every message once, in arrival order.
+ * Runs the subscriptions that start in history or {@linkplain SubscriptionSeek seek} into it. Each receives its topic's
+ * retained messages and, once caught up, live ones: every message once, in arrival order.
  *
  * <p>A durable subscription's progress is journaled as that of a producer whose sequences are the message numbers
  * received. After a crash or failover it continues after the last one. Event loop only.
@@ -202,7 +202,8 @@ public final class SubscriptionCatchUpCoordinator {
     }
 
     /**
-     * Starts a {@link SubscriptionSeek} of an inactive durable subscription, replacing any seek or catch-up in progress.
+     * Starts a {@link SubscriptionSeek} of an inactive durable subscription, replacing any seek or catch-up in
+     * progress.
      *
      * @param after the result of {@link #locate}
      * @param mayGoForwards whether messages up to that number are skipped if the subscription has all later ones

@@ -18,8 +18,8 @@ import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
- * Writes runs at the end of the log: new ones from original records, and copies of existing ones. A run records the current
- * due times and omits cancelled messages, so it does not depend on the records that said so. Event loop only.
+ * Writes runs at the end of the log: new ones from original records, and copies of existing ones. A run records the
+ * current due times and omits cancelled messages, so it does not depend on the records that said so. Event loop only.
  */
 final class HistoryRunWriter {
     private static final AsyncLogger LOGGER = AsyncLogger.of(HistoryRunWriter.class);

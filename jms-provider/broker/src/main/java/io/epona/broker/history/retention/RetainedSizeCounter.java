@@ -13,8 +13,8 @@ import io.epona.logging.AsyncLogger;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
- * Measures each destination's history. Messages are noted as they are appended, and counted at the end of the duty cycle,
- * when the retention of new destinations is known. Event loop only.
+ * Measures each destination's history. Messages are noted as they are appended, and counted at the end of the duty
+ * cycle, when the retention of new destinations is known. Event loop only.
  *
  * <p>The log is scanned only for messages that were not noted: those since the last journaled sizes after a restart or
  * failover, those that a destination had before it was given retention, and those of an exceptionally long duty cycle.

@@ -18,9 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Saves what one segment holds of the retained history, in short steps: copies its runs to the end of the log, and packs
- * its original messages into new ones. Every run is complete in itself, so after a crash the next pass continues after
- * each destination's last one. Event loop only.
+ * Saves what one segment holds of the retained history, in short steps: copies its runs to the end of the log, and
+ * packs its original messages into new ones. Every run is complete in itself, so after a crash the next pass continues
+ * after each destination's last one. Event loop only.
  */
 final class SegmentArchivePass {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SegmentArchivePass.class);

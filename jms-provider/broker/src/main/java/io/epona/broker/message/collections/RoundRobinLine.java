@@ -6,8 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Members that take turns, in a ring. A member that has nothing to do may <em>sleep</em>: it keeps its place, but {@link #pass} skips
- * it without a visit. So the order of the turns is the same as if nobody slept, and their cost depends on the members that are awake.
+ * Members that take turns, in a ring. A member that has nothing to do may <em>sleep</em>: it keeps its place, but
+ * {@link #pass} skips it without a visit. So the order of the turns is the same as if nobody slept, and their cost
+ * depends on the members that are awake.
  *
  * @param <T> the type of the members
  */

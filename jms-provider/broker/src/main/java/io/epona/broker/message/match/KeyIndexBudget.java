@@ -1,6 +1,9 @@
 package io.epona.broker.message.match;
 
-/** Bounds the heap of all {@link MessageKeyIndex} instances of a broker. The largest stops first, and leaves room for the others. */
+/**
+ * Bounds the heap of all {@link MessageKeyIndex} instances of a broker. The largest stops first, and leaves room for
+ * the others.
+ */
 public final class KeyIndexBudget {
     private static final int ROOM_FACTOR = 8;
 

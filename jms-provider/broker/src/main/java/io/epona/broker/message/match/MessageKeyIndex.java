@@ -7,9 +7,9 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
- * The numbers of queued messages by their keys. The index <em>covers</em> the numbers above {@link #from} up to {@link #to}: it has
- * the keys of all such messages, and of some that have been removed. It grows at both ends, and gives up its oldest messages if the
- * budget has no room for new ones.
+ * The numbers of queued messages by their keys. The index <em>covers</em> the numbers above {@link #from} up to
+ * {@link #to}: it has the keys of all such messages, and of some that have been removed. It grows at both ends, and
+ * gives up its oldest messages if the budget has no room for new ones.
  */
 public final class MessageKeyIndex {
     /** An index may always have one block of this capacity. Half of it holds the keys of any message. */
@@ -143,7 +143,10 @@ public final class MessageKeyIndex {
         return from <= number && number < to;
     }
 
-    /** Returns a number up to which no message after the given one has any of the keys. It stops early in a very large index. */
+    /**
+     * Returns a number up to which no message after the given one has any of the keys. It stops early in a very large
+     * index.
+     */
     public long skip(long after, int[] keys) {
         assert coversNext(after);
         int searchCount = 0;
@@ -176,7 +179,10 @@ public final class MessageKeyIndex {
         return low;
     }
 
-    /** Drops the removed messages of the next block in turn, and merges sparse blocks. The last block is purged when it is full. */
+    /**
+     * Drops the removed messages of the next block in turn, and merges sparse blocks. The last block is purged when it
+     * is full.
+     */
     public void purgeNextBlock() {
         if (blocks.size() < 2) {
             return;

@@ -42,8 +42,9 @@ public final class SelectorIndex<T> {
     private int maxSharers;
 
     /**
-     * Returns keys of which each message that matches a selector has one, and adds their fields to {@link #messageKeys}. Among
-     * several conditions it prefers one on an id, and then the one that the fewest members share.
+     * Returns keys of which each message that matches a selector has one, and adds their fields to
+     * {@link #messageKeys}. Among several conditions it prefers one on an id, and then the one that the fewest members
+     * share.
      *
      * @param selector may be null
      * @return null if the selector has no such condition within the limits
@@ -144,7 +145,10 @@ public final class SelectorIndex<T> {
         return messageKeys;
     }
 
-    /** The members that may match the message that {@link #messageKeys} has read, oldest first. Valid until the next call. */
+    /**
+     * The members that may match the message that {@link #messageKeys} has read, oldest first. Valid until the next
+     * call.
+     */
     public List<T> candidates() {
         find(ANY);
         for (int i = 0; i < messageKeys.count(); i++) {

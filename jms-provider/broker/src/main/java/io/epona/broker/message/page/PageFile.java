@@ -9,15 +9,18 @@ import java.util.BitSet;
 import java.util.zip.CRC32C;
 
 /**
- * Stores checksummed pages of any size in a {@link ScratchFile}. A page takes consecutive blocks, which are found by next
- * fit; the search starts over once half of the file is free. Methods block on the file. Not thread-safe.
+ * Stores checksummed pages of any size in a {@link ScratchFile}. A page takes consecutive blocks, which are found by
+ * next fit; the search starts over once half of the file is free. Methods block on the file. Not thread-safe.
  */
 public final class PageFile {
     private static final AsyncLogger LOGGER = AsyncLogger.of(PageFile.class);
 
     private static final int BLOCK = 256;
 
-    /** Freeing a file's space delays the journal's fsyncs, so the file shrinks only in steps of this many blocks or more. */
+    /**
+     * Freeing a file's space delays the journal's fsyncs, so the file shrinks only in steps of this many blocks or
+     * more.
+     */
     private static final int MIN_TRUNCATED_BLOCKS = 16 * 1024 * 1024 / BLOCK;
 
     private final ScratchFile file;

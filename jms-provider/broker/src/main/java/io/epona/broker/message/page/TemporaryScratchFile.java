@@ -13,8 +13,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.UUID;
 
 /**
- * A scratch file that is created by its first write. The operating system deletes it when it is closed or the process dies;
- * on Unix it has no name even while it is open. Thread-safe.
+ * A scratch file that is created by its first write. The operating system deletes it when it is closed or the process
+ * dies; on Unix it has no name even while it is open. Thread-safe.
  */
 public final class TemporaryScratchFile implements ScratchFile, AutoCloseable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(TemporaryScratchFile.class);

@@ -15,7 +15,10 @@ final class ChunkSummarizer {
                 && !QueueEntryAttributes.isSpilled(chunk.traits(index));
     }
 
-    /** @param isForRestart whether to describe the chunk as a restart restores it, with numbers of surviving entries only */
+    /**
+     * @param isForRestart whether to describe the chunk as a restart restores it, with numbers of surviving entries
+     *     only
+     */
     static ChunkSummary summarize(QueueEntryChunk chunk, boolean isForRestart) {
         int count = 0;
         long firstNumber = isForRestart ? Long.MAX_VALUE : chunk.firstNumber();

@@ -40,8 +40,8 @@ public interface ConsumerDeliverySender {
     }
 
     /**
-     * Sends a <i>run</i> to the client: one or more adjacent entries, whose delivery ids and message numbers count up by one.
-     * They have the same delivery count, and are all in one journal record or all in memory.
+     * Sends a <i>run</i> to the client: one or more adjacent entries, whose delivery ids and message numbers count up
+     * by one. They have the same delivery count, and are all in one journal record or all in memory.
      */
     void deliver(long firstId, QueueEntryChunk chunk, int from, int count);
 }

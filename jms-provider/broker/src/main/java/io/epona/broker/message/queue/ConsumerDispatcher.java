@@ -12,8 +12,8 @@ import java.util.List;
  * The consumers of one queue that can accept a message, in round-robin order, and the dispatch of messages to them.
  * Applies consumer priorities, exclusive consumers, selectors and message groups.
  *
- * <p>Messages are delivered in {@linkplain ConsumerDeliverySender#deliver runs}. The choice of the consumer, its credit and the
- * state of its socket are considered once per run.
+ * <p>Messages are delivered in {@linkplain ConsumerDeliverySender#deliver runs}. The choice of the consumer, its credit
+ * and the state of its socket are considered once per run.
  */
 final class ConsumerDispatcher {
     /** Delay for a corrupt message. It is quarantined long before this elapses, unless the disk is full. */
@@ -22,7 +22,9 @@ final class ConsumerDispatcher {
     /** A run of several messages has at most this many bytes, so it has no large one and hardly overfills a socket. */
     private static final int MAX_RUN_BYTES = MessageBatch.MAX_LENGTH;
 
-    /** In one turn, a consumer receives at most this many messages, and this fraction of its share of the ready ones. */
+    /**
+     * In one turn, a consumer receives at most this many messages, and this fraction of its share of the ready ones.
+     */
     private static final int MAX_TURN_COUNT = 128;
 
     private static final int TURNS_PER_SHARE = 16;
@@ -30,7 +32,10 @@ final class ConsumerDispatcher {
     private final QueuePriorityLane[] lanes;
     private final Runnable onWork;
     private final RoundRobinLine<QueueConsumer> waiting = new RoundRobinLine<>();
-    /** How many messages the first waiting consumer has received in its turn, which takes several runs if it spans records. */
+    /**
+     * How many messages the first waiting consumer has received in its turn, which takes several runs if it spans
+     * records.
+     */
     private int turnCount;
 
     /** Null until a consumer is selective. */
@@ -508,7 +513,10 @@ final class ConsumerDispatcher {
         return true;
     }
 
-    /** Consecutive messages are cheaper to send and to acknowledge. They may all be slow jobs, so their consumer must be recallable. */
+    /**
+     * Consecutive messages are cheaper to send and to acknowledge. They may all be slow jobs, so their consumer must be
+     * recallable.
+     */
     private int turnLength(QueueDispatchTurn turn, QueueConsumer consumer) {
         long length = consumer.queue().readyCount() / attached.size() / TURNS_PER_SHARE;
         return consumer.demand().isRecallable() && !turn.isRateLimited() ? (int) Math.min(MAX_TURN_COUNT, length) : 1;

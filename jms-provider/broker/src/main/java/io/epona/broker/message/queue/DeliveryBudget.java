@@ -5,11 +5,12 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Bounds the heap for unacknowledged deliveries and for the state of message groups, which a paged backlog does not bound.
+ * Bounds the heap for unacknowledged deliveries and for the state of message groups, which a paged backlog does not
+ * bound.
  *
- * <p>A consumer, or a cursor that skips busy groups, may grow to 16 times the room that is left. So the largest stops first,
- * and leaves room for the others. Dispatch then pauses for it until {@link #retry}. Skipping stops at a third of the budget:
- * only deliveries free skipped messages, so they must not be crowded out. Event loop only.
+ * <p>A consumer, or a cursor that skips busy groups, may grow to 16 times the room that is left. So the largest stops
+ * first, and leaves room for the others. Dispatch then pauses for it until {@link #retry}. Skipping stops at a third of
+ * the budget: only deliveries free skipped messages, so they must not be crowded out. Event loop only.
  */
 public final class DeliveryBudget {
     /** Per in-flight message, in a ring that grows by half. */
@@ -59,7 +60,9 @@ public final class DeliveryBudget {
         return inFlightCount;
     }
 
-    /** Whether a consumer with this many messages may get another. If not, {@link #retry} dispatches its queue again. */
+    /**
+     * Whether a consumer with this many messages may get another. If not, {@link #retry} dispatches its queue again.
+     */
     boolean admitsDelivery(long heldCount, Waiter queue) {
         return heldCount < GUARANTEED_COUNT || admits(heldCount * IN_FLIGHT_BYTES, limit - usedBytes(), queue);
     }
@@ -94,7 +97,9 @@ public final class DeliveryBudget {
         hasReleased = true;
     }
 
-    /** Adds or, if negative, subtracts the size of group state. A census corrects for state that is dropped as a whole. */
+    /**
+     * Adds or, if negative, subtracts the size of group state. A census corrects for state that is dropped as a whole.
+     */
     void addGroupBytes(long bytes) {
         groupBytes += bytes;
     }

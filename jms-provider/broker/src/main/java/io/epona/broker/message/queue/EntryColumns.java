@@ -5,8 +5,8 @@ import java.util.Arrays;
 
 /**
  * The memory layout of a resident {@link QueueEntryChunk}'s entries. An entry takes 24 contiguous bytes for cache
- * locality, plus 8 bytes for each optional column: expirations, due times and groups. An optional column is null until an
- * entry needs it.
+ * locality, plus 8 bytes for each optional column: expirations, due times and groups. An optional column is null until
+ * an entry needs it.
  *
  * <p>The chunk knows how many indexes are in use, and what the values mean.
  */
@@ -21,7 +21,10 @@ final class EntryColumns {
 
     private static final int ARRAY_HEADER_BYTES = 16;
 
-    /** Three longs per entry: number, position, and length (high half) with {@link QueueEntryAttributes} and state (low half). */
+    /**
+     * Three longs per entry: number, position, and length (high half) with {@link QueueEntryAttributes} and state (low
+     * half).
+     */
     private long[] fields;
 
     private long[] expirationsMs;
@@ -170,7 +173,10 @@ final class EntryColumns {
         slots = newSlots;
     }
 
-    /** The index of the entry with this slot among the first {@code size} entries; negative if compaction has dropped it. */
+    /**
+     * The index of the entry with this slot among the first {@code size} entries; negative if compaction has dropped
+     * it.
+     */
     int indexOfSlot(int slot, int size) {
         return slots == null ? slot : Arrays.binarySearch(slots, 0, size, (short) slot);
     }
@@ -217,7 +223,9 @@ final class EntryColumns {
         slots = slots == null ? null : Arrays.copyOf(slots, capacity);
     }
 
-    /** Replaces the entries with consecutive ones of the source, without their slots. The count becomes the capacity. */
+    /**
+     * Replaces the entries with consecutive ones of the source, without their slots. The count becomes the capacity.
+     */
     void copyFrom(EntryColumns source, int from, int count) {
         fields = copy(source.fields, from * FIELDS, count * FIELDS);
         expirationsMs = copy(source.expirationsMs, from, count);

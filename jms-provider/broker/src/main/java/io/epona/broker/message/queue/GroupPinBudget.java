@@ -3,8 +3,8 @@ package io.epona.broker.message.queue;
 import io.epona.logging.AsyncLogger;
 
 /**
- * Bounds the heap for sticky groups without a message in flight, which consuming does not free. A queue may take half of
- * what the other queues leave. Event loop only.
+ * Bounds the heap for sticky groups without a message in flight, which consuming does not free. A queue may take half
+ * of what the other queues leave. Event loop only.
  */
 public final class GroupPinBudget {
     /** A queue may always keep this many groups. They fit into the table that any queue with groups may have. */

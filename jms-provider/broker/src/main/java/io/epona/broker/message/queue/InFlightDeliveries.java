@@ -168,7 +168,9 @@ final class InFlightDeliveries {
         return distance < handles.length ? distance : distance - handles.length;
     }
 
-    /** Drops the holes and fits the ring to the deliveries. One array is replaced at a time, as they can be very large. */
+    /**
+     * Drops the holes and fits the ring to the deliveries. One array is replaced at a time, as they can be very large.
+     */
     private void resize() {
         int capacity = Math.max(INITIAL_CAPACITY, count < DOUBLED_CAPACITY ? count * 2 : count + count / 2);
         deliveryIds = copyUsed(deliveryIds, new long[capacity]);

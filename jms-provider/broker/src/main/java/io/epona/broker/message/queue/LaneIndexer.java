@@ -6,9 +6,9 @@ import io.epona.broker.message.match.MessageKeyIndex;
 import io.epona.broker.message.selector.MessageKeys;
 
 /**
- * Reads each new or requeued message of a lane once for all indexed consumers, notifies those that it may match, and maintains the
- * lane's {@link MessageKeyIndex}. Older messages are indexed backwards, and only in proportion to the scans that this would have saved,
- * so that no consumer waits for a deep backlog to be read.
+ * Reads each new or requeued message of a lane once for all indexed consumers, notifies those that it may match, and
+ * maintains the lane's {@link MessageKeyIndex}. Older messages are indexed backwards, and only in proportion to the
+ * scans that this would have saved, so that no consumer waits for a deep backlog to be read.
  */
 final class LaneIndexer {
     private static final int BACKFILL_PER_MISS = 2;
@@ -16,7 +16,10 @@ final class LaneIndexer {
     private final QueuePriorityLane lane;
     private final Consumers consumers;
     private final MessageKeyIndex keys;
-    /** Requeued messages that the consumers do not know of yet. They are not read at once, since the caller may be reading another. */
+    /**
+     * Requeued messages that the consumers do not know of yet. They are not read at once, since the caller may be
+     * reading another.
+     */
     private final MessageNumberRanges returned = new MessageNumberRanges();
 
     private long backfillCredit;

@@ -18,8 +18,8 @@ import java.util.function.IntPredicate;
  * <p>The table has a row for each group with in-flight or blocking messages. Rows of other groups are kept while there
  * is room, so that a group usually returns to its previous consumer.
  *
- * <p>With sticky groups, a group is also <i>pinned</i> to its consumer between messages, until the group or the consumer
- * is closed, the consumer is suspended, or the {@link GroupPinBudget} has no room for the row.
+ * <p>With sticky groups, a group is also <i>pinned</i> to its consumer between messages, until the group or the
+ * consumer is closed, the consumer is suspended, or the {@link GroupPinBudget} has no room for the row.
  */
 final class MessageGroupAssignments implements MessageGroupEntryListener {
     private static final int WIDTH = 3;
@@ -53,8 +53,8 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     private int lastOwner = NOBODY;
     /**
-     * Advances whenever a consumer attaches. Groups assigned in an earlier generation are rebalanced, unless they are sticky.
-     * In that case it also advances with deliveries, and a group has the generation of its last delivery.
+     * Advances whenever a consumer attaches. Groups assigned in an earlier generation are rebalanced, unless they are
+     * sticky. In that case it also advances with deliveries, and a group has the generation of its last delivery.
      */
     private int generation = 1;
 
@@ -244,7 +244,8 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         if (table.get(row, COUNTS) == 0 && pinnedOwner(row) != null) {
             return isReady ? owner : null;
         } else if (table.get(row, COUNTS) == 0) {
-            boolean isStill = isReady && Math.abs(assignedGeneration(row)) == generation && owner.priority() >= next.priority();
+            boolean isStill =
+                    isReady && Math.abs(assignedGeneration(row)) == generation && owner.priority() >= next.priority();
             return isStill ? owner : next;
         }
         return isReady && mayContinue(row, owner) ? owner : null;
@@ -270,7 +271,8 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
                 && owner(row) == consumer.groupOwner()
                 && owner(row) != NOBODY
                 && !consumer.takesGroupsSingly();
-        boolean isCurrent = isSticky() || assignedGeneration(row) == CLOSED || Math.abs(assignedGeneration(row)) == generation;
+        boolean isCurrent =
+                isSticky() || assignedGeneration(row) == CLOSED || Math.abs(assignedGeneration(row)) == generation;
         return isIts && (isCurrent || !consumer.maySettleFirst() || !dispatcher.hasCompetingConsumers());
     }
 

@@ -183,7 +183,10 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         flaggedUpTo = messageNumber;
     }
 
-    /** Names the delayed messages that are about to be locked for a handover, and so must not count as having become due. */
+    /**
+     * Names the delayed messages that are about to be locked for a handover, and so must not count as having become
+     * due.
+     */
     public void setLockedEarly(Set<Long> messageNumbers) {
         lockedEarly = messageNumbers;
     }

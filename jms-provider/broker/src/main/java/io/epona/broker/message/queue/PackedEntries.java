@@ -12,9 +12,9 @@ import org.agrona.DirectBuffer;
  * deltas are relative to 0. If any entry has a message group, the groups of all entries follow the last entry, 8 bytes
  * each.
  *
- * <p>A page of a chunk with other entries or states is <em>exact</em>. It starts with the shift of the position deltas, has
- * all entries with the state in their traits, and then their slots, if any, before the groups. It is hardly larger, so on a
- * full disk a chunk that has lost a message fits where it was before.
+ * <p>A page of a chunk with other entries or states is <em>exact</em>. It starts with the shift of the position deltas,
+ * has all entries with the state in their traits, and then their slots, if any, before the groups. It is hardly larger,
+ * so on a full disk a chunk that has lost a message fits where it was before.
  *
  * <p>Holds one chunk at a time. Not thread-safe.
  */
@@ -83,7 +83,9 @@ public final class PackedEntries {
         return isLossless;
     }
 
-    /** Packs a chunk for a checkpoint. If it is paged out in that encoding, its page is copied and it stays paged out. */
+    /**
+     * Packs a chunk for a checkpoint. If it is paged out in that encoding, its page is copied and it stays paged out.
+     */
     public void pack(QueueEntryChunk chunk) {
         if (chunk.isPagedOut() && !chunk.page().isExact()) {
             copyPage(chunk);

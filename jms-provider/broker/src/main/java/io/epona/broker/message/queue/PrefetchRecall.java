@@ -5,11 +5,12 @@ import io.epona.broker.message.recall.SlowStart;
 import java.util.List;
 
 /**
- * Takes prefetched messages back from the competing consumers of one queue. A {@linkplain PrefetchedDeliveries stale} delivery is recalled
- * if a waiting consumer could take it. That of a stalled consumer is also recalled for one that works through later messages.
+ * Takes prefetched messages back from the competing consumers of one queue. A {@linkplain PrefetchedDeliveries stale}
+ * delivery is recalled if a waiting consumer could take it. That of a stalled consumer is also recalled for one that
+ * works through later messages.
  *
- * <p>The broker does not know which deliveries an application has received. So a recall names one, and the client returns nothing unless
- * it still has that in its buffer.
+ * <p>The broker does not know which deliveries an application has received. So a recall names one, and the client
+ * returns nothing unless it still has that in its buffer.
  */
 public final class PrefetchRecall {
     private final MessageQueue queue;
@@ -20,7 +21,10 @@ public final class PrefetchRecall {
         this.consumers = queue.dispatcher().attached();
     }
 
-    /** Recalls what is due, and retries deferred consumers. Returns whether more can become due without a further dispatch. */
+    /**
+     * Recalls what is due, and retries deferred consumers. Returns whether more can become due without a further
+     * dispatch.
+     */
     public boolean sweep(long nowMs, QueueScanBudget budget) {
         boolean isUnfinished = recall(nowMs, budget);
         if (queue.suspects != null) {
@@ -66,7 +70,10 @@ public final class PrefetchRecall {
         }
     }
 
-    /** A client that reports no demand may need more than its ration before it settles anything. Returns whether this is one. */
+    /**
+     * A client that reports no demand may need more than its ration before it settles anything. Returns whether this is
+     * one.
+     */
     private static boolean renewIfStalled(QueueConsumer consumer, long nowMs) {
         boolean isOutOfRation =
                 !consumer.demand().isRecallable() && consumer.demand().allowance() == 0;
@@ -115,8 +122,8 @@ public final class PrefetchRecall {
     }
 
     /**
-     * A consumer that is out of its ration would lose its groups, and its precedence over those of a lower priority. A limit could evict
-     * the messages that it would have prefetched.
+     * A consumer that is out of its ration would lose its groups, and its precedence over those of a lower priority. A
+     * limit could evict the messages that it would have prefetched.
      */
     private boolean isRationHarmless() {
         ConsumerDispatcher dispatcher = queue.dispatcher();
@@ -137,7 +144,10 @@ public final class PrefetchRecall {
         }
     }
 
-    /** Called before a consumer returns its prefetched deliveries. It has no credit until its application asks for a message. */
+    /**
+     * Called before a consumer returns its prefetched deliveries. It has no credit until its application asks for a
+     * message.
+     */
     public void onRecalled(QueueConsumer holder, long nextDeliveryId) {
         holder.onRecalled(nextDeliveryId);
         if (mayRation()) {

@@ -21,7 +21,9 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     private static final long OFFER_NUMBER_MASK = (1L << OFFER_RANK_SHIFT) - 1;
 
-    /** A consumer that has granted no credit for this long is no longer fast, and may be slow with the next messages. */
+    /**
+     * A consumer that has granted no credit for this long is no longer fast, and may be slow with the next messages.
+     */
     private static final long OVERDRAFT_MS = 100;
 
     private final MessageQueue queue;
@@ -93,7 +95,10 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         restrict(null);
     }
 
-    /** Gives the consumer a new cursor, for the messages that both its own filter and this one accept. Either may be null. */
+    /**
+     * Gives the consumer a new cursor, for the messages that both its own filter and this one accept. Either may be
+     * null.
+     */
     void restrict(QueueEntryFilter restriction) {
         QueueEntryFilter both = QueueEntryFilter.both(restriction, filter);
         cursor = both == null ? null : queue.dispatcher().newCursor(both, this);
@@ -205,7 +210,8 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     }
 
     /**
-     * Revokes all credit and the ownership of an exclusive queue, until the next grant. Its sticky groups are passed on.
+     * Revokes all credit and the ownership of an exclusive queue, until the next grant. Its sticky groups are passed
+     * on.
      *
      * @param deliveryId the lowest id for later deliveries
      */
@@ -264,7 +270,10 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         demand.allow(1);
     }
 
-    /** The id of the latest delivery of a {@linkplain CrashSuspects suspect}, or 0. The application has received all before it. */
+    /**
+     * The id of the latest delivery of a {@linkplain CrashSuspects suspect}, or 0. The application has received all
+     * before it.
+     */
     public long lastSingleId() {
         return lastSingleId;
     }
@@ -436,7 +445,10 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         return isAdmitted;
     }
 
-    /** The dispatcher calls this for a message that it has selected but not delivered, so that the consumer's cursor returns it again. */
+    /**
+     * The dispatcher calls this for a message that it has selected but not delivered, so that the consumer's cursor
+     * returns it again.
+     */
     void putBack(QueueEntryChunk chunk, int index) {
         if (isSelective()) {
             cursor.onReturned(chunk, index);

@@ -51,8 +51,8 @@ public final class QueueEntryAttributes {
     }
 
     /**
-     * An entry's estimated share of the message's record. It decides when to compact, never what may be dropped. Checkpoints
-     * store its sums, so it must not change.
+     * An entry's estimated share of the message's record. It decides when to compact, never what may be dropped.
+     * Checkpoints store its sums, so it must not change.
      */
     public static int share(int messageLength, int traits) {
         return (messageLength + RECORD_OVERHEAD) / shares(traits) + QUEUE_OVERHEAD;

@@ -9,14 +9,14 @@ import java.util.function.IntConsumer;
  * Consecutive entries of a lane, with their states and totals. {@link EntryColumns} stores the values.
  *
  * <p>A chunk and an index identify an entry until the {@link SparseChunkCompactor} runs next. A {@link #handle} does so
- * until the entry is removed: it holds the entry's <i>slot</i>, the index that it would have without compaction. Entries
- * are inserted in the middle of a chunk only during recovery or a seek, when no handles exist.
+ * until the entry is removed: it holds the entry's <i>slot</i>, the index that it would have without compaction.
+ * Entries are inserted in the middle of a chunk only during recovery or a seek, when no handles exist.
  *
  * <p>A chunk waits in a {@link DeadlineHeap} for the earliest due time or expiration of its entries, so a delayed or
  * expiring message needs no object or timer of its own.
  *
- * <p>The {@link QueuePager} may drop the columns. Methods that take an index page them in, which blocks; so each reads them
- * through {@link #load}, and writes them after {@link #modify}.
+ * <p>The {@link QueuePager} may drop the columns. Methods that take an index page them in, which blocks; so each reads
+ * them through {@link #load}, and writes them after {@link #modify}.
  */
 public final class QueueEntryChunk extends DeadlineHeap.Node {
     /** The number of slots that a handle can address. */
@@ -106,8 +106,8 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     }
 
     /**
-     * Schedules a task to run when this paged-out chunk is next paged in, before anyone else sees an entry. The task must not use
-     * another chunk. It does not run if the queue is deleted first.
+     * Schedules a task to run when this paged-out chunk is next paged in, before anyone else sees an entry. The task
+     * must not use another chunk. It does not run if the queue is deleted first.
      */
     public void deferUntilPagedIn(Runnable task) {
         assert isPagedOut();
@@ -506,7 +506,9 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         return load().position(index);
     }
 
-    /** Whether an entry exists, and may be in one {@linkplain ConsumerDeliverySender#deliver run} with the previous one. */
+    /**
+     * Whether an entry exists, and may be in one {@linkplain ConsumerDeliverySender#deliver run} with the previous one.
+     */
     boolean continuesRun(int index) {
         return index < size
                 && number(index) == number(index - 1) + 1

@@ -5,8 +5,8 @@ import io.epona.broker.message.collections.DeadlineHeap;
 /** Handles the deadlines of delayed and expiring queue entries, and reschedules such entries. */
 public final class QueueEntryDeadlines {
     /**
-     * The due time of a requeued message that has reached its delivery limit, and waits for its turn to be dead-lettered.
-     * It is journaled like any other due time.
+     * The due time of a requeued message that has reached its delivery limit, and waits for its turn to be
+     * dead-lettered. It is journaled like any other due time.
      */
     public static final long DEAD_LETTER_DUE_MS = 1;
 

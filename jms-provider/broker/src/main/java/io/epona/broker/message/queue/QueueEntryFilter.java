@@ -24,7 +24,10 @@ public interface QueueEntryFilter {
         return null;
     }
 
-    /** Reads the keys of any message of the queue, and returns whether it could. Only called if there is a {@link #selector}. */
+    /**
+     * Reads the keys of any message of the queue, and returns whether it could. Only called if there is a
+     * {@link #selector}.
+     */
     default boolean readKeys(QueueEntryChunk chunk, int index, MessageKeys keys) {
         return false;
     }

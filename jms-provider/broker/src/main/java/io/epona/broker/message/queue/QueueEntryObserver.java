@@ -1,8 +1,14 @@
 package io.epona.broker.message.queue;
 
-/** Follows the entries of an {@link QueueObserverView}. Callbacks run in the middle of a change, so they must not use the queue. */
+/**
+ * Follows the entries of an {@link QueueObserverView}. Callbacks run in the middle of a change, so they must not use
+ * the queue.
+ */
 public interface QueueEntryObserver {
-    /** A message of this length was added. Its changes are reported once it has been {@linkplain QueueObserverView#scan scanned}. */
+    /**
+     * A message of this length was added. Its changes are reported once it has been
+     * {@linkplain QueueObserverView#scan scanned}.
+     */
     void onAdded(int length);
 
     /** The entry that was added last lies among the scanned ones, so no scan will find it. The queue may be used. */
@@ -14,6 +20,8 @@ public interface QueueEntryObserver {
     /** The state of a scanned entry has changed, perhaps to gone. */
     void afterChange(QueueEntryChunk chunk, int index);
 
-    /** Whether the queue may hold messages that the observer has yet to remove, and must not be dispatched until it has. */
+    /**
+     * Whether the queue may hold messages that the observer has yet to remove, and must not be dispatched until it has.
+     */
     boolean blocksDispatch();
 }

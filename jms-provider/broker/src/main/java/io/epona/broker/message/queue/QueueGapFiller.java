@@ -4,8 +4,9 @@ import io.epona.broker.message.MessageGroupKey;
 import java.util.List;
 
 /**
- * Inserts messages into a gap in the numbers of a queue that is in use. They get chunks of their own, so the entries in flight keep their
- * handles. No consumer's cursor may have passed the gap, unless the queue is {@linkplain MessageQueue#restrict restricted}.
+ * Inserts messages into a gap in the numbers of a queue that is in use. They get chunks of their own, so the entries in
+ * flight keep their handles. No consumer's cursor may have passed the gap, unless the queue is
+ * {@linkplain MessageQueue#restrict restricted}.
  */
 public final class QueueGapFiller {
     private QueueGapFiller() {}
@@ -52,7 +53,9 @@ public final class QueueGapFiller {
      */
     public record Entry(NewQueueEntry fields, long position, int traits) {}
 
-    /** Adds messages of one priority, with consecutive numbers in an {@linkplain #openGap open} gap or after all others. */
+    /**
+     * Adds messages of one priority, with consecutive numbers in an {@linkplain #openGap open} gap or after all others.
+     */
     public static void fill(MessageQueue queue, int priority, long firstNumber, List<Entry> entries) {
         QueuePriorityLane lane = queue.lane(priority);
         QueueEntryChunk chunk = null;

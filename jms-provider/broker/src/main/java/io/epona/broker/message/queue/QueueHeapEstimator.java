@@ -3,8 +3,9 @@ package io.epona.broker.message.queue;
 import java.util.function.LongConsumer;
 
 /**
- * Estimates the heap size of a queue's entries from their arrays, so removed entries count until compaction. A queue that
- * is not paged includes a reserve for delivery: draining a full broker must not exceed the heap budget. Event loop only.
+ * Estimates the heap size of a queue's entries from their arrays, so removed entries count until compaction. A queue
+ * that is not paged includes a reserve for delivery: draining a full broker must not exceed the heap budget. Event loop
+ * only.
  */
 public final class QueueHeapEstimator {
     private static final int LANE = 128;
@@ -12,7 +13,9 @@ public final class QueueHeapEstimator {
 
     private QueueHeapEstimator() {}
 
-    /** Reports the size of each part of the queue, except what the {@link QueuePager} and {@link DeliveryBudget} count. */
+    /**
+     * Reports the size of each part of the queue, except what the {@link QueuePager} and {@link DeliveryBudget} count.
+     */
     public static void count(MessageQueue queue, LongConsumer bytes) {
         MessageGroupAssignments groups = queue.dispatcher().groups();
         int reserve = DeliveryBudget.IN_FLIGHT_BYTES + (groups == null ? 0 : DeliveryBudget.GROUP_BYTES);

@@ -3,7 +3,9 @@ package io.epona.broker.message.queue;
 import io.epona.broker.message.match.KeyIndexBudget;
 import io.epona.broker.message.page.PageFile;
 
-/** Bounds the heap that the queues of one broker take together: for removed entries, for backlogs and for deliveries. */
+/**
+ * Bounds the heap that the queues of one broker take together: for removed entries, for backlogs and for deliveries.
+ */
 public final class QueueMemory {
     private final SparseChunkCompactor compactor;
     private final QueuePager pager;
@@ -23,7 +25,10 @@ public final class QueueMemory {
         return compactor;
     }
 
-    /** Whether entries are paged out. If not, the heap budget bounds the backlog, and reserves room to deliver all of it. */
+    /**
+     * Whether entries are paged out. If not, the heap budget bounds the backlog, and reserves room to deliver all of
+     * it.
+     */
     public boolean isPaged() {
         return pager != null;
     }

@@ -1,6 +1,8 @@
 package io.epona.broker.message.queue;
 
-/** An {@link QueueEntryObserver}'s view of a queue: entries are scanned once, in small batches, and looked up by number. */
+/**
+ * An {@link QueueEntryObserver}'s view of a queue: entries are scanned once, in small batches, and looked up by number.
+ */
 public final class QueueObserverView {
     private final MessageQueue queue;
     private QueueEntryChunk foundChunk;

@@ -12,9 +12,9 @@ import java.util.Set;
 /**
  * Keeps the entries of all queues within the queue cache, by paging out the chunks that have been resident longest.
  *
- * <p>Paging is invisible outside a chunk: a page preserves indexes, handles and states, and any access to an entry pages it
- * in. So a chunk may be paged out whenever another one grows or is paged in, and even a scan of a whole queue stays within
- * the cache. If the page file cannot be written, chunks stay resident and count against the heap budget.
+ * <p>Paging is invisible outside a chunk: a page preserves indexes, handles and states, and any access to an entry
+ * pages it in. So a chunk may be paged out whenever another one grows or is paged in, and even a scan of a whole queue
+ * stays within the cache. If the page file cannot be written, chunks stay resident and count against the heap budget.
  *
  * <p>Blocks on the page file. Confined to the thread that owns the queues.
  */

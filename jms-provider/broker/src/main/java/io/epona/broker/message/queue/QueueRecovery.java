@@ -158,7 +158,9 @@ public final class QueueRecovery {
         return number > upper.firstNumber() ? upper : chunk;
     }
 
-    /** Restores the {@link DeliveryHistory} and, unless 0, the redelivery time of a requeued message, if it is present. */
+    /**
+     * Restores the {@link DeliveryHistory} and, unless 0, the redelivery time of a requeued message, if it is present.
+     */
     public void restoreRequeued(long messageNumber, int history, long dueMs) {
         QueuePriorityLane lane = queue.laneOf(messageNumber);
         if (lane != null) {

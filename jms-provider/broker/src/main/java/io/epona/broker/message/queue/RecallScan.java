@@ -22,7 +22,9 @@ final class RecallScan implements InFlightDeliveries.Visitor {
     private long wantedId;
     private boolean isComplete = true;
 
-    /** The consumers that a sweep recalls for. A scan visits the indexed ones only for the messages that they may match. */
+    /**
+     * The consumers that a sweep recalls for. A scan visits the indexed ones only for the messages that they may match.
+     */
     static final class Takers {
         private final List<QueueConsumer> unindexed = new ArrayList<>();
         private final Map<SelectorQueueCursor, QueueConsumer> indexed = new HashMap<>();
@@ -79,8 +81,8 @@ final class RecallScan implements InFlightDeliveries.Visitor {
     }
 
     /**
-     * A consumer of a lower priority receives only what those above it have no room for. One of the same session shares the holder's
-     * thread, and gains nothing while that still serves the holder.
+     * A consumer of a lower priority receives only what those above it have no room for. One of the same session shares
+     * the holder's thread, and gains nothing while that still serves the holder.
      */
     private boolean mayTakeFromHolder(QueueConsumer taker) {
         return taker != holder
@@ -99,8 +101,8 @@ final class RecallScan implements InFlightDeliveries.Visitor {
     }
 
     /**
-     * A group that is not sticky can move with its first delivery. The group of the oldest delivery is the consumer's present work, and moving that
-     * would only change which of the two consumers waits.
+     * A group that is not sticky can move with its first delivery. The group of the oldest delivery is the consumer's
+     * present work, and moving that would only change which of the two consumers waits.
      */
     private boolean isMovable(long deliveryId, long group) {
         return group == MessageGroupKey.NONE

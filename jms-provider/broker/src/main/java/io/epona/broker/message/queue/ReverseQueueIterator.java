@@ -3,8 +3,8 @@ package io.epona.broker.message.queue;
 import java.util.stream.IntStream;
 
 /**
- * Iterates over a queue against the order of delivery, including in-flight messages, from a message number down. A new iterator can
- * continue where an earlier one stopped, even if the queue has changed.
+ * Iterates over a queue against the order of delivery, including in-flight messages, from a message number down. A new
+ * iterator can continue where an earlier one stopped, even if the queue has changed.
  */
 public final class ReverseQueueIterator {
     private final MessageQueue queue;
@@ -31,7 +31,10 @@ public final class ReverseQueueIterator {
         return copy;
     }
 
-    /** Advances to the next message. Returns false at the end, or if the budget is spent. The queue must not change between calls. */
+    /**
+     * Advances to the next message. Returns false at the end, or if the budget is spent. The queue must not change
+     * between calls.
+     */
     public boolean next(QueueScanBudget budget) {
         while (!isAtEnd() && !budget.isSpent()) {
             budget.chargeEntry();

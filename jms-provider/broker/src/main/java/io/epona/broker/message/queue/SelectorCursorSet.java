@@ -8,8 +8,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * The cursors of a queue's selective consumers. From the second selector on, those with an equality condition are indexed: they examine
- * only the messages that have one of their keys. The index outlives its consumers, since a requester opens one for each reply.
+ * The cursors of a queue's selective consumers. From the second selector on, those with an equality condition are
+ * indexed: they examine only the messages that have one of their keys. The index outlives its consumers, since a
+ * requester opens one for each reply.
  */
 final class SelectorCursorSet implements LaneIndexer.Consumers {
     /** An index without consumers is dropped once it has missed this many messages more than it has keys. */

@@ -6,9 +6,9 @@ import java.util.Set;
 /**
  * Frees the memory of removed entries in chunks that a few messages keep alive, for all queues of a broker.
  *
- * <p>Compaction changes indexes, so a removal only lists its chunk, and {@link #run} does the work when no caller holds an
- * index. The most recently listed chunks are spared: in a queue that is consumed in order, a sparse chunk is about to be
- * dropped anyway. Event loop only.
+ * <p>Compaction changes indexes, so a removal only lists its chunk, and {@link #run} does the work when no caller holds
+ * an index. The most recently listed chunks are spared: in a queue that is consumed in order, a sparse chunk is about
+ * to be dropped anyway. Event loop only.
  */
 public final class SparseChunkCompactor {
     /** A chunk is sparse if it has at least this many entries per live one. */

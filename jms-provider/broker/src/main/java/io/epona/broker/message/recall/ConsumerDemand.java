@@ -3,12 +3,13 @@ package io.epona.broker.message.recall;
 import io.epona.protocol.wire.Demand;
 
 /**
- * Tracks whether a consumer's application wants a message, and rations its deliveries. Credit does not show that, because a client grants
- * it ahead of time. A recallable client reports its demand once each time that it is asked. Any other is taken to want a message when it
- * has none in flight.
+ * Tracks whether a consumer's application wants a message, and rations its deliveries. Credit does not show that,
+ * because a client grants it ahead of time. A recallable client reports its demand once each time that it is asked. Any
+ * other is taken to want a message when it has none in flight.
  *
- * <p>A <em>ration</em> is the number of messages that a consumer may receive before its next demand. After a recall, it keeps the first
- * consumer with credit from prefetching all returned messages. It begins at one message, and doubles up to a fair share.
+ * <p>A <em>ration</em> is the number of messages that a consumer may receive before its next demand. After a recall, it
+ * keeps the first consumer with credit from prefetching all returned messages. It begins at one message, and doubles up
+ * to a fair share.
  */
 public final class ConsumerDemand {
     private static final int UNRATIONED = Integer.MAX_VALUE;

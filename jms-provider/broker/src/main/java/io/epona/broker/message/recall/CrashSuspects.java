@@ -8,16 +8,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Finds out which message of a queue crashes its consumers. The <em>suspects</em> are those that a client had in flight when it was
- * lost. A recallable consumer receives them singly, each when its application asks, so the next crash shows which one it was at.
+ * Finds out which message of a queue crashes its consumers. The <em>suspects</em> are those that a client had in flight
+ * when it was lost. A recallable consumer receives them singly, each when its application asks, so the next crash shows
+ * which one it was at.
  *
- * <p>That crash also hits the rest of a batch, and the process's other threads. So a suspect that has been counted is <em>isolated</em>:
- * its consumer gets no other message meanwhile, and its queue and connection no other suspect. The {@link IsolationTurn} extends
- * that to the counted suspects of the client's other shards and connections.
+ * <p>That crash also hits the rest of a batch, and the process's other threads. So a suspect that has been counted is
+ * <em>isolated</em>: its consumer gets no other message meanwhile, and its queue and connection no other suspect. The
+ * {@link IsolationTurn} extends that to the counted suspects of the client's other shards and connections.
  *
- * <p>An application that settles only complete batches would wait for ever, so after a timeout it gets further messages. The other
- * counted suspects are <em>set aside</em> meanwhile, so the isolated one has new companions each time. If those do not suffice, the
- * counted ones follow too, the lower counts sooner.
+ * <p>An application that settles only complete batches would wait for ever, so after a timeout it gets further
+ * messages. The other counted suspects are <em>set aside</em> meanwhile, so the isolated one has new companions each
+ * time. If those do not suffice, the counted ones follow too, the lower counts sooner.
  *
  * <p>Nothing of this is journaled. After a restart, the next crash names the suspects again.
  */
@@ -49,7 +50,9 @@ public final class CrashSuspects {
     /** The suspects are the redeliveries up to this number. */
     private long lastNumber;
 
-    /** The suspect that begins the next batch. If it alone crashes the application, that clears the messages before it. */
+    /**
+     * The suspect that begins the next batch. If it alone crashes the application, that clears the messages before it.
+     */
     private long leadNumber;
 
     private boolean isLeadAwaited;

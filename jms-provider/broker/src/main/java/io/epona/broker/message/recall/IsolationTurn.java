@@ -1,8 +1,8 @@
 package io.epona.broker.message.recall;
 
 /**
- * A connection's permission to deliver an isolated {@linkplain CrashSuspects suspect}. A client process grants it to one of its
- * connections and shards at a time, and it ends with the socket. Event loop only.
+ * A connection's permission to deliver an isolated {@linkplain CrashSuspects suspect}. A client process grants it to
+ * one of its connections and shards at a time, and it ends with the socket. Event loop only.
  */
 public final class IsolationTurn {
     /** A client that has not responded by then has given the turn to another connection. */

@@ -3,8 +3,9 @@ package io.epona.broker.message.recall;
 import java.util.function.LongConsumer;
 
 /**
- * The message group that a recalled consumer keeps until its next credit. In the automatic modes, {@code receive} acknowledges before the
- * work begins, and no other consumer should begin the group's next message meanwhile. The key 0 stands for no group.
+ * The message group that a recalled consumer keeps until its next credit. In the automatic modes, {@code receive}
+ * acknowledges before the work begins, and no other consumer should begin the group's next message meanwhile. The key 0
+ * stands for no group.
  */
 public final class KeptGroup {
     private final LongConsumer onChanged;

@@ -1,14 +1,18 @@
 package io.epona.broker.message.recall;
 
 /**
- * The deliveries that may still be in a consumer's prefetch buffer. They are <em>stale</em> once they are {@value #STALE_MS} ms old, or
- * {@value #OVERTAKEN_STALE_MS} ms if a competitor has received a later message. The consumer is <em>stalled</em> once its oldest delivery has
- * stayed the same for {@value #STALL_MS} ms. Both are found by sampling, so a delivery needs no timestamp.
+ * The deliveries that may still be in a consumer's prefetch buffer. They are <em>stale</em> once they are
+ * {@value #STALE_MS} ms old, or {@value #OVERTAKEN_STALE_MS} ms if a competitor has received a later message. The
+ * consumer is <em>stalled</em> once its oldest delivery has stayed the same for {@value #STALL_MS} ms. Both are found
+ * by sampling, so a delivery needs no timestamp.
  */
 public final class PrefetchedDeliveries {
     public static final long STALE_MS = 10;
 
-    /** A recall then changes the order that the competitor sees, which a brief pause of a fast consumer does not justify. */
+    /**
+     * A recall then changes the order that the competitor sees, which a brief pause of a fast consumer does not
+     * justify.
+     */
     static final long OVERTAKEN_STALE_MS = 100;
 
     static final long STALL_MS = 2_000;
@@ -166,7 +170,8 @@ public final class PrefetchedDeliveries {
     }
 
     /**
-     * Returns the id after which a scan has to evaluate selectors. A scan that the budget has ended continues, or it might never finish.
+     * Returns the id after which a scan has to evaluate selectors. A scan that the budget has ended continues, or it
+     * might never finish.
      *
      * @param fingerprint identifies the consumers that the scan is for
      */

@@ -1,8 +1,8 @@
 package io.epona.broker.message.recall;
 
 /**
- * Hands a backlog to a consumer in growing rations, one for each {@linkplain ConsumerDemand demand}. A consumer that soon closes or rolls
- * back thus receives little more than it has used, and any other loses a few round trips.
+ * Hands a backlog to a consumer in growing rations, one for each {@linkplain ConsumerDemand demand}. A consumer that
+ * soon closes or rolls back thus receives little more than it has used, and any other loses a few round trips.
  */
 public final class SlowStart {
     private static final int ENDED = Integer.MAX_VALUE;

@@ -3,7 +3,10 @@ package io.epona.broker.message.selector;
 import java.util.List;
 import org.agrona.DirectBuffer;
 
-/** The {@linkplain IndexedFieldHashes hashes} of some fields of one message, which are decoded in a single pass. Reusable. */
+/**
+ * The {@linkplain IndexedFieldHashes hashes} of some fields of one message, which are decoded in a single pass.
+ * Reusable.
+ */
 public final class MessageKeys {
     private final SelectorFieldReader reader;
     private final SelectorValue value = new SelectorValue();

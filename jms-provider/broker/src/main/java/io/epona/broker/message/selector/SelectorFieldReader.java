@@ -15,7 +15,10 @@ final class SelectorFieldReader {
     private final NamedPropertyDecoder properties;
     private boolean arePropertiesRead;
 
-    /** @param propertyNames the properties that the selector refers to, numbered from {@link SelectorHeaderField#count()} */
+    /**
+     * @param propertyNames the properties that the selector refers to, numbered from
+     *     {@link SelectorHeaderField#count()}
+     */
     SelectorFieldReader(Iterable<String> propertyNames) {
         this.properties = new NamedPropertyDecoder(propertyNames);
     }

@@ -4,8 +4,8 @@ import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.journal.Journal;
 
 /**
- * Decides when a lack of space is worth compacting the whole log, however much of it is live. Segments are dropped only in
- * order, so garbage is freed only by copying all that precedes it. Event loop only.
+ * Decides when a lack of space is worth compacting the whole log, however much of it is live. Segments are dropped only
+ * in order, so garbage is freed only by copying all that precedes it. Event loop only.
  *
  * <p>An <i>early</i> pass starts once the garbage exceeds the room that is left, so that sends have that room while it
  * copies. It ends when the room is ample again, and gives way to an ordinary pass if the disk becomes full.
@@ -24,7 +24,10 @@ final class FullDiskPass {
 
     private static final int MIN_GARBAGE_DIVISOR = 256;
 
-    /** Some copies are larger than their originals, as those of rescheduled messages. That may cost this fraction of a segment in total. */
+    /**
+     * Some copies are larger than their originals, as those of rescheduled messages. That may cost this fraction of a
+     * segment in total.
+     */
     private static final int LOSS_DIVISOR = 4;
 
     /** An early pass copies at most this multiple of the garbage that it expects to free. */
@@ -145,8 +148,8 @@ final class FullDiskPass {
     }
 
     /**
-     * The part of the reserve that clients may use only once the pass is beyond a position. Half is left for the next pass,
-     * since this one does not free what they write.
+     * The part of the reserve that clients may use only once the pass is beyond a position. Half is left for the next
+     * pass, since this one does not free what they write.
      */
     long withheldLength(long position) {
         return isEarly || end <= position ? 0 : (long) (pacedLength * (1 + remainingShare(position)) / 2);

@@ -33,11 +33,13 @@ import org.agrona.concurrent.EpochClock;
 
 /**
  * Compacts the log. Drops the oldest segment when nothing in it is live or, if the log is large compared with its live
- * data or {@linkplain FullDiskPass the disk is filling up}, after copying the live data to the end. Works in short steps between frames.
+ * data or {@linkplain FullDiskPass the disk is filling up}, after copying the live data to the end. Works in short
+ * steps between frames.
  *
  * <p>The remaining log must suffice to recover without a checkpoint. So besides copying the segment's messages,
  * compaction rewrites the other state recorded there: destinations, subscriptions, producer sequences, and the
- * connections that may hold unacknowledged messages. Retained messages count like live data, and are {@linkplain HistoryArchiver archived}.
+ * connections that may hold unacknowledged messages. Retained messages count like live data, and are
+ * {@linkplain HistoryArchiver archived}.
  */
 public final class JournalCompactor {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalCompactor.class);
@@ -71,7 +73,9 @@ public final class JournalCompactor {
     /** Compaction pauses while more than this many bytes are not yet durable. */
     private static final int BACKLOG_LIMIT = 4 * MAX_STEP_LENGTH;
 
-    /** How many steps a duty cycle may take while a pass is behind. That slows clients down instead of rejecting them. */
+    /**
+     * How many steps a duty cycle may take while a pass is behind. That slows clients down instead of rejecting them.
+     */
     private static final int CATCH_UP_STEPS = 16;
 
     private static final int CATCH_UP_BACKLOG_LIMIT = BACKLOG_LIMIT + CATCH_UP_STEPS * MAX_STEP_LENGTH;
@@ -190,8 +194,9 @@ public final class JournalCompactor {
     }
 
     /**
-     * State such as a duplicate window is rewritten whole when its oldest record is dropped, long before its other records
-     * are. So the log needs room for one whole copy, and for the next while that one still exists. Small amounts fit into the margin of the reserve.
+     * State such as a duplicate window is rewritten whole when its oldest record is dropped, long before its other
+     * records are. So the log needs room for one whole copy, and for the next while that one still exists. Small
+     * amounts fit into the margin of the reserve.
      */
     private void reserveRoomForState() {
         long length = 2 * recordedLength() - compactedSize.length() - journal.segmentLength() / STATE_MARGIN_DIVISOR;
@@ -255,8 +260,8 @@ public final class JournalCompactor {
     }
 
     /**
-     * Whether copying waits for a lagging replica or, in an early pass, for the removal of dropped segments. It does not
-     * while clients are paused: they get occasional turns anyway, and would use up the reserve.
+     * Whether copying waits for a lagging replica or, in an early pass, for the removal of dropped segments. It does
+     * not while clients are paused: they get occasional turns anyway, and would use up the reserve.
      */
     private boolean defersCopies() {
         boolean isWaiting = journal.isFull()

@@ -15,14 +15,17 @@ import org.agrona.concurrent.EpochClock;
 
 /**
  * Determines what compaction must keep for replay and history although it is not live: the part of the log that readers
- * need, and the retained messages. Those are {@linkplain HistoryArchiver archived} or, in a cluster that cannot do that yet,
- * kept in whole segments. Event loop only.
+ * need, and the retained messages. Those are {@linkplain HistoryArchiver archived} or, in a cluster that cannot do that
+ * yet, kept in whole segments. Event loop only.
  */
 public final class JournalRetention {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalRetention.class);
     private static final long UNKNOWN = -1;
 
-    /** With space for fewer segments besides the reserve, the disk would soon be full and new messages would be rejected. */
+    /**
+     * With space for fewer segments besides the reserve, the disk would soon be full and new messages would be
+     * rejected.
+     */
     private static final int FREE_SEGMENTS = 3;
 
     /** Roughly how long it takes until the space of a dropped segment is free. */
@@ -124,8 +127,8 @@ public final class JournalRetention {
     }
 
     /**
-     * The least garbage for which the retained messages are worth copying before the disk is full. With less, the oldest
-     * of them give way instead.
+     * The least garbage for which the retained messages are worth copying before the disk is full. With less, the
+     * oldest of them give way instead.
      */
     long minGarbageToCopy() {
         return isCutShort ? Long.MAX_VALUE : length() / 2;

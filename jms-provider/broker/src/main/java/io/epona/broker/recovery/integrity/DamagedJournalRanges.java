@@ -8,7 +8,9 @@ import io.epona.logging.AsyncLogger;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The ranges of the log that are known to be damaged. Each is logged and counted once per incarnation. Event loop only. */
+/**
+ * The ranges of the log that are known to be damaged. Each is logged and counted once per incarnation. Event loop only.
+ */
 final class DamagedJournalRanges {
     private static final AsyncLogger LOGGER = AsyncLogger.of(DamagedJournalRanges.class);
 

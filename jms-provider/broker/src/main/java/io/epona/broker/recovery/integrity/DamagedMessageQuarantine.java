@@ -31,11 +31,13 @@ import java.util.Set;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Moves messages that were {@linkplain PendingCorruptionReports reported} as damaged to the quarantine queue, in a separate task.
- * The copy and the removal are one atomic group, so a crash leaves a message in exactly one of the two queues.
+ * Moves messages that were {@linkplain PendingCorruptionReports reported} as damaged to the quarantine queue, in a
+ * separate task. The copy and the removal are one atomic group, so a crash leaves a message in exactly one of the two
+ * queues.
  *
- * <p>A message that can still be read intact, from a damaged batch record or from memory, is relocated instead. An in-flight
- * message stays: its consumer received it intact, and the damage is found again if it is requeued. Event loop only.
+ * <p>A message that can still be read intact, from a damaged batch record or from memory, is relocated instead. An
+ * in-flight message stays: its consumer received it intact, and the damage is found again if it is requeued. Event loop
+ * only.
  */
 public final class DamagedMessageQuarantine {
     private static final AsyncLogger LOGGER = AsyncLogger.of(DamagedMessageQuarantine.class);

@@ -11,8 +11,8 @@ import io.epona.protocol.report.UserRow;
 import java.util.List;
 
 /**
- * Reports the users in force with their roles, sorted by name, to an administrator of the broker. If anonymous clients are
- * accepted, they come first, with an empty name. Password verifiers are never reported.
+ * Reports the users in force with their roles, sorted by name, to an administrator of the broker. If anonymous clients
+ * are accepted, they come first, with an empty name. Password verifiers are never reported.
  */
 public final class UserListReport implements Report<UserRow> {
     private final AccessControl access;

@@ -10,11 +10,14 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 
 /**
- * One connection's view of its user's account. Checking and counting are separate, because what a resuming client restores may
- * exceed a quota. Event loop only.
+ * One connection's view of its user's account. Checking and counting are separate, because what a resuming client
+ * restores may exceed a quota. Event loop only.
  */
 public final class ClientQuotas {
-    /** An older client buffers up to 16 KiB of transacted sends even when it has no credit left, and would wait for ever for more. */
+    /**
+     * An older client buffers up to 16 KiB of transacted sends even when it has no credit left, and would wait for ever
+     * for more.
+     */
     private static final int OLD_CLIENT_MIN_CREDIT = 32 * 1024;
 
     /** Null if nothing is counted. */
@@ -62,9 +65,11 @@ public final class ClientQuotas {
     }
 
     /**
-     * Like {@link #check(Quota, int)}, but with {@linkplain QuotaAccount#resumeLimit more room} for what a client says that it had before a reconnect.
+     * Like {@link #check(Quota, int)}, but with {@linkplain QuotaAccount#resumeLimit more room} for what a client says
+     * that it had before a reconnect.
      *
-     * @throws ProtocolViolationException if there is no room for that. The application already uses it, so the whole resume is rejected, and the client retries it.
+     * @throws ProtocolViolationException if there is no room for that. The application already uses it, so the whole
+     *     resume is rejected, and the client retries it.
      */
     public void check(Quota quota, int count, boolean isResumed) throws RequestRejectedException {
         QuotaLimit limit = isExempt ? null : account.limit(quota);
@@ -112,7 +117,10 @@ public final class ClientQuotas {
         return sendRate() == null ? null : account.sharedSendRate();
     }
 
-    /** Whether the client may add this shard's part of a destination that another has admitted. It is believed as far as one that resumes. */
+    /**
+     * Whether the client may add this shard's part of a destination that another has admitted. It is believed as far as
+     * one that resumes.
+     */
     public boolean hasRoomForPart() {
         return !isLimited(Quota.DESTINATIONS)
                 || account.used(Quota.DESTINATIONS) < account.resumeLimit(Quota.DESTINATIONS);

@@ -16,7 +16,10 @@ final class QuotaAccount {
     private final SharedSendRate sharedSendRate;
     private final BooleanSupplier isStarting;
 
-    /** The user's open connections, consumers and temporary destinations, counted by quota. These counts are not journaled. */
+    /**
+     * The user's open connections, consumers and temporary destinations, counted by quota. These counts are not
+     * journaled.
+     */
     private final long[] held = new long[Quota.values().length];
 
     /** The highest usage so far, by quota. */
@@ -26,7 +29,10 @@ final class QuotaAccount {
     private Map<Quota, QuotaLimit> limits = Map.of();
     private User user;
 
-    /** @param isStarting whether the clients of the broker's previous incarnation, or of the previous leader, are still expected */
+    /**
+     * @param isStarting whether the clients of the broker's previous incarnation, or of the previous leader, are still
+     *     expected
+     */
     QuotaAccount(
             long number,
             String name,
@@ -88,8 +94,9 @@ final class QuotaAccount {
     }
 
     /**
-     * The usage up to which resuming clients are believed; the quota must limit the user. Others may have taken the place of all lost
-     * clients, or the quota may have been lowered. A broker that has just started does not know how much the user had.
+     * The usage up to which resuming clients are believed; the quota must limit the user. Others may have taken the
+     * place of all lost clients, or the quota may have been lowered. A broker that has just started does not know how
+     * much the user had.
      */
     long resumeLimit(Quota quota) {
         return isStarting.getAsBoolean()

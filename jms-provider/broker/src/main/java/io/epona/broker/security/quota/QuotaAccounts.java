@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** The accounts of the users who have connected or own destinations. There are none without a quota file. Event loop only. */
+/**
+ * The accounts of the users who have connected or own destinations. There are none without a quota file. Event loop
+ * only.
+ */
 public final class QuotaAccounts {
     /** The account that all anonymous clients share. No user's name begins with {@code #}. */
     static final String ANONYMOUS = "#anonymous";
@@ -33,7 +36,10 @@ public final class QuotaAccounts {
     private long lastNumber;
     private int sweepSize = MIN_SWEEP_SIZE;
 
-    /** @param createdCounts a live view of how many journaled destinations each account has created; recovery has filled it */
+    /**
+     * @param createdCounts a live view of how many journaled destinations each account has created; recovery has filled
+     *     it
+     */
     public QuotaAccounts(AccessControl access, BrokerEventLoop loop, Map<String, Integer> createdCounts) {
         this.access = access;
         this.loop = loop;

@@ -8,14 +8,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the bytes per second that all sessions of one user send, by deciding how much credit each may hold. Event loop only.
+ * Limits the bytes per second that all sessions of one user send, by deciding how much credit each may hold. Event loop
+ * only.
  *
- * <p>A message is charged when it arrives, and not when its credit is granted, so idle sessions take nothing from busy ones. Any credit
- * admits a message of any size, which may put the bucket in debt. No session gets credit until that is repaid; those that have waited
- * then share the tokens equally.
+ * <p>A message is charged when it arrives, and not when its credit is granted, so idle sessions take nothing from busy
+ * ones. Any credit admits a message of any size, which may put the bucket in debt. No session gets credit until that is
+ * repaid; those that have waited then share the tokens equally.
  *
- * <p>All sessions may spend their credit at once, so together they hold at most a second's worth that is <em>unpaid</em>. A busy
- * session that needs more pays for it when it is granted.
+ * <p>All sessions may spend their credit at once, so together they hold at most a second's worth that is
+ * <em>unpaid</em>. A busy session that needs more pays for it when it is granted.
  */
 final class SendRateLimiter {
     private static final long SECOND_NS = TimeUnit.SECONDS.toNanos(1);
@@ -187,8 +188,8 @@ final class SendRateLimiter {
     }
 
     /**
-     * The bytes sent in the last complete second. A user who waits, or is in debt, uses the whole rate even if no message has arrived
-     * in that second.
+     * The bytes sent in the last complete second. A user who waits, or is in debt, uses the whole rate even if no
+     * message has arrived in that second.
      */
     long usage() {
         long nowNs = loop.nanoTime();

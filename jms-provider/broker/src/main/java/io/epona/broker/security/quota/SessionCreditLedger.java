@@ -3,8 +3,9 @@ package io.epona.broker.security.quota;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Accounts for the credit that one session has been granted under one rate of its {@link SendRateLimiter}. Any other credit of the
- * session is from before that rate, and is free: a whole window of debt would stall the user. Event loop only.
+ * Accounts for the credit that one session has been granted under one rate of its {@link SendRateLimiter}. Any other
+ * credit of the session is from before that rate, and is free: a whole window of debt would stall the user. Event loop
+ * only.
  */
 final class SessionCreditLedger {
     private static final long PERIOD_NS = TimeUnit.MILLISECONDS.toNanos(100);

@@ -3,7 +3,10 @@ package io.epona.broker.security.quota;
 import io.epona.broker.runtime.BrokerEventLoop;
 import java.util.function.BooleanSupplier;
 
-/** One session's part in its user's {@linkplain SendRateLimiter send rate}. Without a limit, it allows everything. Event loop only. */
+/**
+ * One session's part in its user's {@linkplain SendRateLimiter send rate}. Without a limit, it allows everything. Event
+ * loop only.
+ */
 public final class SessionSendRate {
     private static final long UNKNOWN_RATE = -1;
 

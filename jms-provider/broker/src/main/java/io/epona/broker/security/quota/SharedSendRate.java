@@ -6,9 +6,9 @@ import io.epona.protocol.shard.SharedUse;
 import java.util.function.Consumer;
 
 /**
- * Makes the shards of a partitioned destination share one user's send rate. Each tells the others what the user has sent to it, and they
- * add that to the price of the user's next sends to such destinations. A byte costs at most as many as there are shards, so a flood on one
- * shard cannot starve the user's keys on another. Event loop only.
+ * Makes the shards of a partitioned destination share one user's send rate. Each tells the others what the user has
+ * sent to it, and they add that to the price of the user's next sends to such destinations. A byte costs at most as
+ * many as there are shards, so a flood on one shard cannot starve the user's keys on another. Event loop only.
  */
 public final class SharedSendRate {
     /** A user at the limit causes this many reports a second to each shard. */

@@ -9,8 +9,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The users and permissions of a node while it is not the leader. Polls the files like {@link UsersAndPermissionsReloader}: a change
- * applies once the files are stable, and an invalid file changes nothing. Thread-safe.
+ * The users and permissions of a node while it is not the leader. Polls the files like
+ * {@link UsersAndPermissionsReloader}: a change applies once the files are stable, and an invalid file changes nothing.
+ * Thread-safe.
  */
 public final class FollowerAccessControl implements AutoCloseable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(FollowerAccessControl.class);

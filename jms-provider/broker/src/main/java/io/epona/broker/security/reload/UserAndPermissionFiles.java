@@ -85,7 +85,8 @@ public record UserAndPermissionFiles(
 
     /**
      * @param former what is in force; {@link Users#none} at startup
-     * @throws IllegalArgumentException if a file is unreadable, invalid or truncated; the message names the file and line
+     * @throws IllegalArgumentException if a file is unreadable, invalid or truncated; the message names the file and
+     *     line
      */
     Users read(Users former) {
         try {

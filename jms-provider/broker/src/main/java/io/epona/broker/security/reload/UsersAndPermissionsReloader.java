@@ -46,10 +46,10 @@ public final class UsersAndPermissionsReloader implements AutoCloseable {
     /**
      * Reads the files for the first time.
      *
-     * @param lastValid what a cluster node has in force. It starts a broker after each loss of leadership, and must neither
-     *     end then because of a failed reload, nor return to older users.
-     * @throws IllegalArgumentException if a file is unreadable or invalid, and none was valid before; the message names the
-     *     file and line
+     * @param lastValid what a cluster node has in force. It starts a broker after each loss of leadership, and must
+     *     neither end then because of a failed reload, nor return to older users.
+     * @throws IllegalArgumentException if a file is unreadable or invalid, and none was valid before; the message names
+     *     the file and line
      */
     public UsersAndPermissionsReloader(
             UserAndPermissionFiles files, Supplier<Optional<Users>> lastValid, BrokerEventLoop loop) {

@@ -327,7 +327,9 @@ public final class BrokerFrameEncoder {
         checkAckTimeout(socket, consumer, timeoutMs, hasBranchTimedOut, false);
     }
 
-    /** Asks for a consumer's prefetched deliveries if one up to this id is among them or, with 0, for its next demand. */
+    /**
+     * Asks for a consumer's prefetched deliveries if one up to this id is among them or, with 0, for its next demand.
+     */
     public void recall(ClientSocket socket, long consumer, long deliveryId) {
         int length = HEADER + RecallEncoder.BLOCK_LENGTH;
         MutableDirectBuffer buffer = socket.begin(length);

@@ -39,7 +39,10 @@ public interface ClientSocket {
         return isWritable();
     }
 
-    /** Whether there is memory to send a large message. If not, the socket reports that it is writable when there may be. */
+    /**
+     * Whether there is memory to send a large message. If not, the socket reports that it is writable when there may
+     * be.
+     */
     default boolean admitsLarge(long messageNumber, int length) {
         return true;
     }
@@ -92,7 +95,10 @@ public interface ClientSocket {
     /** During a cut, sends nothing more until all shards have written their marks. */
     default void holdUntilCutEnds() {}
 
-    /** Notes that a request may depend on a shard that serves beyond the seal of its shutdown, although no token says so. */
+    /**
+     * Notes that a request may depend on a shard that serves beyond the seal of its shutdown, although no token says
+     * so.
+     */
     default void onExposed() {}
 
     /** Keeps the frames for all other sockets from being sent, until the returned task runs. */

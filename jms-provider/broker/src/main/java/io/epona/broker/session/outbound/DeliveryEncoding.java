@@ -4,8 +4,9 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * How one consumer's deliveries are encoded on one socket: whether they are batched, and which messages its client has cached. It does not
- * refer to the socket, which would keep a closed in-process client, and its class loader, from being collected. Event loop only.
+ * How one consumer's deliveries are encoded on one socket: whether they are batched, and which messages its client has
+ * cached. It does not refer to the socket, which would keep a closed in-process client, and its class loader, from
+ * being collected. Event loop only.
  */
 public final class DeliveryEncoding {
     private final boolean acceptsBatches;

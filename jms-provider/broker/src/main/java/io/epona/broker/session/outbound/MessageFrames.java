@@ -9,8 +9,9 @@ import java.util.Arrays;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Writes a frame that consists of a head and a message. The head is the SBE header, the block and the message's length. A
- * large message is not copied into the frame, but shared with the other frames that carry it, and an external body is streamed.
+ * Writes a frame that consists of a head and a message. The head is the SBE header, the block and the message's length.
+ * A large message is not copied into the frame, but shared with the other frames that carry it, and an external body is
+ * streamed.
  */
 final class MessageFrames {
     private MessageFrames() {}

@@ -108,7 +108,10 @@ public final class ResponsesAwaitingDurability {
         onEarlyResponse();
     }
 
-    /** Notes a response that does not wait for the pending effects, and so must not wait for their fsync on the event loop either. */
+    /**
+     * Notes a response that does not wait for the pending effects, and so must not wait for their fsync on the event
+     * loop either.
+     */
     public void onEarlyResponse() {
         hasEarlyResponse = true;
     }

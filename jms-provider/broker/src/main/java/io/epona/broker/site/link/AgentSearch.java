@@ -21,8 +21,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds the node that speaks for a site. Each address is tried again and again on a thread of its own, so that one which drops packets delays
- * no other. Thread-safe.
+ * Finds the node that speaks for a site. Each address is tried again and again on a thread of its own, so that one
+ * which drops packets delays no other. Thread-safe.
  */
 final class AgentSearch implements AutoCloseable {
     private static final long POLL_MS = 100;
@@ -49,7 +49,9 @@ final class AgentSearch implements AutoCloseable {
         site.addresses().forEach(address -> threads.start("search", () -> search(address)));
     }
 
-    /** Connects to a site. Waits for a failover or recovery, but not for a site whose nodes all refuse the connection. */
+    /**
+     * Connects to a site. Waits for a failover or recovery, but not for a site whose nodes all refuse the connection.
+     */
     static SiteConnection connect(SiteEndpoint site, LinkThreads threads, Deadline deadline) throws IOException {
         try (AgentSearch search = new AgentSearch(site, threads)) {
             return search.await(deadline, failure -> !(failure instanceof NoAgentException))
@@ -136,7 +138,10 @@ final class AgentSearch implements AutoCloseable {
         return Optional.ofNullable(found);
     }
 
-    /** The strongest sign of life at any address. A login that is under way counts, because a node delays the rejection of a wrong password. */
+    /**
+     * The strongest sign of life at any address. A login that is under way counts, because a node delays the rejection
+     * of a wrong password.
+     */
     synchronized LinkFailure.Kind failureKind() {
         boolean hasResponse = !responding.isEmpty() || attempts.stream().anyMatch(SiteConnection::hasResponded);
         return failures.values().stream()

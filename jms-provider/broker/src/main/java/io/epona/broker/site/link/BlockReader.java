@@ -8,7 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Decodes what a {@link BlockWriter} has encoded. The fields that an older release has not sent read as zero or empty. */
+/**
+ * Decodes what a {@link BlockWriter} has encoded. The fields that an older release has not sent read as zero or empty.
+ */
 final class BlockReader {
     private final ByteBuffer buffer;
 

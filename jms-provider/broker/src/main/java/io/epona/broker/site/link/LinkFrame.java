@@ -13,7 +13,10 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
-/** A frame of the site link. Its length and protocol id are where the wire protocol has them, so each port recognizes the other's peers. */
+/**
+ * A frame of the site link. Its length and protocol id are where the wire protocol has them, so each port recognizes
+ * the other's peers.
+ */
 record LinkFrame(FrameType type, BlockReader body) {
     /** The maximum size of a frame before the login, which allows for the longest token. */
     static final int MAX_LOGIN_LENGTH = 20 * 1024;

@@ -23,8 +23,8 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 
 /**
- * A blocking socket with deadlines: one for everything up to the login, and then one for each read and write, so that a slow link works and a
- * stalled one fails. Confined to one thread, but any may close it.
+ * A blocking socket with deadlines: one for everything up to the login, and then one for each read and write, so that a
+ * slow link works and a stalled one fails. Confined to one thread, but any may close it.
  */
 final class LinkSocket implements AutoCloseable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(LinkSocket.class);
@@ -166,7 +166,10 @@ final class LinkSocket implements AutoCloseable {
         });
     }
 
-    /** Waits for the peer to close. Closing with unread input would reset the connection, and discard the error that was just sent. */
+    /**
+     * Waits for the peer to close. Closing with unread input would reset the connection, and discard the error that was
+     * just sent.
+     */
     void linger() throws IOException {
         timed(() -> {
             (secured == null ? socket : secured).shutdownOutput();

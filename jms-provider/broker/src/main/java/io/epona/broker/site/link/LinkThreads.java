@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Owns the threads and sockets of a link. A blocking socket has no timeout for writes, nor for a whole handshake, so a watchdog closes those that
- * are past their deadline. Thread-safe.
+ * Owns the threads and sockets of a link. A blocking socket has no timeout for writes, nor for a whole handshake, so a
+ * watchdog closes those that are past their deadline. Thread-safe.
  */
 final class LinkThreads implements AutoCloseable {
     private static final long WATCHDOG_MS = 250;

@@ -98,7 +98,10 @@ final class RoleCommands {
         return false;
     }
 
-    /** Starts the switchover that the standby has asked for, unless it is under way. A delayed request of an earlier epoch is rejected. */
+    /**
+     * Starts the switchover that the standby has asked for, unless it is under way. A delayed request of an earlier
+     * epoch is rejected.
+     */
     SiteStatus handOver(SiteCaller caller, SiteStatus standby) throws NoAgentException, RequestRejectedException {
         SiteStatus status = call(agent -> {
             SiteResponse own = agent.onRequest(new SiteRequest(standby, Optional.empty()));

@@ -3,8 +3,9 @@ package io.epona.broker.site.link;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Limits the responses to one request. The standby acknowledges only with its next request, and counts as unreachable without one. Socket buffers hide a slow link from
- * the sender, so the limit follows the time between requests. Confined to one thread.
+ * Limits the responses to one request. The standby acknowledges only with its next request, and counts as unreachable
+ * without one. Socket buffers hide a slow link from the sender, so the limit follows the time between requests.
+ * Confined to one thread.
  */
 final class RoundBudget {
     private static final long MIN_LENGTH = 128 * 1024;

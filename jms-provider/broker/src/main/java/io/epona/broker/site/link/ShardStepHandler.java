@@ -15,7 +15,10 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Passes one connection's authorized {@link ShardStep}s to the agent, or on to the primary, and audits them. Confined to its thread. */
+/**
+ * Passes one connection's authorized {@link ShardStep}s to the agent, or on to the primary, and audits them. Confined
+ * to its thread.
+ */
 final class ShardStepHandler implements AutoCloseable {
     private static final long CONNECT_MS = 5_000;
 

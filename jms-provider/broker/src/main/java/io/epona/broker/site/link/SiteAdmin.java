@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An operator's client of a site. Each call connects to the node that speaks for the site, and blocks. After a {@link RequestRejectedException} the roles
- * are unchanged, and after an {@link IOException} the outcome is unknown. Thread-safe.
+ * An operator's client of a site. Each call connects to the node that speaks for the site, and blocks. After a
+ * {@link RequestRejectedException} the roles are unchanged, and after an {@link IOException} the outcome is unknown.
+ * Thread-safe.
  */
 public final class SiteAdmin {
     /** The agent may take this long to accept a call. */
@@ -55,7 +56,10 @@ public final class SiteAdmin {
         call(FrameType.CHANGE_MEMBERS, new BlockWriter().number(version).text(target));
     }
 
-    /** Makes this site the primary without loss. Does nothing if it is the primary. A cancelled switchover is a rejection. */
+    /**
+     * Makes this site the primary without loss. Does nothing if it is the primary. A cancelled switchover is a
+     * rejection.
+     */
     public RoleChange switchOver() throws IOException, RequestRejectedException {
         return SiteCodec.roleChange(callIdempotent(FrameType.SWITCH_OVER, new BlockWriter().number(timeoutMs)));
     }

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
-/** An authenticated peer of the site port. Each check uses the current users, so a revocation applies to the next request. */
+/**
+ * An authenticated peer of the site port. Each check uses the current users, so a revocation applies to the next
+ * request.
+ */
 final class SiteCaller {
     private final Supplier<Users> users;
     /** The user as it was defined at the login; null if the peer is anonymous. */

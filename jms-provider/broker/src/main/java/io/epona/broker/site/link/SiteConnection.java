@@ -23,7 +23,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/** The requesting side of a connection to one node's site port. Blocks. Confined to one thread, but any may close it. */
+/**
+ * The requesting side of a connection to one node's site port. Blocks. Confined to one thread, but any may close it.
+ */
 final class SiteConnection implements AutoCloseable {
     /**
      * The timeout of a read or write. A node that is silent for this long may have lost power, and another may lead by
@@ -79,7 +81,10 @@ final class SiteConnection implements AutoCloseable {
         return hasResponded;
     }
 
-    /** Classifies a failure of a connection. A proxy accepts and then closes connections for a site that is down, which is silence. */
+    /**
+     * Classifies a failure of a connection. A proxy accepts and then closes connections for a site that is down, which
+     * is silence.
+     */
     static LinkFailure.Kind kindOf(Exception failure) {
         if (failure instanceof NoAgentException || failure instanceof ProtocolException) {
             return LinkFailure.Kind.NO_STATUS;

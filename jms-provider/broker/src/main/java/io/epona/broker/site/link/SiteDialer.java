@@ -19,7 +19,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
-/** Sends this site's requests to the other site, and passes the responses to the agent. Runs on its own thread until that is interrupted. */
+/**
+ * Sends this site's requests to the other site, and passes the responses to the agent. Runs on its own thread until
+ * that is interrupted.
+ */
 final class SiteDialer implements Runnable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SiteDialer.class);
     /** The time limit of the first attempt to reach the other site, for which a starting primary waits. */

@@ -17,7 +17,10 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 
-/** Accepts connections on the site port, and serves each on a thread of its own. A rejected request ends its connection. Thread-safe. */
+/**
+ * Accepts connections on the site port, and serves each on a thread of its own. A rejected request ends its connection.
+ * Thread-safe.
+ */
 final class SiteListener {
     /**
      * The maximum number of connections that have not logged in. Beyond it the oldest is closed, so that idle sockets

@@ -36,7 +36,8 @@ public final class ShardedPromotion {
     }
 
     /**
-     * Returns once the shards serve, with an outcome for each in the given order. One that was added after the cut stays a standby.
+     * Returns once the shards serve, with an outcome for each in the given order. One that was added after the cut
+     * stays a standby.
      *
      * @param isAlone whether to promote each with all that it has, whatever the other shards have
      * @throws RequestRejectedException if it has changed nothing
@@ -151,7 +152,9 @@ public final class ShardedPromotion {
                 .toList();
     }
 
-    /** Cancels an interrupted promotion or switchover on all shards of a site, unless one of them has changed its role. */
+    /**
+     * Cancels an interrupted promotion or switchover on all shards of a site, unless one of them has changed its role.
+     */
     public List<ShardOutcome> cancel() throws IOException, RequestRejectedException {
         Map<ShardPort, SiteStatus> before = rounds.survey(shards);
         Collection<SiteStatus> named = before.values();

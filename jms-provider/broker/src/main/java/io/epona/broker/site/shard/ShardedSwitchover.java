@@ -13,10 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Makes a site the primary of all shards, without loss. No shard hands over before all are sealed and every standby has its last mark.
+ * Makes a site the primary of all shards, without loss. No shard hands over before all are sealed and every standby has
+ * its last mark.
  *
- * <p>If the command dies, the sealed shards serve again after their timeout. Should others have handed over by then, clients use both sites, and
- * those that are left report the switchover as unfinished. Single use; blocks.
+ * <p>If the command dies, the sealed shards serve again after their timeout. Should others have handed over by then,
+ * clients use both sites, and those that are left report the switchover as unfinished. Single use; blocks.
  */
 public final class ShardedSwitchover {
     /**

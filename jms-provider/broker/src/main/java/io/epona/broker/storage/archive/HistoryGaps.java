@@ -7,19 +7,22 @@ import java.nio.charset.StandardCharsets;
 /**
  * Knows the last persistent message of each topic that the journal never got, because the topic had no retention and no
  * durable subscription took it. The history is incomplete up to there. An export also uses this for the messages that a
- * destination no longer retained, of which an imported journal has no other trace, and a shard for those that a move has left on
- * another. Event loop only.
+ * destination no longer retained, of which an imported journal has no other trace, and a shard for those that a move
+ * has left on another. Event loop only.
  *
  * <p>The gap is journaled as the sequence of an internal producer, and only twice: as <em>open</em> with the first such
- * message, and as <em>closed</em> when the topic gets retention. After a restart an open gap therefore reaches up to the
- * restart. The sequence is twice the message number, plus 1 if the gap is closed. The producer id derives from the name, so it
- * stays valid across an export and import.
+ * message, and as <em>closed</em> when the topic gets retention. After a restart an open gap therefore reaches up to
+ * the restart. The sequence is twice the message number, plus 1 if the gap is closed. The producer id derives from the
+ * name, so it stays valid across an export and import.
  */
 public final class HistoryGaps {
     private static final long PRODUCER_RANGE = 1L << 56;
     private static final long FIRST_PRODUCER = Long.MIN_VALUE + PRODUCER_RANGE;
 
-    /** Its sequence is the highest message number whose original record a cluster's leader, a site or the source of a repair has dropped. */
+    /**
+     * Its sequence is the highest message number whose original record a cluster's leader, a site or the source of a
+     * repair has dropped.
+     */
     public static final long DROPS_PRODUCER = FIRST_PRODUCER + 2 * PRODUCER_RANGE;
 
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
@@ -94,8 +97,8 @@ public final class HistoryGaps {
 
     /**
      * Notes that a cluster's leader is about to drop the original records up to a message number. Segments end at other
-     * places on other nodes, so the next leader may still have some of them. It must not retain those: the history would
-     * have an unnoticed gap once this node leads again.
+     * places on other nodes, so the next leader may still have some of them. It must not retain those: the history
+     * would have an unnoticed gap once this node leads again.
      */
     public void onLeaderDrops(long number) {
         if (number > lastDroppedByLeaders()) {

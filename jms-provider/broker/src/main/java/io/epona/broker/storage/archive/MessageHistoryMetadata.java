@@ -27,7 +27,8 @@ import java.util.function.LongSupplier;
  * destination was deleted, or their large transaction was committed.
  *
  * <p>Each fact is journaled after the messages that it concerns, so it outlives them. Compaction need not rewrite it,
- * and it is dropped when they are. A {@linkplain HistoryArchive run} that is written later includes the fact. Event loop only.
+ * and it is dropped when they are. A {@linkplain HistoryArchive run} that is written later includes the fact. Event
+ * loop only.
  */
 public final class MessageHistoryMetadata implements JournaledState, EffectHandler.History {
     /** The due time of a message that was cancelled. */
@@ -78,7 +79,10 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
         archiveRecovery = new HistoryArchiveRecovery(archive);
     }
 
-    /** Sets the log from which {@link #forgetBefore} learns the dropped messages. A replica needs that during its recovery. */
+    /**
+     * Sets the log from which {@link #forgetBefore} learns the dropped messages. A replica needs that during its
+     * recovery.
+     */
     public void attach(Journal journal) {
         segments = new SegmentMessageNumberRanges(journal, lastNumber);
     }
@@ -210,8 +214,8 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
     }
 
     /**
-     * The highest message number whose original record is unusable once the log starts at a position. A large transaction
-     * is unusable without its start, however much later it was committed.
+     * The highest message number whose original record is unusable once the log starts at a position. A large
+     * transaction is unusable without its start, however much later it was committed.
      */
     public long lastDroppedWith(long position) {
         long last = segments.before(position);
@@ -221,7 +225,9 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
         return last;
     }
 
-    /** Whether {@link #lastDroppedWith} is too low, because the journal does not record a transaction's last message. */
+    /**
+     * Whether {@link #lastDroppedWith} is too low, because the journal does not record a transaction's last message.
+     */
     public boolean hasCommitOfUnknownEnd(long position) {
         return commitsBegunBefore(position).stream().anyMatch(commit -> commit.destinations() == null);
     }

@@ -7,8 +7,8 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
- * The history of a queue or topic with retention. Each of its messages after {@link #start} is in a {@link HistoryRun}, or
- * is later than all runs and still has its original record. {@link HistoryArchive} changes it. Event loop only.
+ * The history of a queue or topic with retention. Each of its messages after {@link #start} is in a {@link HistoryRun},
+ * or is later than all runs and still has its original record. {@link HistoryArchive} changes it. Event loop only.
  */
 public final class RetainedDestination {
     private final int number;

@@ -7,8 +7,8 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 
 /**
- * The exact size of one destination's history, in <em>extents</em> of consecutive messages. An extent expires as a whole,
- * like a segment of a Kafka partition, wherever its messages are stored. Event loop only.
+ * The exact size of one destination's history, in <em>extents</em> of consecutive messages. An extent expires as a
+ * whole, like a segment of a Kafka partition, wherever its messages are stored. Event loop only.
  */
 public final class RetainedSizeHistogram {
     /** An extent covers about this fraction of the history, and of each limit. */

@@ -73,8 +73,8 @@ public final class SegmentMessageNumberRanges {
     }
 
     /**
-     * Notes that another log has dropped the messages up to a number. A log that was bootstrapped or copied from it starts at position 0, and may
-     * still lack them.
+     * Notes that another log has dropped the messages up to a number. A log that was bootstrapped or copied from it
+     * starts at position 0, and may still lack them.
      */
     public void setDroppedElsewhere(long number) {
         if (number > 0 && journal.oldestPosition() == 0) {

@@ -12,8 +12,8 @@ import java.nio.ByteOrder;
 import org.agrona.DirectBuffer;
 
 /**
- * A flyweight over a batch record, with access to any message in constant time. The generated decoder can only iterate, and
- * trusts lengths that may be damaged, so this reads at its offsets. Not thread-safe.
+ * A flyweight over a batch record, with access to any message in constant time. The generated decoder can only iterate,
+ * and trusts lengths that may be damaged, so this reads at its offsets. Not thread-safe.
  */
 public final class MessageBatchRecord {
     /** The record type. */
@@ -57,8 +57,8 @@ public final class MessageBatchRecord {
     }
 
     /**
-     * Returns a copy of the body of a damaged record of any type, if it is a batch that may be wrapped; otherwise null. If a
-     * single byte of the shared fields is wrong, their checksum finds the right value.
+     * Returns a copy of the body of a damaged record of any type, if it is a batch that may be wrapped; otherwise null.
+     * If a single byte of the shared fields is wrong, their checksum finds the right value.
      */
     public static DirectBuffer salvage(DirectBuffer buffer, int offset, int length) {
         boolean isIntact = hasIntactHeader(buffer, offset, length, length);
@@ -209,7 +209,10 @@ public final class MessageBatchRecord {
         return length(index) >= Protocol.HEADER_LENGTH && limit(index) <= limit;
     }
 
-    /** Whether a message of a damaged record is unharmed. A checksum of 0 is compared too, since damage may have zeroed it. */
+    /**
+     * Whether a message of a damaged record is unharmed. A checksum of 0 is compared too, since damage may have zeroed
+     * it.
+     */
     public boolean isIntact(int index, int limit) {
         return isInBounds(index, limit) && checksum(index) == MessageChecksum.of(buffer, offset(index), length(index));
     }

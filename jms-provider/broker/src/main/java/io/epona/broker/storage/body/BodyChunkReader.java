@@ -11,8 +11,8 @@ import io.epona.logging.AsyncLogger;
 import java.util.Arrays;
 
 /**
- * Reads the chunks of external bodies. All transfers share the one chunk that it holds, so a transfer takes no memory of its
- * own. Event loop only.
+ * Reads the chunks of external bodies. All transfers share the one chunk that it holds, so a transfer takes no memory
+ * of its own. Event loop only.
  */
 final class BodyChunkReader {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BodyChunkReader.class);
@@ -29,8 +29,8 @@ final class BodyChunkReader {
     }
 
     /**
-     * Returns an array that begins with a chunk, valid until the next call. For a corrupt chunk it has what the file has, for
-     * a missing one zeros, and either marks the body as damaged.
+     * Returns an array that begins with a chunk, valid until the next call. For a corrupt chunk it has what the file
+     * has, for a missing one zeros, and either marks the body as damaged.
      */
     byte[] read(StoredBody body, int index) {
         if (body != heldBody || index != heldIndex) {

@@ -5,8 +5,9 @@ import io.epona.protocol.transport.FrameTail;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Reads an external body from an offset to its end, and pins it until it is closed. It reads on past damage, since a frame cannot
- * be taken back: the client finds the wrong checksum and resumes, and the message is then quarantined. Event loop only.
+ * Reads an external body from an offset to its end, and pins it until it is closed. It reads on past damage, since a
+ * frame cannot be taken back: the client finds the wrong checksum and resumes, and the message is then quarantined.
+ * Event loop only.
  */
 final class ExternalBodyReader implements FrameTail {
     private final ExternalBodyStore store;

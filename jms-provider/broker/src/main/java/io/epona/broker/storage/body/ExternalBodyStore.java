@@ -29,12 +29,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * The {@linkplain ExternalBody external bodies} in the journal. Copies of a message, such as dead letters, share its body.
- * Event loop only.
+ * The {@linkplain ExternalBody external bodies} in the journal. Copies of a message, such as dead letters, share its
+ * body. Event loop only.
  *
- * <p>A body is needed while it is <em>pinned</em>, by a transfer or a head in memory, or while one of the journaled messages
- * that {@linkplain #addReference refer} to it is queued or retained. Compaction checks that when it reaches the body, and
- * either copies or deletes it.
+ * <p>A body is needed while it is <em>pinned</em>, by a transfer or a head in memory, or while one of the journaled
+ * messages that {@linkplain #addReference refer} to it is queued or retained. Compaction checks that when it reaches
+ * the body, and either copies or deletes it.
  */
 public final class ExternalBodyStore implements JournaledState, EffectHandler.Bodies {
     /** A record is never split, so chunks are small enough to fill a segment well. */
@@ -114,8 +114,8 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
     }
 
     /**
-     * Records that a message is about to be journaled under a number, if it has an external body. The message must not lie in
-     * the journal's own buffers.
+     * Records that a message is about to be journaled under a number, if it has an external body. The message must not
+     * lie in the journal's own buffers.
      *
      * @see BodyReference
      */
@@ -126,7 +126,9 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
         }
     }
 
-    /** Recovery: a head that is in the log keeps its body, even if a repair has left out the record of its reference. */
+    /**
+     * Recovery: a head that is in the log keeps its body, even if a repair has left out the record of its reference.
+     */
     public void restoreReference(JournalMessageRecord head) {
         ExternalBody reference = ExternalBody.of(head.buffer(), head.offset(), head.length());
         StoredBody body = reference == null ? null : findOrAdd(reference.id());
@@ -154,7 +156,10 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
         body.referencePositions().put(reference, BodyRecordEncoder.referenced(effects, body.id(), reference));
     }
 
-    /** Gives the references of a large transaction their numbers. Their records precede the commit, so they are rewritten before it is dropped. */
+    /**
+     * Gives the references of a large transaction their numbers. Their records precede the commit, so they are
+     * rewritten before it is dropped.
+     */
     public void onCommitted(long transaction, long shift) {
         for (StoredBody body : bodies.values()) {
             for (BodyReference each : body.references()) {
@@ -168,7 +173,10 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
         }
     }
 
-    /** Forgets the references of messages that are gone for good. Compaction then deletes the bodies that nothing else needs. */
+    /**
+     * Forgets the references of messages that are gone for good. Compaction then deletes the bodies that nothing else
+     * needs.
+     */
     public void forgetReferences(Predicate<BodyReference> isGone) {
         bodies.values().forEach(body -> body.referencePositions().keySet().removeIf(isGone));
     }
@@ -206,7 +214,10 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
         return lowestPosition < position;
     }
 
-    /** The lowest position of a chunk; {@link Long#MAX_VALUE} if there is none. Takes time in proportion to their number. */
+    /**
+     * The lowest position of a chunk; {@link Long#MAX_VALUE} if there is none. Takes time in proportion to their
+     * number.
+     */
     public long findLowestPosition() {
         return bodies.values().stream()
                 .mapToLong(StoredBody::lowestPosition)

@@ -7,7 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The chunk positions of an external body, and the messages that reference it. {@link ExternalBodyStore} changes it. Event loop only. */
+/**
+ * The chunk positions of an external body, and the messages that reference it. {@link ExternalBodyStore} changes it.
+ * Event loop only.
+ */
 public final class StoredBody {
     /** The position of a chunk that has not arrived, or is lost. */
     public static final long MISSING = 0;

@@ -1,7 +1,8 @@
 package io.epona.broker.storage.effect;
 
 /**
- * Identifies a message that has an external body, so that compaction can find out whether it is still queued or retained.
+ * Identifies a message that has an external body, so that compaction can find out whether it is still queued or
+ * retained.
  *
  * @param transaction the open large transaction in which the number is an ordinal, otherwise 0
  * @param isHistory whether the message belongs to its destination's history, unlike a copy or a non-persistent one

@@ -1,8 +1,8 @@
 package io.epona.broker.storage.effect;
 
 /**
- * The 128-bit id of a client connection, which stays the same across reconnects. Clients use random UUIDs, so two values
- * of the high half are free to give attachments in the journal another meaning.
+ * The 128-bit id of a client connection, which stays the same across reconnects. Clients use random UUIDs, so two
+ * values of the high half are free to give attachments in the journal another meaning.
  */
 public record ConnectionId(long high, long low) {
     private static final long GATEWAY = -1;

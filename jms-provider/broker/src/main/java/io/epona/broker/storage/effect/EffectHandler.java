@@ -53,8 +53,8 @@ import io.epona.broker.effects.TransactionCommittedDecoder;
 import org.agrona.DirectBuffer;
 
 /**
- * Receives decoded effects from an {@link EffectReader}. A decoder is valid only during the call. The position is that of
- * the record in the log, or 0 in a checkpoint.
+ * Receives decoded effects from an {@link EffectReader}. A decoder is valid only during the call. The position is that
+ * of the record in the log, or 0 in a checkpoint.
  *
  * <p>No method has a default, and there is no adapter class: recovery and dump must not compile until they handle a new
  * effect.

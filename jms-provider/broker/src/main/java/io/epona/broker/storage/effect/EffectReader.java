@@ -2,7 +2,9 @@ package io.epona.broker.storage.effect;
 
 import org.agrona.DirectBuffer;
 
-/** Decodes effects and passes them to a handler. It allocates only for the first record of each type. Not thread-safe. */
+/**
+ * Decodes effects and passes them to a handler. It allocates only for the first record of each type. Not thread-safe.
+ */
 public final class EffectReader {
     private final EffectHandler handler;
     private final EffectType.Decoding[] decodings = new EffectType.Decoding[EffectType.values().length];

@@ -108,7 +108,10 @@ public final class EffectsSchemaVersions implements JournaledState {
         return isNewlyRestored;
     }
 
-    /** Flags a journal that no broker has open as {@linkplain #isNewlyRestored restored}. The release of its backup can still read it. */
+    /**
+     * Flags a journal that no broker has open as {@linkplain #isNewlyRestored restored}. The release of its backup can
+     * still read it.
+     */
     public static void flagAsRestored(Journal journal) {
         EffectsSchemaVersions versions = new EffectsSchemaVersions();
         versions.active = EffectType.FORMAT_ACTIVATED.sinceVersion();

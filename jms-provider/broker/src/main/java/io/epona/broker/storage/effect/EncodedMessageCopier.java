@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Copies encoded messages for another destination. All other fields stay as they were sent, including any that a newer client
- * added. Holds one copy at a time. Not thread-safe.
+ * Copies encoded messages for another destination. All other fields stay as they were sent, including any that a newer
+ * client added. Holds one copy at a time. Not thread-safe.
  */
 public final class EncodedMessageCopier {
     private static final List<TypedValue> REPLAYED = List.of(TypedValue.of("JMS_Epona_Replayed", true));

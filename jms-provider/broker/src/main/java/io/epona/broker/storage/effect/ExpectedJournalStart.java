@@ -55,14 +55,16 @@ public final class ExpectedJournalStart {
     }
 
     /**
-     * Whether the segment with this end was dropped before the broker stopped. If it still exists, its file had not been
-     * removed yet, and the later log has all of its state.
+     * Whether the segment with this end was dropped before the broker stopped. If it still exists, its file had not
+     * been removed yet, and the later log has all of its state.
      */
     public boolean isDropped(long segmentEnd) {
         return position != UNKNOWN && segmentEnd <= position;
     }
 
-    /** A complete log starts at or before this position, or {@link #UNKNOWN}. Valid once the whole log has been read. */
+    /**
+     * A complete log starts at or before this position, or {@link #UNKNOWN}. Valid once the whole log has been read.
+     */
     public long position() {
         return position;
     }

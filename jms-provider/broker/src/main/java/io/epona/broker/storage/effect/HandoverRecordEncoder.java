@@ -6,7 +6,10 @@ import io.epona.broker.effects.MessageHeaderEncoder;
 import java.util.function.Consumer;
 import org.agrona.MutableDirectBuffer;
 
-/** Appends the effects of a handover between shards. The caller fills in the fields; each method returns the record's position. */
+/**
+ * Appends the effects of a handover between shards. The caller fills in the fields; each method returns the record's
+ * position.
+ */
 public final class HandoverRecordEncoder {
     private HandoverRecordEncoder() {}
 

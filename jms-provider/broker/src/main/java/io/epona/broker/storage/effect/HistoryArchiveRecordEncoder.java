@@ -10,7 +10,9 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes the effects of retention per destination through a {@link JournalEffectWriter}, except the runs themselves. */
+/**
+ * Encodes the effects of retention per destination through a {@link JournalEffectWriter}, except the runs themselves.
+ */
 public final class HistoryArchiveRecordEncoder {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
     private static final int MAX_TRUNCATIONS = 1_000;

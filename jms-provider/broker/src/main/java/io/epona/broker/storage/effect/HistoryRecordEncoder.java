@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Encodes the effects on message history through an {@link JournalEffectWriter}. Writes nothing while any cluster node does
- * not support them; the leader then keeps these facts in memory until it stops.
+ * Encodes the effects on message history through an {@link JournalEffectWriter}. Writes nothing while any cluster node
+ * does not support them; the leader then keeps these facts in memory until it stops.
  */
 public final class HistoryRecordEncoder {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;

@@ -235,8 +235,8 @@ public final class JournalEffectWriter {
     }
 
     /**
-     * Records rejections as one group, so that recovery finds all of them or none. Consecutive ones share a record: producers
-     * that keep trying on a full disk would otherwise fill its reserve with state that compaction must keep.
+     * Records rejections as one group, so that recovery finds all of them or none. Consecutive ones share a record:
+     * producers that keep trying on a full disk would otherwise fill its reserve with state that compaction must keep.
      *
      * @param rejections in order, and not empty
      * @return the position of the group
@@ -297,8 +297,8 @@ public final class JournalEffectWriter {
     }
 
     /**
-     * Like {@link #messageRelocated}, for a message with no deliveries and its own due time. The copy is smaller than the
-     * original. Requires {@link EffectsSchemaVersions#SHORT_RELOCATIONS}.
+     * Like {@link #messageRelocated}, for a message with no deliveries and its own due time. The copy is smaller than
+     * the original. Requires {@link EffectsSchemaVersions#SHORT_RELOCATIONS}.
      */
     public long messageRelocatedAsSent(long number, boolean isSpilled, IntArrayList targets, StoredMessage message) {
         messages.relocatedAsSent(number, isSpilled, targets, message);

@@ -15,8 +15,8 @@ import java.util.Arrays;
 import org.agrona.DirectBuffer;
 
 /**
- * Decodes a journal record that contains messages, either originals or relocated copies. It points at one message at a time;
- * only a batch has more than one. Not thread-safe.
+ * Decodes a journal record that contains messages, either originals or relocated copies. It points at one message at a
+ * time; only a batch has more than one. Not thread-safe.
  */
 public final class JournalMessageRecord {
     /** Exceeds the body of a batch for up to a thousand queues. */

@@ -25,7 +25,10 @@ public interface JournaledState {
         return 0;
     }
 
-    /** Called when the log has been truncated to start at a position, also on a follower or standby, which is still in recovery. */
+    /**
+     * Called when the log has been truncated to start at a position, also on a follower or standby, which is still in
+     * recovery.
+     */
     default void forgetBefore(long position) {
         // Most implementations update their positions when they rewrite their records.
     }

@@ -2,8 +2,8 @@ package io.epona.broker.storage.effect;
 
 /**
  * The part that an effect plays for those who search the log for messages: index, trace, replay and export. They switch
- * over the role in expressions without a default. A role implies a decoder, so a new effect that matters to them needs a
- * new role, unless {@link JournalMessageRecord} decodes it.
+ * over the role in expressions without a default. A role implies a decoder, so a new effect that matters to them needs
+ * a new role, unless {@link JournalMessageRecord} decodes it.
  */
 public enum MessageRole {
     /** Contains numbered messages with their queues, as originals or copies; see {@link JournalMessageRecord}. */

@@ -8,7 +8,9 @@ import io.epona.broker.effects.TransactionCommittedEncoder;
 import io.epona.protocol.ErrorCode;
 import org.agrona.MutableDirectBuffer;
 
-/** Encodes the effects that track producer sequences for deduplication; the {@link JournalEffectWriter} commits them. */
+/**
+ * Encodes the effects that track producer sequences for deduplication; the {@link JournalEffectWriter} commits them.
+ */
 final class ProducerSequenceRecordEncoder {
     private static final int HEADER = MessageHeaderEncoder.ENCODED_LENGTH;
 

@@ -65,7 +65,10 @@ public final class RecordGroup implements AutoCloseable {
         isOpen = false;
     }
 
-    /** @throws IllegalStateException if the scope has effects and has not ended; it is suppressed by the exception that left it */
+    /**
+     * @throws IllegalStateException if the scope has effects and has not ended; it is suppressed by the exception that
+     *     left it
+     */
     @Override
     public void close() {
         if (isOpen) {

@@ -5,8 +5,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Frames a journal record on its way to a follower or a standby: body length (4 bytes), type (2) and version (2), then the body.
- * The highest bit of the type marks the end of a group. Each method takes the offset of the prefix.
+ * Frames a journal record on its way to a follower or a standby: body length (4 bytes), type (2) and version (2), then
+ * the body. The highest bit of the type marks the end of a group. Each method takes the offset of the prefix.
  */
 public final class RecordPrefix {
     public static final int LENGTH = 8;

@@ -10,8 +10,9 @@ import java.util.function.Consumer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * Decides how much {@linkplain JournaledState state} one step rewrites. An item may be of any size, so each is measured by
- * encoding it. The step ends once it has written its share, or before an item for which the disk has no room. Event loop only.
+ * Decides how much {@linkplain JournaledState state} one step rewrites. An item may be of any size, so each is measured
+ * by encoding it. The step ends once it has written its share, or before an item for which the disk has no room. Event
+ * loop only.
  */
 public final class RewriteBudget {
     private final DiskReserve reserve;
@@ -33,7 +34,8 @@ public final class RewriteBudget {
     }
 
     /**
-     * Whether the caller may now write an item to the journal. After one refusal all are refused, so items keep their order.
+     * Whether the caller may now write an item to the journal. After one refusal all are refused, so items keep their
+     * order.
      *
      * @param item writes the item's records, and changes nothing else
      */

@@ -5,7 +5,10 @@ import io.epona.journal.segment.JournalRecordFormat;
 import java.util.function.IntSupplier;
 import org.agrona.MutableDirectBuffer;
 
-/** Marks each effect with the {@linkplain EffectsSchemaVersions active version}, and rejects effect types of a later one. */
+/**
+ * Marks each effect with the {@linkplain EffectsSchemaVersions active version}, and rejects effect types of a later
+ * one.
+ */
 final class VersionCheckingEffectSink {
     private final IntSupplier activeVersion;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();

@@ -105,7 +105,9 @@ public final class IncomingHandover implements JournaledState {
                 || known.mapVersion() == fragment.mapVersion() && known.number() < fragment.transfer()) {
             return TransferOutcome.PENDING;
         }
-        return known.number() == fragment.transfer() && known.isStored() ? TransferOutcome.STORED : TransferOutcome.REFUSED;
+        return known.number() == fragment.transfer() && known.isStored()
+                ? TransferOutcome.STORED
+                : TransferOutcome.REFUSED;
     }
 
     /**

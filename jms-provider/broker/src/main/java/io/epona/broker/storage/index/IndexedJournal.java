@@ -28,8 +28,8 @@ public final class IndexedJournal implements Closeable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(IndexedJournal.class);
 
     /**
-     * Most logs that are consumed as they grow drop their segments within this time and need no index; {@link SegmentIndexingDelay}
-     * handles the others.
+     * Most logs that are consumed as they grow drop their segments within this time and need no index;
+     * {@link SegmentIndexingDelay} handles the others.
      */
     private static final long INDEXING_DELAY_MS = 2_000;
 
@@ -92,7 +92,10 @@ public final class IndexedJournal implements Closeable {
         return journal;
     }
 
-    /** Sets the listener that receives the positions of intact records with damaged messages; the journal reports other damage. */
+    /**
+     * Sets the listener that receives the positions of intact records with damaged messages; the journal reports other
+     * damage.
+     */
     public void onDamage(LongConsumer listener) {
         onDamage = listener;
     }

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The positions from which readers still need the log. A pin is a lease: one that is not renewed within two sweeps is released,
- * so a reader whose client has gone needs no cleanup. Event loop only.
+ * The positions from which readers still need the log. A pin is a lease: one that is not renewed within two sweeps is
+ * released, so a reader whose client has gone needs no cleanup. Event loop only.
  */
 public final class JournalReaderPins {
     private static final long SWEEP_MS = 10_000;

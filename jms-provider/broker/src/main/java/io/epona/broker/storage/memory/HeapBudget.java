@@ -66,7 +66,9 @@ public final class HeapBudget {
         }
     }
 
-    /** Adds up the broker's state, except for the bodies in {@link InMemoryMessageStore}. Must not change that state. */
+    /**
+     * Adds up the broker's state, except for the bodies in {@link InMemoryMessageStore}. Must not change that state.
+     */
     @FunctionalInterface
     public interface Census {
         /** Calls the tally once for each object visited. */
@@ -99,7 +101,10 @@ public final class HeapBudget {
             gatewayBytes += objectBytes;
         }
 
-        /** Adds a destination that {@link #addClient} counts to the share of the gateways, one of whose clients needs it. */
+        /**
+         * Adds a destination that {@link #addClient} counts to the share of the gateways, one of whose clients needs
+         * it.
+         */
         public void attributeToGateway(long objectBytes) {
             gatewayBytes += objectBytes;
         }

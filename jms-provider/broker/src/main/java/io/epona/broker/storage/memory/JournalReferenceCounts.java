@@ -46,10 +46,12 @@ public final class JournalReferenceCounts {
     }
 
     /**
-     * Adds the references of all entries of a queue. A new leader serves no client until this is done, so it pages nothing in.
+     * Adds the references of all entries of a queue. A new leader serves no client until this is done, so it pages
+     * nothing in.
      *
-     * <p>A paged-out chunk that spans segments counts entirely for the oldest of them, which protects the others, because
-     * segments are dropped in order. Compacting that segment pages the chunk in, and each entry then counts for its own.
+     * <p>A paged-out chunk that spans segments counts entirely for the oldest of them, which protects the others,
+     * because segments are dropped in order. Compacting that segment pages the chunk in, and each entry then counts for
+     * its own.
      */
     public void retainAll(MessageQueue queue) {
         queue.forEachChunk(this::retainChunk);

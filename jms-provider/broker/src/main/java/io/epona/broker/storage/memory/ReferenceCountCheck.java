@@ -16,8 +16,8 @@ import java.util.Map;
 
 /**
  * One pass of the reference audit. Every owner of references adds what it holds, queues first, and {@link #finish}
- * compares the recomputed counts with the live ones. Reads no message, but pages in all entries. Event loop only, between two
- * duty cycles.
+ * compares the recomputed counts with the live ones. Reads no message, but pages in all entries. Event loop only,
+ * between two duty cycles.
  */
 public final class ReferenceCountCheck {
     /** One fault can affect millions of entries. */

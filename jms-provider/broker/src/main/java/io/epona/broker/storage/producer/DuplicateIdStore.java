@@ -19,11 +19,11 @@ import java.util.function.Consumer;
  * The duplicate windows of the destinations that have received messages with an application's id. Event loop only.
  *
  * <p>All windows together hold a limited number of ids. Beyond it, the longest windows are cut to a common length, so a
- * destination never loses an id to one that holds more. Cuts are journaled, so that recovery and followers arrive at the
- * same windows. With a lower limit than the journal's writer had, they cut further by themselves.
+ * destination never loses an id to one that holds more. Cuts are journaled, so that recovery and followers arrive at
+ * the same windows. With a lower limit than the journal's writer had, they cut further by themselves.
  *
- * <p>A move's target also keeps the <em>undecided</em> ids of each source, which that shard's open transactions have sent. They are windows
- * too, with negative numbers, so they are journaled and limited in the same way.
+ * <p>A move's target also keeps the <em>undecided</em> ids of each source, which that shard's open transactions have
+ * sent. They are windows too, with negative numbers, so they are journaled and limited in the same way.
  */
 public final class DuplicateIdStore implements JournaledState {
     private static final AsyncLogger LOGGER = AsyncLogger.of(DuplicateIdStore.class);
@@ -218,7 +218,10 @@ public final class DuplicateIdStore implements JournaledState {
         return window == null ? 0 : window.size();
     }
 
-    /** Within how many of a destination's latest ids a repeat is recognized: its setting, unless it has forgotten some of those. */
+    /**
+     * Within how many of a destination's latest ids a repeat is recognized: its setting, unless it has forgotten some
+     * of those.
+     */
     public int effectiveWindow(int destination, int capacity) {
         DuplicateWindow window = windows.get(destination);
         return window == null || !window.hasForgotten() ? capacity : Math.min(capacity, window.size());

@@ -187,8 +187,8 @@ final class DuplicateWindow {
     }
 
     /**
-     * Gives an emptied window an empty block, so that checkpoints and compaction keep its ordinal. A broker that counted
-     * from 0 again would write ids that its followers ignore.
+     * Gives an emptied window an empty block, so that checkpoints and compaction keep its ordinal. A broker that
+     * counted from 0 again would write ids that its followers ignore.
      */
     private void keepOrdinal(long position) {
         if (blocks.isEmpty()) {

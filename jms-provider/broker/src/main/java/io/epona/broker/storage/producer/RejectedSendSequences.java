@@ -43,8 +43,8 @@ final class RejectedSendSequences {
     }
 
     /**
-     * The highest sequence whose rejection may have been evicted; 0 if none. It follows from the table being full, so it
-     * needs no journal record.
+     * The highest sequence whose rejection may have been evicted; 0 if none. It follows from the table being full, so
+     * it needs no journal record.
      */
     long unknownTo() {
         return count < limit ? 0 : ranges.firstKey() - 1;

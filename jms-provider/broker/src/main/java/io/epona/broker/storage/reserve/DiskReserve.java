@@ -14,8 +14,8 @@ import java.util.Set;
 /**
  * Decides which writes may use the journal's reserve on a full disk. Event loop only.
  *
- * <p>Only compaction frees space, and it needs room to copy one segment. So each {@link Use} must leave a headroom above
- * that. New messages never use the reserve. All other writes, such as acknowledgements and expiry, are bounded by
+ * <p>Only compaction frees space, and it needs room to copy one segment. So each {@link Use} must leave a headroom
+ * above that. New messages never use the reserve. All other writes, such as acknowledgements and expiry, are bounded by
  * {@linkplain ReservePause backpressure} while the reserve {@linkplain #isExhausted is exhausted}. The garbage may lie
  * at the far end of a long log, so the headroom is released in step with the pass that gets there.
  */
@@ -98,14 +98,17 @@ public final class DiskReserve {
         }
     }
 
-    /** Whether so many bytes of duplicate ids can be written, without which a move cannot release the messages that may fill the disk. */
+    /**
+     * Whether so many bytes of duplicate ids can be written, without which a move cannot release the messages that may
+     * fill the disk.
+     */
     public boolean hasRoomForDuplicateIds(long length) {
         return !journal.isFull() || length == 0 || length <= roomFor(Use.DEFINITIONS);
     }
 
     /**
-     * Whether this many bytes may be spent on delivery counts and redelivery delays. If not, they stay in memory only, so
-     * that a consumer that keeps rolling back costs no space.
+     * Whether this many bytes may be spent on delivery counts and redelivery delays. If not, they stay in memory only,
+     * so that a consumer that keeps rolling back costs no space.
      */
     public boolean admitDeliveryCounts(long length) {
         if (!journal.isFull()) {
@@ -167,7 +170,9 @@ public final class DiskReserve {
         return needed <= journal.freeLength();
     }
 
-    /** Whether compaction can start on a segment with so much to copy. A copy that stops halfway would only take space. */
+    /**
+     * Whether compaction can start on a segment with so much to copy. A copy that stops halfway would only take space.
+     */
     public boolean hasRoomToCompact(long length) {
         // If dropped segments await their removal, it is better to wait for them: after a crash they are back.
         // That holds for an empty segment too, since its drop takes records.
@@ -205,8 +210,8 @@ public final class DiskReserve {
     }
 
     /**
-     * Whether a source that has written must {@linkplain ReservePause pause}. The headroom includes segments that are not
-     * removed yet, so what is really free counts too.
+     * Whether a source that has written must {@linkplain ReservePause pause}. The headroom includes segments that are
+     * not removed yet, so what is really free counts too.
      */
     public boolean isExhausted() {
         return journal.isFull()
@@ -236,7 +241,10 @@ public final class DiskReserve {
         return !paused.isEmpty();
     }
 
-    /** Resumes the paused sources whose turn it is. Called in each duty cycle, after compaction, and repeatedly while there are any. */
+    /**
+     * Resumes the paused sources whose turn it is. Called in each duty cycle, after compaction, and repeatedly while
+     * there are any.
+     */
     public void resume(long nowNs) {
         long progress = journal.oldestPosition() + copiedLength;
         if (paused.isEmpty() || progress != seenProgress) {

@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The backpressure on one source of writes, such as a client. It is paused after a write that finds the {@link DiskReserve}
- * exhausted, until compaction has made progress. Event loop only.
+ * The backpressure on one source of writes, such as a client. It is paused after a write that finds the
+ * {@link DiskReserve} exhausted, until compaction has made progress. Event loop only.
  *
  * <p>Compaction may be waiting for this very source to remove a message, so it also gets a turn whenever compaction has
  * stood still for a while. That time doubles with each turn that frees nothing, which bounds what such turns can write.

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 import org.agrona.DirectBuffer;
 
 /**
- * The shipped records that a shard's standby has stored, but may not apply yet. Those up to each mark are one group of opaque records in
- * its own journal, so a cluster replicates them. Confined to the journal's owner.
+ * The shipped records that a shard's standby has stored, but may not apply yet. Those up to each mark are one group of
+ * opaque records in its own journal, so a cluster replicates them. Confined to the journal's owner.
  */
 public final class LogSpool {
     /** The record type. */
@@ -26,7 +26,9 @@ public final class LogSpool {
     private static final int FRAGMENTS_PER_SEGMENT = 16;
     private static final int INDEX_SPACING = 16 * 1024;
 
-    /** By sequence, the positions of some marks' first fragments. The first entry is not after the next mark to apply. */
+    /**
+     * By sequence, the positions of some marks' first fragments. The first entry is not after the next mark to apply.
+     */
     private final TreeMap<Long, Long> index = new TreeMap<>();
 
     private MarkId last = MarkId.NONE;

@@ -67,7 +67,9 @@ public final class MarkIndex {
         return dropped;
     }
 
-    /** Finds a mark in the log, by reading from the indexed one before it. Empty if it was dropped, or never written. */
+    /**
+     * Finds a mark in the log, by reading from the indexed one before it. Empty if it was dropped, or never written.
+     */
     public Optional<Entry> find(long sequence, Journal journal) {
         Entry from = sequence == last.mark().sequence() ? last : floor(sequence);
         if (from.equals(Entry.NONE) || sequence > last.mark().sequence()) {

@@ -37,8 +37,8 @@ public record SiteEpoch(long number, long primarySiteId, long startedMs, ForcedP
     }
 
     /**
-     * Whether this epoch ends another. It does not if both give the same number to the same site, as when an operator has forced the
-     * promotion that an interrupted switchover had granted.
+     * Whether this epoch ends another. It does not if both give the same number to the same site, as when an operator
+     * has forced the promotion that an interrupted switchover had granted.
      */
     public boolean supersedes(SiteEpoch other) {
         return (number != other.number || primarySiteId != other.primarySiteId) && ORDER.compare(this, other) > 0;

@@ -27,7 +27,10 @@ public record SiteState(long deploymentId, long siteId, SiteRole role, SiteEpoch
         return new SiteState(deploymentId, siteId, newRole, newEpoch, restorableSequence);
     }
 
-    /** The state of a restored copy. It keeps only the start of the epoch, so that its own deployment begins later on any clock. */
+    /**
+     * The state of a restored copy. It keeps only the start of the epoch, so that its own deployment begins later on
+     * any clock.
+     */
     public SiteState restored() {
         return NONE.as(SiteRole.NONE, SiteEpoch.NONE.withStart(epoch.startedMs()));
     }

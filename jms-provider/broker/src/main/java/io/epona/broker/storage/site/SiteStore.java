@@ -19,7 +19,8 @@ import org.agrona.DirectBuffer;
 import org.agrona.MutableDirectBuffer;
 
 /**
- * The journaled state of a site. It writes straight to the journal, since a standby runs no core. Confined to the journal's owner.
+ * The journaled state of a site. It writes straight to the journal, since a standby runs no core. Confined to the
+ * journal's owner.
  */
 public final class SiteStore implements JournaledState {
     /** The first effects version with sites. */

@@ -132,7 +132,9 @@ public final class LargeTransaction {
         return length;
     }
 
-    /** A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null. */
+    /**
+     * A target whose deletion since the send {@linkplain SendDestination#failsTransactions fails the commit}, or null.
+     */
     public SendDestination deletedTarget() {
         for (DestinationSends sends : parts) {
             if (sends.sendDestination() != null && sends.sendDestination().failsTransactions()) {

@@ -220,8 +220,8 @@ public final class LargeTransactionStore implements JournaledState {
     }
 
     /**
-     * Called once the journal is open. Retains the segments with messages of open transactions, and releases the bodies of their
-     * non-persistent messages, which the restart has discarded.
+     * Called once the journal is open. Retains the segments with messages of open transactions, and releases the bodies
+     * of their non-persistent messages, which the restart has discarded.
      */
     public void retainAll() {
         byNumber.values()

@@ -7,8 +7,8 @@ import io.epona.protocol.ErrorCode;
 import javax.transaction.xa.XAException;
 
 /**
- * Responds to requests for branches that are no longer open. Outcomes are remembered, so every request can be retried if
- * its response was lost; one that is forgotten is reported as unknown. Event loop only.
+ * Responds to requests for branches that are no longer open. Outcomes are remembered, so every request can be retried
+ * if its response was lost; one that is forgotten is reported as unknown. Event loop only.
  */
 final class CompletedXaBranches {
     private final XaBranchStore store;

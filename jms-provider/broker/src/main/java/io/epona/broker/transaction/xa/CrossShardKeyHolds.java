@@ -16,17 +16,18 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * Keeps a key in order while a cross-shard transaction is half committed. A branch that is prepared here may have committed
- * on its coordinator, so it <em>holds</em> the {@linkplain SendKeys keys} that it sends: a send or commit of one of them that
- * arrives later waits until the branch is completed. Event loop only.
+ * Keeps a key in order while a cross-shard transaction is half committed. A branch that is prepared here may have
+ * committed on its coordinator, so it <em>holds</em> the {@linkplain SendKeys keys} that it sends: a send or commit of
+ * one of them that arrives later waits until the branch is completed. Event loop only.
  *
- * <p>Otherwise: 1. The coordinator commits, and releases the group that the transaction has consumed from. 2. The client
- * dies. 3. Another worker forwards the group's next message to this shard. 4. The shards finish the first transaction.
+ * <p>Otherwise: 1. The coordinator commits, and releases the group that the transaction has consumed from. 2. The
+ * client dies. 3. Another worker forwards the group's next message to this shard. 4. The shards finish the first
+ * transaction.
  *
- * <p>The waits usually have no cycle. A coordinator's branch is undecided, and holds nothing. Any other holds once all shards are
- * prepared, so it waits for no destination: only for its coordinator, which is a lower shard, and for earlier branches here.
- * After a disconnect, a resent prepare or a restart, it may hold while another shard still waits for a full destination, whose
- * consumer may need the key. A timeout ends such a cycle.
+ * <p>The waits usually have no cycle. A coordinator's branch is undecided, and holds nothing. Any other holds once all
+ * shards are prepared, so it waits for no destination: only for its coordinator, which is a lower shard, and for
+ * earlier branches here. After a disconnect, a resent prepare or a restart, it may hold while another shard still waits
+ * for a full destination, whose consumer may need the key. A timeout ends such a cycle.
  *
  * <p>The same requests also wait for {@link UndecidedIds}.
  */

@@ -19,13 +19,14 @@ import java.util.function.Consumer;
 /**
  * Finishes the cross-shard transactions that their clients have left in doubt. Event loop only.
  *
- * <p>A client prepares the coordinator, then the other shards. It commits the coordinator, which pins the outcome, then the others. After
- * {@value #IN_DOUBT_MS} ms the coordinator rolls back a branch that is still prepared, and tells the other shards of a pinned commit
- * until all have confirmed it. Any other shard queries the coordinator. Since that one was prepared first, it has rolled back a
- * transaction that it does not know.
+ * <p>A client prepares the coordinator, then the other shards. It commits the coordinator, which pins the outcome, then
+ * the others. After {@value #IN_DOUBT_MS} ms the coordinator rolls back a branch that is still prepared, and tells the
+ * other shards of a pinned commit until all have confirmed it. Any other shard queries the coordinator. Since that one
+ * was prepared first, it has rolled back a transaction that it does not know.
  *
- * <p>While the session that has prepared the branch is still connected, the coordinator waits up to {@value #CONNECTED_IN_DOUBT_MS} ms
- * instead. That client will decide by itself, but its requests to any shard may wait behind large messages on a slow link.
+ * <p>While the session that has prepared the branch is still connected, the coordinator waits up to
+ * {@value #CONNECTED_IN_DOUBT_MS} ms instead. That client will decide by itself, but its requests to any shard may wait
+ * behind large messages on a slow link.
  */
 public final class CrossShardResolver {
     private static final AsyncLogger LOGGER = AsyncLogger.of(CrossShardResolver.class);
@@ -79,7 +80,8 @@ public final class CrossShardResolver {
     /**
      * Called after a request to prepare a cross-shard transaction.
      *
-     * @param isClientConnected whether the requesting session is still open on the same socket, so that none of its frames is lost
+     * @param isClientConnected whether the requesting session is still open on the same socket, so that none of its
+     *     frames is lost
      */
     public void onPrepare(BranchXid xid, BooleanSupplier isClientConnected) {
         XaBranch branch = store.find(xid);

@@ -178,7 +178,9 @@ public final class XaBranch {
         return firstPart != null && isActive();
     }
 
-    /** Whether this part began the branch, and not another one with the same Xid. Recovery restores only the sessions. */
+    /**
+     * Whether this part began the branch, and not another one with the same Xid. Recovery restores only the sessions.
+     */
     boolean beganWith(XaBranchPart part) {
         return firstPart == null ? isPrepared() && involves(part.producerId()) : firstPart.equals(part);
     }
@@ -297,7 +299,10 @@ public final class XaBranch {
         return isCoordinatedBy(ownShard) ? XaRole.COORDINATOR : XaRole.PARTICIPANT;
     }
 
-    /** The set of shards that have prepared or will prepare a cross-shard transaction; 0 if a transaction manager decides the branch. */
+    /**
+     * The set of shards that have prepared or will prepare a cross-shard transaction; 0 if a transaction manager
+     * decides the branch.
+     */
     public int shards() {
         return shards;
     }

@@ -65,7 +65,8 @@ public final class XaBranchAssociations {
      * An XA start request.
      *
      * @param firstPart identifies a branch that was started early; otherwise null
-     * @param backupGeneration the {@linkplain BackupGuard#generation generation} in which a replayed part was started; 0 if unknown
+     * @param backupGeneration the {@linkplain BackupGuard#generation generation} in which a replayed part was started;
+     *     0 if unknown
      */
     public record XaStartRequest(
             BranchXid xid,
@@ -79,7 +80,8 @@ public final class XaBranchAssociations {
      * An XA end request.
      *
      * @param isRollbackOnly whether the client knows that a message it consumed was redelivered to another consumer
-     * @param isUncounted whether backpressure or an outage keeps the branch from committing, so that a rollback is no failed delivery
+     * @param isUncounted whether backpressure or an outage keeps the branch from committing, so that a rollback is no
+     *     failed delivery
      * @param ranges the consumed deliveries
      */
     public record XaEndRequest(

@@ -109,7 +109,10 @@ public final class XaBranchCompleter {
         return closed == null ? null : rejectBlocked(branch, XAException.XA_RBOTHER, closed.describe());
     }
 
-    /** Rejects a branch under backpressure. By the code, the client knows that its rollbacks elsewhere are uncounted too. */
+    /**
+     * Rejects a branch under backpressure. By the code, the client knows that its rollbacks elsewhere are uncounted
+     * too.
+     */
     XaBranchResult rejectBlocked(XaBranch branch, int code, String reason) {
         branch.work().markUncounted();
         return reject(branch, code, reason);
@@ -158,8 +161,9 @@ public final class XaBranchCompleter {
     }
 
     /**
-     * Publishes the sends of a branch that its transaction manager has decided to commit. The branch stays prepared, and so blocks the
-     * groups that it has consumed from until the client has committed it everywhere else. Its new records replace the old ones, as in a compaction.
+     * Publishes the sends of a branch that its transaction manager has decided to commit. The branch stays prepared,
+     * and so blocks the groups that it has consumed from until the client has committed it everywhere else. Its new
+     * records replace the old ones, as in a compaction.
      */
     XaBranchResult commitSends(XaBranch branch) {
         if (branch.work().sentCount() == 0) {
@@ -252,8 +256,8 @@ public final class XaBranchCompleter {
     }
 
     /**
-     * A client does not roll back a branch that is committing, unless it could not see that. Other brokers may then have
-     * discarded sends already, so the consumed messages must be redelivered all the same.
+     * A client does not roll back a branch that is committing, unless it could not see that. Other brokers may then
+     * have discarded sends already, so the consumed messages must be redelivered all the same.
      */
     private static XaBranchResult resultOfRollback(XaBranch branch) {
         if (!branch.isCommitting()) {

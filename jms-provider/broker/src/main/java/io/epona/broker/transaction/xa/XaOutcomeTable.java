@@ -16,7 +16,8 @@ import java.util.Set;
 /**
  * The outcomes of completed XA branches, for transaction managers that retry after a lost response. Ordinary outcomes
  * are kept for a retention time and up to a limit, beyond which the oldest are evicted. Heuristic outcomes, which an
- * operator decided, are kept until they are explicitly forgotten. The commit of a cross-shard transaction is <em>pinned</em> on its coordinator until all its shards have committed: to them, an unknown outcome means a rollback.
+ * operator decided, are kept until they are explicitly forgotten. The commit of a cross-shard transaction is
+ * <em>pinned</em> on its coordinator until all its shards have committed: to them, an unknown outcome means a rollback.
  */
 public final class XaOutcomeTable {
     /** The approximate size of an outcome record. */

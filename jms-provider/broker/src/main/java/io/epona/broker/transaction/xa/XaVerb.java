@@ -23,8 +23,8 @@ import io.epona.protocol.ErrorCode;
 import java.util.List;
 
 /**
- * The requests that prepare or complete a branch, and the table of what each does in each role and state. The first four
- * columns are plain XA, the states of a {@linkplain XaRole#MANAGED managed} branch: active, rolled back, prepared,
+ * The requests that prepare or complete a branch, and the table of what each does in each role and state. The first
+ * four columns are plain XA, the states of a {@linkplain XaRole#MANAGED managed} branch: active, rolled back, prepared,
  * committing. The last two are a coordinator and a participant, which are always prepared.
  */
 enum XaVerb {
@@ -32,7 +32,10 @@ enum XaVerb {
     COMMIT_ONE_PHASE(ONE_PHASE, REPORT_ABORT, REJECT, REJECT, REJECT, REJECT),
     COMMIT(REJECT, REPORT_ABORT, APPLY, APPLY, DEFER, DEFER),
     COMMIT_SENDS(REJECT, REJECT, PUBLISH, PUBLISH, REJECT, REJECT),
-    /** A transaction manager sees a cross-shard transaction as a one-phase commit, and can roll back only its coordinator. */
+    /**
+     * A transaction manager sees a cross-shard transaction as a one-phase commit, and can roll back only its
+     * coordinator.
+     */
     ROLLBACK(UNDO, UNDO, UNDO, UNDO, UNDO, DEFER),
     FORGET(REJECT, REJECT, REJECT, REJECT, REJECT, REJECT),
     /** Published sends cannot be diverted, and neither can those of a cross-shard transaction on its other shards. */

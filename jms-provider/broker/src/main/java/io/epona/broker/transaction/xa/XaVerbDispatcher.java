@@ -12,8 +12,8 @@ import java.util.function.BooleanSupplier;
 import javax.transaction.xa.XAException;
 
 /**
- * Finds the branch that a request means, and takes the action from the table in {@link XaVerb}. A response is valid once
- * the last effect is durable. Event loop only.
+ * Finds the branch that a request means, and takes the action from the table in {@link XaVerb}. A response is valid
+ * once the last effect is durable. Event loop only.
  */
 public final class XaVerbDispatcher {
     private final XaBranchStore store;
@@ -55,7 +55,9 @@ public final class XaVerbDispatcher {
         return branch == null ? completed.respond(verb, request.xid(), request.parts()) : act(verb, branch, request);
     }
 
-    /** Null if this broker's branch or outcome with the Xid is the one that the request means; otherwise the response. */
+    /**
+     * Null if this broker's branch or outcome with the Xid is the one that the request means; otherwise the response.
+     */
     private XaBranchResult checkIdentity(XaCompleteRequest request, XaBranch branch) {
         if (branch == null && membership.isMissing()) {
             // The branch may be prepared on another shard. After XAER_NOTA, its transaction manager would forget it.
@@ -130,8 +132,9 @@ public final class XaVerbDispatcher {
     }
 
     /**
-     * The gate of an earlier cross-shard transaction that the request must wait for, or null. A cross-shard transaction waits at
-     * its commit, because its prepares could wait for each other. Any other waits in its first phase, while it can still roll back.
+     * The gate of an earlier cross-shard transaction that the request must wait for, or null. A cross-shard transaction
+     * waits at its commit, because its prepares could wait for each other. Any other waits in its first phase, while it
+     * can still roll back.
      */
     public DestinationSendGate keyGate(XaCompleteRequest request) {
         XaBranch branch = store.find(request.xid());

@@ -21,8 +21,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Compares random cron lines with an oracle that watches a wall clock minute by minute. Each field is generated together with
- * the values that it means, so the oracle parses nothing.
+ * Compares random cron lines with an oracle that watches a wall clock minute by minute. Each field is generated
+ * together with the values that it means, so the oracle parses nothing.
  */
 class CronOracleTest {
     private static final long SEED = Seeds.any();

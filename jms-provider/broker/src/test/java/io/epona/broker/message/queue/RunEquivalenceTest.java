@@ -114,7 +114,9 @@ class RunEquivalenceTest {
             }
         }
 
-        /** The clock is fast enough for the consumers to count as slow, so that they take turns with single messages. */
+        /**
+         * The clock is fast enough for the consumers to count as slow, so that they take turns with single messages.
+         */
         private void dispatch() {
             nowMs += random.nextInt(4) == 0 ? 10_000 : 0;
             long durableNumber = random.nextBoolean() ? Long.MAX_VALUE : lastNumber / 40 * 40;

@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks the parts of a catalogue entry that the compiler cannot. {@link EffectsSchemaTest} compares it with the schema. */
+/**
+ * Checks the parts of a catalogue entry that the compiler cannot. {@link EffectsSchemaTest} compares it with the
+ * schema.
+ */
 class EffectTypeTest {
     private static final long POSITION = 4096;
     private static final int BLOCK_LENGTH = 128;

@@ -27,8 +27,8 @@ import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 
 /**
- * Compares the schema with the layout of each of its versions. The file {@code effects-vN.layout} lists what version N added,
- * and does not change once N is released.
+ * Compares the schema with the layout of each of its versions. The file {@code effects-vN.layout} lists what version N
+ * added, and does not change once N is released.
  */
 class EffectsSchemaTest {
     private static final Path SCHEMA = Path.of("src/main/resources/sbe/epona-effects.xml");

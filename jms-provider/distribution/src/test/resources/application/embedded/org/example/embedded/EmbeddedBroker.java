@@ -9,7 +9,10 @@ import org.example.client.RoundTrip;
 
 /** Makes round trips through an embedded broker, over TCP and TLS, beside a Netty of its own. */
 public final class EmbeddedBroker {
-    /** Takes the directory of {@code epona certificate create}, and writes the process's memory map to the file {@code maps}. */
+    /**
+     * Takes the directory of {@code epona certificate create}, and writes the process's memory map to the file
+     * {@code maps}.
+     */
     public static void main(String... arguments) throws Exception {
         Class.forName("io.netty.channel.epoll.Epoll").getMethod("isAvailable").invoke(null);
 

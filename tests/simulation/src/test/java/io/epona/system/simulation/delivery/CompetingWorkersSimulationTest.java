@@ -36,8 +36,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Workers of all kinds share fast and slow jobs, while sockets are lost, the broker restarts, the queue is paused and a competitor
- * crashes. Each job must be finished once and in the order of its group, and each worker must still be served afterwards.
+ * Workers of all kinds share fast and slow jobs, while sockets are lost, the broker restarts, the queue is paused and a
+ * competitor crashes. Each job must be finished once and in the order of its group, and each worker must still be
+ * served afterwards.
  */
 class CompetingWorkersSimulationTest {
     private static final int JOB_COUNT = 120;

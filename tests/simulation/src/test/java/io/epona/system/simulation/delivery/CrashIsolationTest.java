@@ -27,7 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Workers that do not finish an isolated message within the isolation's timeout, or do not wait for it. One job crashes them. */
+/**
+ * Workers that do not finish an isolated message within the isolation's timeout, or do not wait for it. One job crashes
+ * them.
+ */
 class CrashIsolationTest {
     private static final int MAX_DELIVERIES = 4;
     private static final int BATCH = 4;

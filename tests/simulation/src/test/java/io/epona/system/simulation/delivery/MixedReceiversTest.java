@@ -24,8 +24,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Random receives, rollbacks and reopened consumers on a backlog that is large enough for a slow start. Each receiver has a selector of its
- * own, so its next message is known exactly.
+ * Random receives, rollbacks and reopened consumers on a backlog that is large enough for a slow start. Each receiver
+ * has a selector of its own, so its next message is known exactly.
  */
 class MixedReceiversTest {
     private static final int RECEIVERS = 3;

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * A worker with several threads forwards jobs to a target that is full at times, and loses its sockets. Some jobs always crash it, and
- * some always throw. Exactly those must be dead-lettered.
+ * A worker with several threads forwards jobs to a target that is full at times, and loses its sockets. Some jobs
+ * always crash it, and some always throw. Exactly those must be dead-lettered.
  */
 class PoisonMessageSimulationTest {
     private static final int JOB_COUNT = 30;

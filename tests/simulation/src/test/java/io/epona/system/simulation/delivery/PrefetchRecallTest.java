@@ -182,7 +182,8 @@ class PrefetchRecallTest {
             holder.receive();
             Session other = world.session(Session.AUTO_ACKNOWLEDGE, "");
 
-            assertEquals(Jobs.unflagged(9, 10), drain(other.createConsumer(other.createQueue(Jobs.NAME), "number = 9")));
+            assertEquals(
+                    Jobs.unflagged(9, 10), drain(other.createConsumer(other.createQueue(Jobs.NAME), "number = 9")));
             assertEquals(Jobs.unflagged(1, 9), drain(holder));
         });
     }

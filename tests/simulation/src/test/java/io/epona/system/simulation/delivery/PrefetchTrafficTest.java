@@ -31,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Guards the bytes that short-lived consumers and rollbacks fetch, and the guarantees that saving them must not touch. */
+/**
+ * Guards the bytes that short-lived consumers and rollbacks fetch, and the guarantees that saving them must not touch.
+ */
 class PrefetchTrafficTest {
     private static final int BACKLOG = 200;
     private static final int PADDING = 1024;

@@ -11,7 +11,9 @@ import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** The socket of a {@link ProtocolClient}, with the deliveries that it has read. It reads only while its caller waits. */
+/**
+ * The socket of a {@link ProtocolClient}, with the deliveries that it has read. It reads only while its caller waits.
+ */
 public final class ClientWire {
     public static final long FOREVER_NS = Long.MAX_VALUE / 2;
 

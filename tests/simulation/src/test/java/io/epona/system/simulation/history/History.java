@@ -77,7 +77,10 @@ public final class History {
         work.isDecidedByBroker = true;
     }
 
-    /** Call with {@link Outcome#UNKNOWN} before the call that makes the work take effect, and with its result afterwards. */
+    /**
+     * Call with {@link Outcome#UNKNOWN} before the call that makes the work take effect, and with its result
+     * afterwards.
+     */
     public void setOutcome(Work work, Outcome outcome) {
         work.outcome = outcome;
         step++;

@@ -110,7 +110,9 @@ final class HistoryChecker {
         }
     }
 
-    /** Which delivery was the first is unknown, since an application may take a prefetched message at any later time. */
+    /**
+     * Which delivery was the first is unknown, since an application may take a prefetched message at any later time.
+     */
     private void checkFlags(SentMessage message, String source) {
         List<Receipt> unflagged = message.receiptsFrom(source).stream()
                 .filter(receipt -> !receipt.isFlagged())
@@ -181,7 +183,10 @@ final class HistoryChecker {
         return message.group != null && message.survives != Failure.NONE && !message.isAtRisk;
     }
 
-    /** The first step at which a commit was visible: its confirmation, a receipt of one of its sends, or the next delivery of a group that it had consumed from. */
+    /**
+     * The first step at which a commit was visible: its confirmation, a receipt of one of its sends, or the next
+     * delivery of a group that it had consumed from.
+     */
     private long shownStep(Work work) {
         Stream<Receipt> ofSends = work.sends.stream().flatMap(message -> message.receipts.stream());
         return Stream.concat(ofSends, work.receipts.stream().flatMap(this::successors))
@@ -189,7 +194,10 @@ final class HistoryChecker {
                 .reduce(work.confirmedStep, Math::min);
     }
 
-    /** The receipts of the same group by other sessions. Only messages sent after the first receipt count, since earlier ones may have been prefetched. */
+    /**
+     * The receipts of the same group by other sessions. Only messages sent after the first receipt count, since earlier
+     * ones may have been prefetched.
+     */
     private Stream<Receipt> successors(Receipt first) {
         SentMessage consumed = first.message();
         String source = first.reader().source();
@@ -204,7 +212,9 @@ final class HistoryChecker {
                         && next.message().sentStep > first.step());
     }
 
-    /** A message may be late only if a competitor can have prefetched and requeued it. A recall never reorders a group. */
+    /**
+     * A message may be late only if a competitor can have prefetched and requeued it. A recall never reorders a group.
+     */
     private boolean mustBeInOrder(Receipt receipt) {
         Reader reader = receipt.reader();
         boolean mayBeRecalled = receipt.message().group == null

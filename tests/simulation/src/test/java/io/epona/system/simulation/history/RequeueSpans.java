@@ -8,8 +8,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
- * The steps in which a competing consumer may have returned messages to its source. The moment at the broker is unknown,
- * so a span lasts from the worker's last receipt before a close, rollback or failure to its first one afterwards.
+ * The steps in which a competing consumer may have returned messages to its source. The moment at the broker is
+ * unknown, so a span lasts from the worker's last receipt before a close, rollback or failure to its first one
+ * afterwards.
  */
 final class RequeueSpans {
     private record Span(String source, long fromStep, long toStep) {}

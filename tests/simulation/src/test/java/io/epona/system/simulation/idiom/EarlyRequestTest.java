@@ -35,7 +35,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The calls that do not wait for the broker keep their exceptions, their effects on other clients, and their exactness. */
+/**
+ * The calls that do not wait for the broker keep their exceptions, their effects on other clients, and their exactness.
+ */
 class EarlyRequestTest {
     private static final int ROUND_TRIP_MS = 100;
 

@@ -37,7 +37,10 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
-/** A broker with default limits on a simulated clock, with an application at a distance and a neighbour next to the broker. */
+/**
+ * A broker with default limits on a simulated clock, with an application at a distance and a neighbour next to the
+ * broker.
+ */
 final class IdiomWorld implements AutoCloseable {
     private static final int PORT = 7667;
     private static final int MIB = 1024 * 1024;

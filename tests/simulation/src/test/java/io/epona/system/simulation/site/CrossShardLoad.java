@@ -33,7 +33,10 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** Applications whose transactions each send one id to two shards, one that relays messages between them without a transaction, and an operator who moves a backlog between shards. */
+/**
+ * Applications whose transactions each send one id to two shards, one that relays messages between them without a
+ * transaction, and an operator who moves a backlog between shards.
+ */
 final class CrossShardLoad {
     static final String SECOND = "second.ids";
     static final String FIRST = "first.ids";

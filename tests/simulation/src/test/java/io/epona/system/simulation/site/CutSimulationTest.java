@@ -57,7 +57,10 @@ class CutSimulationTest {
         session.createProducer(session.createQueue(queue)).send(session.createMessage());
     }
 
-    /** Shard 0 is idle, so its next mark is that of the cut which a send to shard 1 causes. The supervisor has yet to reach shard 1. */
+    /**
+     * Shard 0 is idle, so its next mark is that of the cut which a send to shard 1 causes. The supervisor has yet to
+     * reach shard 1.
+     */
     private long awaitFirstMark() {
         long sequence = sites.primary(0).status().mark().sequence();
         world.run(() -> send(CrossShardLoad.SECOND));

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.slf4j.LoggerFactory;
 
-/** Real clients across a forced promotion. {@code -Depona.seed=n} replays a seed with its trace, and {@code -Depona.minutes=n} runs fresh ones. */
+/**
+ * Real clients across a forced promotion. {@code -Depona.seed=n} replays a seed with its trace, and
+ * {@code -Depona.minutes=n} runs fresh ones.
+ */
 class ForcedPromotionSimulationTest {
     private static final int SEED_COUNT = 20;
     private static final int MAX_SEED_COUNT = 400;

@@ -34,8 +34,9 @@ import org.junit.jupiter.api.TestFactory;
 import org.slf4j.LoggerFactory;
 
 /**
- * Competing consumers commit and roll back the messages of a few groups, through restarts, failovers, switchovers and lost
- * connections. A message may be received only after its predecessor has been consumed, or in one transaction with it.
+ * Competing consumers commit and roll back the messages of a few groups, through restarts, failovers, switchovers and
+ * lost connections. A message may be received only after its predecessor has been consumed, or in one transaction with
+ * it.
  */
 class GroupOrderSimulationTest {
     private static final int SEED_COUNT = 10;

@@ -29,8 +29,8 @@ import javax.transaction.xa.Xid;
 /**
  * Records the work around a forced promotion, and checks that the result is an earlier state plus all later work.
  *
- * <p>Each topic has a subscription that nobody consumes, the <em>witness</em>, which shows what has survived. Workers consume its other
- * subscription, and transacted ones forward each message to a queue.
+ * <p>Each topic has a subscription that nobody consumes, the <em>witness</em>, which shows what has survived. Workers
+ * consume its other subscription, and transacted ones forward each message to a queue.
  */
 final class PromotionLedger {
     /** With shards, topic n and queue n are on shard n. */

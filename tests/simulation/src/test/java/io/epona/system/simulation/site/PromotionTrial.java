@@ -27,7 +27,10 @@ import java.util.function.BiConsumer;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
-/** One trial: applications work through switchovers, the loss of the primary site, a forced promotion and further faults. */
+/**
+ * One trial: applications work through switchovers, the loss of the primary site, a forced promotion and further
+ * faults.
+ */
 final class PromotionTrial implements AutoCloseable {
     private static final int FIRST_PORT = 7667;
     private static final int STANDBY_OFFSET = 100;

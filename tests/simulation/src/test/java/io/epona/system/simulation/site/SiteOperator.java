@@ -26,7 +26,10 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/** Starts the standbys of a trial, disturbs their links and switches over, and checks that replication recovers by itself. */
+/**
+ * Starts the standbys of a trial, disturbs their links and switches over, and checks that replication recovers by
+ * itself.
+ */
 public final class SiteOperator {
     private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(3);
     private static final long STEP_NS = VirtualScheduler.ms(200);

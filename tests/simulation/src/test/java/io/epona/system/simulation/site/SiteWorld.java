@@ -91,7 +91,10 @@ final class SiteWorld implements AutoCloseable {
                 new NetworkPath(scheduler, VirtualScheduler.ms(latencyMs), 64 * KIB, NetworkPath.FAST_BYTES_PER_S));
     }
 
-    /** For {@link SimulatedBroker#onStart}. A slow supervisor leaves time for whole transactions between two shards' marks. */
+    /**
+     * For {@link SimulatedBroker#onStart}. A slow supervisor leaves time for whole transactions between two shards'
+     * marks.
+     */
     void supervise(SimulatedProcess host, SupervisedShard local) {
         ShardSupervisor supervisor = new ShardSupervisor(local, false, SimulatedAdmins.connector(platform(host, 20)));
         supervised.put(host, local);

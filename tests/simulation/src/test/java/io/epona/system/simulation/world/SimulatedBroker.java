@@ -112,7 +112,10 @@ public final class SimulatedBroker {
         start();
     }
 
-    /** Copies the disk of a single broker that is an idle shard. The result restores the stopped broker alone from that copy. */
+    /**
+     * Copies the disk of a single broker that is an idle shard. The result restores the stopped broker alone from that
+     * copy.
+     */
     public Runnable backUp() {
         SimulatedStore copy = new SimulatedStore(config, scheduler::readClock, () -> {});
         copy.copyDiskOf(store());

@@ -16,8 +16,9 @@ import java.net.SocketAddress;
 import java.util.function.Consumer;
 
 /**
- * One end of a simulated socket, as a Netty channel with the real outbound buffer, water marks, read sizes and auto-read.
- * After a reset its writes fail, and like an epoll channel it reads what has arrived even while reading is paused.
+ * One end of a simulated socket, as a Netty channel with the real outbound buffer, water marks, read sizes and
+ * auto-read. After a reset its writes fail, and like an epoll channel it reads what has arrived even while reading is
+ * paused.
  */
 final class SimulatedChannel extends AbstractChannel implements DuplexChannel {
     private static final ChannelMetadata METADATA = new ChannelMetadata(false);

@@ -10,7 +10,10 @@ import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.journal.JournalOpenException;
 import java.util.function.Consumer;
 
-/** Runs the real {@link SiteAgent} in each process of a broker, and starts, stops and reopens the broker as the agent's phase demands. */
+/**
+ * Runs the real {@link SiteAgent} in each process of a broker, and starts, stops and reopens the broker as the agent's
+ * phase demands.
+ */
 public final class SimulatedSite {
     private static final long IDLE_NS = VirtualScheduler.ms(100);
     private static final long WRITING_NS = VirtualScheduler.ms(2);

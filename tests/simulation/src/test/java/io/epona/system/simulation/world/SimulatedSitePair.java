@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A broker or shard at two sites, and the link on which each polls the other. The link carries objects instead of bytes. */
+/**
+ * A broker or shard at two sites, and the link on which each polls the other. The link carries objects instead of
+ * bytes.
+ */
 public final class SimulatedSitePair {
     private static final long TIMEOUT_NS = VirtualScheduler.ms(2_000);
     private static final long MIN_POLL_NS = VirtualScheduler.ms(5);

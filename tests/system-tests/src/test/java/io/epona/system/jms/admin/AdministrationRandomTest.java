@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Queues are filled, emptied, moved, deleted and created again while the log is reclaimed, and the broker starts from the log
- * or from a checkpoint: what is in them is always what a model says.
+ * Queues are filled, emptied, moved, deleted and created again while the log is reclaimed, and the broker starts from
+ * the log or from a checkpoint: what is in them is always what a model says.
  */
 class AdministrationRandomTest {
     private static final int SEGMENT_LENGTH = 64 * 1024;

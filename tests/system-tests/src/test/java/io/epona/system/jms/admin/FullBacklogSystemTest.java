@@ -35,8 +35,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * A backlog that fills the heap budget without paging can be received at once and settled in any way, with paging too. The
- * broker exits on an {@link OutOfMemoryError}. {@code -Depona.budgetHeap=128m} runs the test with another heap.
+ * A backlog that fills the heap budget without paging can be received at once and settled in any way, with paging too.
+ * The broker exits on an {@link OutOfMemoryError}. {@code -Depona.budgetHeap=128m} runs the test with another heap.
  */
 @Full
 class FullBacklogSystemTest {

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The properties of destinations in a journal that version 6 of the effect records wrote, which must be readable for ever.
- * {@link #main} wrote it; it is never written again.
+ * The properties of destinations in a journal that version 6 of the effect records wrote, which must be readable for
+ * ever. {@link #main} wrote it; it is never written again.
  */
 class GoldenPropertiesTest {
     private static final String GOLDEN = "effects-v6-properties.epj";

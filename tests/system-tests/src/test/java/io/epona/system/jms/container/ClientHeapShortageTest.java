@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 class ClientHeapShortageTest extends JmsTest {
     private static final int COUNT = 3_000;
 
-    /** Forwards in transactions, exhausts its heap three times, and replaces a connection only when told that it has failed. */
+    /**
+     * Forwards in transactions, exhausts its heap three times, and replaces a connection only when told that it has
+     * failed.
+     */
     static final class Forwarder {
         private final Semaphore forwarded = new Semaphore(0);
         private final Semaphore failures = new Semaphore(0);

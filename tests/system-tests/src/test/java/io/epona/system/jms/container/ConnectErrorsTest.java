@@ -20,7 +20,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A wrong address or password gives one error with cause and remedy. A client that waited or retried would hang the test. */
+/**
+ * A wrong address or password gives one error with cause and remedy. A client that waited or retried would hang the
+ * test.
+ */
 class ConnectErrorsTest extends SecuredBrokerTest {
     private static void assertFails(String url, String password, String code, String text) {
         EponaConnectionFactory factory =

@@ -31,7 +31,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A consumer is cut off for longer than the grace period, and comes back while another one has its group or exclusive queue. */
+/**
+ * A consumer is cut off for longer than the grace period, and comes back while another one has its group or exclusive
+ * queue.
+ */
 class DisplacedConsumerTest extends XaTest {
     private static final List<String> TEXTS = List.of("0", "1", "2", "3");
 

@@ -24,8 +24,8 @@ import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sessions work on overlapping branches while consumers come and go and the broker restarts. A branch gets a message only if all
- * earlier ones of its group are committed or its own.
+ * Sessions work on overlapping branches while consumers come and go and the broker restarts. A branch gets a message
+ * only if all earlier ones of its group are committed or its own.
  */
 class GroupBranchRandomTest extends XaTest {
     private static final int STEPS = Integer.getInteger("epona.steps", 400);

@@ -33,7 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each destination retains its own messages, whatever else passes through the log, and the disk pays only for those. */
+/**
+ * Each destination retains its own messages, whatever else passes through the log, and the disk pays only for those.
+ */
 @Extended
 class RetentionTest extends HistoryFixture {
     private static final int SEGMENT_LENGTH = 256 * 1024;

@@ -42,7 +42,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Messages above 16 MiB, whose bodies the journal has in chunks. The simulations cross those with all other features. */
+/**
+ * Messages above 16 MiB, whose bodies the journal has in chunks. The simulations cross those with all other features.
+ */
 @Extended
 class ExternalBodyTest extends DamagedJournalTest {
     private static final int MIB = 1024 * 1024;

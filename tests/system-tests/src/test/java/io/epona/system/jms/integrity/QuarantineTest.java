@@ -104,7 +104,8 @@ class QuarantineTest extends DamagedJournalTest {
         damage(DiskDamage.MESSAGE);
 
         CliResult verify = CliResult.run("", "journal", "verify", directory.toString());
-        CliResult export = CliResult.run("", "journal", "export", directory.toString(), "--queue", "q", "--messages-only");
+        CliResult export =
+                CliResult.run("", "journal", "export", directory.toString(), "--queue", "q", "--messages-only");
 
         assertEquals(1, verify.exitCode());
         assertTrue(verify.out().get(0).startsWith("message fails its checksum"), verify::toString);

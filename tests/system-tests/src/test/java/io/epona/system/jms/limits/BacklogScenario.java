@@ -30,7 +30,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A broker, an administrator and a transacted session. A message's text is its key, one letter, followed by anything. */
+/**
+ * A broker, an administrator and a transacted session. A message's text is its key, one letter, followed by anything.
+ */
 abstract class BacklogScenario extends JmsTest {
     static final long HOUR_MS = 3_600_000;
 

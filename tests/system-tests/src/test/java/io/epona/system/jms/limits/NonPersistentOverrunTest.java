@@ -27,7 +27,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** A session that sends non-persistent messages to a full queue with {@code atLimit=refuse} is rejected, not stalled. */
+/**
+ * A session that sends non-persistent messages to a full queue with {@code atLimit=refuse} is rejected, not stalled.
+ */
 class NonPersistentOverrunTest extends JmsTest {
     private static final int MAX_BYTES = 10_000_000;
     private static final long WINDOW = Limits.defaults().producerWindow();

@@ -24,7 +24,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** The test steps a supervisor's repair of definitions, so that an application's call comes between its read and its write. */
+/**
+ * The test steps a supervisor's repair of definitions, so that an application's call comes between its read and its
+ * write.
+ */
 @Extended
 class OvertakenRepairTest extends ShardedJmsTest {
     private static final String NAME = "billing";

@@ -40,7 +40,10 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A shard commits, and is removed before its response arrives. Reporting a rollback would make the application send a duplicate. */
+/**
+ * A shard commits, and is removed before its response arrives. Reporting a rollback would make the application send a
+ * duplicate.
+ */
 @Extended
 class RemovedShardOutcomeTest extends ShardedJmsTest {
     private static final Queue ORDERS = new EponaQueue("orders");

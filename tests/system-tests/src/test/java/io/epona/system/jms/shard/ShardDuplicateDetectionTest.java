@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The duplicate detection of a target with shards, as the bridge learns it with a user who may only send and receive. */
+/**
+ * The duplicate detection of a target with shards, as the bridge learns it with a user who may only send and receive.
+ */
 @Extended
 class ShardDuplicateDetectionTest extends ShardedJmsTest {
     @Override

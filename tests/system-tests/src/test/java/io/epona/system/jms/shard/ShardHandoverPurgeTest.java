@@ -24,7 +24,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A purge finds the messages of a queue wherever its handover has them. The target is the shard with the lower number. */
+/**
+ * A purge finds the messages of a queue wherever its handover has them. The target is the shard with the lower number.
+ */
 @Extended
 class ShardHandoverPurgeTest extends ShardedJmsTest {
     private static final String RULE = "queue://orders";

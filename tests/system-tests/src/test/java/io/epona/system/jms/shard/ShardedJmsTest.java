@@ -41,7 +41,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three embedded brokers, of which the first two are shards. They have the users, permissions and heap of {@link ProductionConditions}. */
+/**
+ * Three embedded brokers, of which the first two are shards. They have the users, permissions and heap of
+ * {@link ProductionConditions}.
+ */
 abstract class ShardedJmsTest {
     static final long TIMEOUT_MS = 10_000;
     static final MoveOptions IMPATIENT = new MoveOptions(Duration.ofMillis(50), false, line -> {});
@@ -170,7 +173,10 @@ abstract class ShardedJmsTest {
         return connection;
     }
 
-    /** Unique to this test: the client remembers the unfinished branches of earlier tests until they are garbage-collected. */
+    /**
+     * Unique to this test: the client remembers the unfinished branches of earlier tests until they are
+     * garbage-collected.
+     */
     BranchXid xid(String name) {
         return BranchXid.of(1, (directory.getFileName() + name).getBytes(StandardCharsets.UTF_8), new byte[0]);
     }

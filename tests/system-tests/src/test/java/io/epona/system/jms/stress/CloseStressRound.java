@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The life of one connection and one context. Workers use sessions of both, while disruptors close, stop and start what they use
- * and break the network. At last all disruptors close the connection and the context at once.
+ * The life of one connection and one context. Workers use sessions of both, while disruptors close, stop and start what
+ * they use and break the network. At last all disruptors close the connection and the context at once.
  */
 final class CloseStressRound {
     static final Set<ErrorCode> COMMIT_ERRORS =

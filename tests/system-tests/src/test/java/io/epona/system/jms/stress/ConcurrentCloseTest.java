@@ -29,8 +29,9 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Concurrent close, stop, start and reconnect. Nothing may hang, only specified exceptions may be thrown, no thread may be left,
- * and no confirmed message may be lost or consumed twice. A seed fixes each thread's choices, not their interleaving.
+ * Concurrent close, stop, start and reconnect. Nothing may hang, only specified exceptions may be thrown, no thread may
+ * be left, and no confirmed message may be lost or consumed twice. A seed fixes each thread's choices, not their
+ * interleaving.
  */
 @Extended
 class ConcurrentCloseTest extends JmsTest {

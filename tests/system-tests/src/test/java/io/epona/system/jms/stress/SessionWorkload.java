@@ -14,7 +14,10 @@ import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** What an application does with one session, on its own thread or in a message listener, until it or another thread closes it. */
+/**
+ * What an application does with one session, on its own thread or in a message listener, until it or another thread
+ * closes it.
+ */
 final class SessionWorkload {
     private static final int STEPS = 12;
     private static final long LISTEN_MS = 30;

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The branches and the deleted destination of a journal that version 6 of the effect records wrote, which must be readable
- * for ever. {@link #main} wrote it; it is never written again.
+ * The branches and the deleted destination of a journal that version 6 of the effect records wrote, which must be
+ * readable for ever. {@link #main} wrote it; it is never written again.
  */
 class GoldenBranchesTest {
     private static final String GOLDEN = "effects-v6-branches.epj";

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Large transactions in a journal that version 6 of the effect records wrote, which must be readable for ever. {@link #main}
- * wrote it; it is never written again.
+ * Large transactions in a journal that version 6 of the effect records wrote, which must be readable for ever.
+ * {@link #main} wrote it; it is never written again.
  */
 class GoldenPendingTest {
     private static final String GOLDEN = "effects-v6-pending.epj";

@@ -33,9 +33,9 @@ import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.Test;
 
 /**
- * Sessions send, commit and roll back, move messages, and prepare branches, most of it in transactions that are too large for
- * memory, while the log is reclaimed and the broker starts from the log or from a checkpoint: what is in queues and
- * subscriptions is always what a model says, in its order.
+ * Sessions send, commit and roll back, move messages, and prepare branches, most of it in transactions that are too
+ * large for memory, while the log is reclaimed and the broker starts from the log or from a checkpoint: what is in
+ * queues and subscriptions is always what a model says, in its order.
  */
 @Full
 class LargeTransactionRandomTest extends SmallSegmentsTest {
