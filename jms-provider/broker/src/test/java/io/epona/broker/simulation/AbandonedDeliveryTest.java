@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.protocol.wire.BranchEnd;
+import io.epona.protocol.wire.BranchVerb;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
@@ -145,13 +147,39 @@ class AbandonedDeliveryTest {
         }
     }
 
-    /** Prefetches all that is ready, completes the first jobs, and returns all deliveries. */
-    private List<ObservedDelivery> run(int worker, int completed) {
+    @Test
+    void shouldResumeAfterAnIsolationWhileTheEndedBranchHoldsItsGroup() {
+        List<String> group = send(NORMAL, 2, new ModelMessageProperties("g", null, "", null));
+        run(JMS, 0);
+        run(JMS, 0);
+        List<String> ungrouped = send(NORMAL, 1);
+        ModelSessionId id = new ModelSessionId(JMS, ModelSessionId.Mode.XA);
+        List<ObservedDelivery> isolated = prefetch(id);
+        assertEquals(group.subList(0, 1), idsOf(isolated));
+        WireSession session = clients.session(id);
+
+        session.endBranch(isolated, BranchEnd.SUCCESS);
+        assertEquals(ungrouped, idsOf(clients.takeDeliveries()));
+
+        session.complete(session.branch(), BranchVerb.COMMIT_ONE_PHASE);
+        assertEquals(group.subList(1, 2), idsOf(clients.takeDeliveries()));
+    }
+
+    private static List<String> idsOf(List<ObservedDelivery> deliveries) {
+        return deliveries.stream().map(ObservedDelivery::id).toList();
+    }
+
+    private List<ObservedDelivery> prefetch(ModelSessionId session) {
         int consumer = ++lastNumber;
         clients.open(new ModelConsumerSpec(
-                consumer, session(worker), JOBS, ModelSelector.ALL, ModelConsumerSpec.Kind.PLAIN, "", false, 0, 0));
+                consumer, session, JOBS, ModelSelector.ALL, ModelConsumerSpec.Kind.PLAIN, "", false, 0, 0));
         clients.grant(consumer, 100);
-        List<ObservedDelivery> received = clients.takeDeliveries();
+        return clients.takeDeliveries();
+    }
+
+    /** Prefetches all that is ready, completes the first jobs, and returns all deliveries. */
+    private List<ObservedDelivery> run(int worker, int completed) {
+        List<ObservedDelivery> received = prefetch(session(worker));
         if (completed > 0) {
             assertTrue(clients.commit(session(worker), received.subList(0, completed))
                     .isAccepted());
@@ -161,11 +189,14 @@ class AbandonedDeliveryTest {
     }
 
     private List<String> send(int priority, int count) {
+        return send(priority, count, ModelMessageProperties.NONE);
+    }
+
+    private List<String> send(int priority, int count, ModelMessageProperties properties) {
         List<ModelMessage> jobs = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             SeededTestMessageBody body = new SeededTestMessageBody(1, 10);
-            jobs.add(new ModelMessage(
-                    "m" + ++lastNumber, JOBS, true, priority, 0, 0, ModelMessageProperties.NONE, body));
+            jobs.add(new ModelMessage("m" + ++lastNumber, JOBS, true, priority, 0, 0, properties, body));
         }
         clients.send(session(PRODUCER), jobs);
         return jobs.stream().map(ModelMessage::id).toList();

@@ -190,6 +190,12 @@ class CoreSimulationTest {
     }
 
     @Test
+    @Full
+    void shouldAllowPassingAGroupBetweenTheEndAndTheCommitOfABranch() {
+        check.run(563_334_500_086L);
+    }
+
+    @Test
     @Extended
     void shouldRepeatATrialExactlyFromItsSeed() {
         for (long seed = 1; seed <= 5; seed++) {

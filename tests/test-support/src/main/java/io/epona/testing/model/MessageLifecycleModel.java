@@ -203,7 +203,10 @@ final class MessageLifecycleModel {
         topology.unordered.stream().filter(this::isKeyed).forEach(copy -> keyedArrivals.add(copy.source));
         boolean isRace = keyedArrivals.stream().anyMatch(source -> keyedDepartures.contains(source) || hasLimit(source))
                 || expiries.stream().anyMatch(this::hasLimit);
-        topology.sources().forEach(source -> source.released.clear());
+        for (ModelQueue source : topology.sources()) {
+            source.released.clear();
+            source.groupsHeldAfterIsolation.clear();
+        }
         expiries.clear();
         keyedArrivals.clear();
         keyedDepartures.clear();

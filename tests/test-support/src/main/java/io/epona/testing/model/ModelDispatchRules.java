@@ -54,9 +54,10 @@ final class ModelDispatchRules {
                 break;
             } else if (precedes(other, copy)) {
                 Verdict verdict = verdict(consumer, other);
+                boolean mayWait = mayStillWaitForGroup(other) || wasHeldByBranch(other) && !wasHeldByBranch(copy);
                 boolean isSkipped = other.sharesGroupWith(copy) && isSamePriority(other, copy)
                         ? verdict != Verdict.NEVER
-                        : isAlone && verdict == Verdict.MUST && !mayStillWaitForGroup(other);
+                        : isAlone && verdict == Verdict.MUST && !mayWait;
                 ModelViolation.unless(
                         !isSkipped, "delivered out of order", () -> "before " + other + " " + details.get());
             }
@@ -116,6 +117,11 @@ final class ModelDispatchRules {
                 .anyMatch(other -> other.sharesGroupWith(copy)
                         && !other.isInFlight()
                         && ModelMessageCopy.DELIVERY_ORDER.compare(other, copy) < 0);
+    }
+
+    private static boolean wasHeldByBranch(ModelMessageCopy copy) {
+        String group = copy.message().properties().group();
+        return copy.source.groupsHeldAfterIsolation.contains(group);
     }
 
     private static boolean isSamePriority(ModelMessageCopy first, ModelMessageCopy second) {

@@ -28,6 +28,8 @@ public final class ModelQueue {
      * too.
      */
     final Set<ModelMessageCopy> released = new LinkedHashSet<>();
+    /** The groups that an XA branch held in this step while it ended an isolation. */
+    final Set<String> groupsHeldAfterIsolation = new LinkedHashSet<>();
 
     /** The step in which a pause of its receivers last ended. */
     long resumedStep = -1;

@@ -136,7 +136,22 @@ public final class TransactionsModel {
                 .anyMatch(destination -> topology.isClosed(destination, sources));
     }
 
+    /**
+     * An XA branch ends and completes in one step of the model, but with two requests. If the first ends an isolation,
+     * dispatch resumes while the branch still holds its groups, so other messages pass them.
+     */
+    private static void noteBranchEnd(List<ModelMessageCopy> consumed) {
+        for (ModelMessageCopy copy : consumed) {
+            String group = copy.message().properties().group();
+            boolean isInBranch = copy.holder != null && copy.holder.session().mode() == ModelSessionId.Mode.XA;
+            if (group != null && isInBranch && copy.source.mayIsolate()) {
+                copy.source.groupsHeldAfterIsolation.add(group);
+            }
+        }
+    }
+
     void commit(ModelSessionId session, List<ModelMessageCopy> consumed, ModelConnectionId sender) {
+        noteBranchEnd(consumed);
         consumed.forEach(ModelMessageCopy::noteSettled);
         apply(new Branch(sender, sends(session), consumed, false));
         sends(session).clear();
@@ -156,6 +171,7 @@ public final class TransactionsModel {
     /** Drops what the transaction has sent, and requeues what the application has seen. */
     public void rollBack(ModelSessionId session, List<ModelMessageCopy> seen) {
         sends(session).clear();
+        noteBranchEnd(seen);
         seen.forEach(lifecycle::fail);
     }
 
@@ -166,6 +182,7 @@ public final class TransactionsModel {
 
     /** Requeues what a transaction has consumed whose commit was rejected under backpressure. */
     public void onBlocked(List<ModelMessageCopy> consumed) {
+        noteBranchEnd(consumed);
         consumed.forEach(ModelMessageCopy::noteSettled);
         consumed.forEach(copy -> lifecycle.requeue(copy, MessageLifecycleModel.Return.BLOCKED));
     }

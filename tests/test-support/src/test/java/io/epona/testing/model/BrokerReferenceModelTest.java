@@ -199,6 +199,49 @@ class BrokerReferenceModelTest {
                 () -> settle(grouped("m2", 2), grouped("m1", 2), grouped("m3", 1), seen("m4", ORDERS, 2, Map.of())));
     }
 
+    @Test
+    void shouldLetOthersPassAGroupWhoseBranchHasEndedAnIsolation() {
+        commitIsolated(ModelSessionId.Mode.XA);
+
+        settle(seen("m4", ORDERS, 1, Map.of()), grouped("m2", 1), grouped("m3", 1));
+    }
+
+    @Test
+    void shouldRejectAGroupOutOfOrderAfterAnIsolation() {
+        commitIsolated(ModelSessionId.Mode.XA);
+
+        assertViolates("delivered out of order", () -> settle(grouped("m3", 1)));
+    }
+
+    @Test
+    void shouldRejectPassingAGroupAfterALocalCommit() {
+        commitIsolated(ModelSessionId.Mode.TRANSACTED);
+
+        assertViolates("delivered out of order", () -> settle(seen("m4", ORDERS, 1, Map.of())));
+    }
+
+    /** Commits m1, with which two consumers were lost. m2 and m3 of its group are next, and then m4. */
+    private void commitIsolated(ModelSessionId.Mode mode) {
+        List.of("m1", "m2", "m3").forEach(id -> model.publish(SESSION, message(id, GROUPED)));
+        model.publish(SESSION, message("m4", Map.of()));
+        ModelSessionId session = new ModelSessionId(1, mode);
+        for (int count = 1; count <= 2; count++) {
+            ModelConsumer lost = open(session);
+            lost.setCredit(1);
+            settle(grouped("m1", count));
+            model.consumers().giveUp(lost, false);
+        }
+        ModelConsumer consumer = open(session);
+        consumer.setCredit(4);
+        settle(grouped("m1", 3));
+        model.commit(session, consumer.held());
+    }
+
+    private ModelConsumer open(ModelSessionId session) {
+        return model.open(new ModelConsumerSpec(
+                1, session, ORDERS, ModelSelector.ALL, ModelConsumerSpec.Kind.PLAIN, "", false, 0, 0));
+    }
+
     private ObservedDelivery grouped(String id, int count) {
         return seen(id, ORDERS, count, GROUPED);
     }
