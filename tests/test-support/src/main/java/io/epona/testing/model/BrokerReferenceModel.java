@@ -234,9 +234,20 @@ public final class BrokerReferenceModel {
                         topology.policy(modelDestinationName).number("maxAgeMs") > 0);
     }
 
-    /** Whether a restart makes a destination accept a message that it would now drop as a duplicate. */
-    public boolean hasVolatileIds() {
-        return topology.destinations().stream().anyMatch(destination -> !destination.volatileIds.isEmpty());
+    /**
+     * Whether one of these messages, or a routed copy, may repeat the id of a non-persistent message. The moment of a
+     * crash then decides whether it is stored.
+     */
+    public boolean repeatsVolatileId(List<ModelMessage> messages) {
+        return repeatsVolatileIdAmong(messages.stream()
+                .flatMap(message -> topology.routes().reachable(message.destination()).stream()
+                        .map(each -> each.equals(message.destination()) ? message : message.routedTo(each)))
+                .toList());
+    }
+
+    /** Like {@link #repeatsVolatileId}, for the messages of a transaction, which include their routed copies. */
+    public boolean repeatsVolatileIdAmong(List<ModelMessage> copies) {
+        return topology.duplicateIds.repeatsVolatileId(copies);
     }
 
     /** Whether a restart loses anything. */

@@ -32,7 +32,7 @@ public final class DestinationTopologyModel {
     final List<ModelMessageCopy> unordered = new ArrayList<>();
 
     private final RoutesModel routes = new RoutesModel(this);
-    private final DuplicateIdsModel duplicateIds;
+    final DuplicateIdsModel duplicateIds;
     private final BrokerSetup setup;
     private final Map<String, ModelQueue> durableSubscriptions = new HashMap<>();
 

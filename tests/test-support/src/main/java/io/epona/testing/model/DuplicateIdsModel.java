@@ -1,6 +1,9 @@
 package io.epona.testing.model;
 
 import io.epona.testing.driver.ModelMessage;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
 /** The duplicate windows of all destinations, and the limit on their total. */
 final class DuplicateIdsModel {
@@ -19,12 +22,10 @@ final class DuplicateIdsModel {
     boolean add(ModelMessage message) {
         ModelDestination destination = topology.find(message.destination());
         ModelDestinationPolicy policy = topology.policy(message.destination());
-        String id = message.properties().properties().get(policy.text("duplicateIdKey"));
-        if (id == null || message.destination().isTemporary()) {
+        String scoped = scopedId(message);
+        if (scoped == null) {
             return true;
         }
-        // The id of a routed copy counts only among those from the same source.
-        String scoped = message.properties().routedFrom() + " " + id;
         if (destination.duplicateIds.contains(scoped)) {
             return false;
         }
@@ -37,6 +38,33 @@ final class DuplicateIdsModel {
             cutLongest();
         }
         return true;
+    }
+
+    /** Returns null if the message is not checked. */
+    private String scopedId(ModelMessage message) {
+        String key = topology.policy(message.destination()).text("duplicateIdKey");
+        String id = message.properties().properties().get(key);
+        if (id == null || message.destination().isTemporary()) {
+            return null;
+        }
+        // The id of a routed copy counts only among those from the same source.
+        return message.properties().routedFrom() + " " + id;
+    }
+
+    /** Whether a message has the id of a non-persistent one in its destination's window, or earlier in the list. */
+    boolean repeatsVolatileId(List<ModelMessage> messages) {
+        Set<String> added = new HashSet<>();
+        for (ModelMessage message : messages) {
+            ModelDestination destination = topology.find(message.destination());
+            String id = scopedId(message);
+            String entry = message.destination() + " " + id;
+            if (added.contains(entry) || destination != null && destination.volatileIds.contains(id)) {
+                return true;
+            } else if (id != null && !message.isPersistent()) {
+                added.add(entry);
+            }
+        }
+        return false;
     }
 
     private void cutLongest() {

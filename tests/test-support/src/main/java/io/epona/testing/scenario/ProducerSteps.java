@@ -85,6 +85,7 @@ final class ProducerSteps {
         // A destination that a non-persistent message creates may be lost with it.
         boolean isRepeatable = !isVolatile(messages)
                 || !mayReach(trial, messages.get(0).destination(), each -> trial.topology.find(each) == null);
+        isRepeatable &= !trial.model.repeatsVolatileId(messages);
         List<BrokerResponse> results = isRepeatable ? trial.crashable(isVolatile(messages), call) : call.get();
         for (int i = 0; i < messages.size(); i++) {
             trial.expect(trial.model.accepts(messages.get(i)), results.get(i));

@@ -1,6 +1,7 @@
 package io.epona.testing.scenario;
 
 import io.epona.testing.driver.BrokerResponse;
+import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelXaBranchDecision;
@@ -88,9 +89,9 @@ final class SettlementSteps {
             boolean isRepeatable = session.mode() != ModelSessionId.Mode.XA || !trial.model.hasVolatileState();
             // The moment of the crash would decide whether the former routes apply, or those at the time of the resend.
             isRepeatable &= !trial.model.transactions().isRoutedDifferentlyNow(session);
-            boolean isVolatile =
-                    ProducerSteps.isVolatile(trial.model.transactions().pending(session));
-            trial.expect(true, isRepeatable ? trial.crashable(isVolatile, call) : call.get());
+            List<ModelMessage> sent = trial.model.transactions().pending(session);
+            isRepeatable &= !trial.model.repeatsVolatileIdAmong(sent);
+            trial.expect(true, isRepeatable ? trial.crashable(ProducerSteps.isVolatile(sent), call) : call.get());
             return true;
         }
         TransactionsModel transactions = trial.model.transactions();
@@ -189,6 +190,7 @@ final class SettlementSteps {
         // A crash may lose a delivery count, and the non-persistent messages of a prepared branch.
         boolean isRepeatable =
                 isRollback ? !transactions.hasConsumed(branch) : !ProducerSteps.isVolatile(transactions.sent(branch));
+        isRepeatable &= isRollback || !trial.model.repeatsVolatileIdAmong(transactions.sent(branch));
         trial.expect(true, isRepeatable ? trial.crashable(false, call) : call.get());
         transactions.decide(branch, decision);
     }

@@ -168,8 +168,6 @@ final class TrialContext {
         // If the call creates a destination, the crash decides whether a resent transaction finds it.
         boolean isAmbiguous = needsSecondRestart && model.hasInterference()
                 || model.transactions().awaitsDestination();
-        // The crash also decides whether the repeat of a non-persistent message is still a duplicate.
-        isAmbiguous |= model.hasVolatileIds() || isVolatile && has(ModelTestFeature.DUPLICATE_IDS);
         // A restart also ends what is superseded in flight.
         needsSecondRestart |= has(ModelTestFeature.LAST_VALUES);
         if (oneIn(CRASH_ONE_IN) && has(ModelTestFeature.CRASHES) && mayDrift() && !isAmbiguous) {
