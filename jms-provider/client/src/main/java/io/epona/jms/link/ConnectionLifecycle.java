@@ -261,6 +261,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         }
         writer.forward(version >= Protocol.SITE_EPOCH_VERSION ? cutTokens : null);
         writer.attach(from.link(), version, welcome.acceptsCompression() == 1, broker.messageLimit());
+        long absentMs = heartbeats.absentMs();
         heartbeats.start(from, Math.max(1, welcome.heartbeatMs()));
         if (state == ConnectionState.GREETING) {
             moveTo(ConnectionState.LIVE);
@@ -275,7 +276,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
                 routingTable.sessions().forEach(session -> session.events().onForcedPromotion());
                 onFailure.accept(loss);
             }
-            resumer.begin(isSameIncarnation);
+            resumer.begin(isSameIncarnation, absentMs);
             checkResumed();
         }
     }

@@ -28,8 +28,14 @@ final class ConnectionResumer {
         this.consumerHistory = consumerHistory;
     }
 
-    /** @param isSameIncarnation whether the broker has not restarted since the last link */
-    void begin(boolean isSameIncarnation) {
+    /**
+     * @param isSameIncarnation whether the broker has not restarted since the last link
+     * @param absentMs see {@link Heartbeats#absentMs}
+     */
+    void begin(boolean isSameIncarnation, long absentMs) {
+        if (!isSameIncarnation) {
+            routingTable.sessions().forEach(session -> session.events().onRestartFound(absentMs));
+        }
         resuming.clear();
         resuming.addAll(routingTable.sessions());
         temporaryNames.reopen(writer);

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class Heartbeats implements SilenceClock {
     private static final int SILENCE_LIMIT = 3;
+    /** A link on which nothing arrives ends within fewer ticks. */
+    private static final int PROOF_TICKS = 2 * (SILENCE_LIMIT + 1);
 
     private final ClientLoop loop;
     private final FrameWriter writer;
@@ -24,6 +26,12 @@ final class Heartbeats implements SilenceClock {
     private volatile FrameLink link;
     /** When a caller was first seen waiting since the last read. Guarded by this. */
     private long waitingSinceNs;
+
+    // The broker still had the connection at the first time. The second replaces it once the link has outlived it. The
+    // last read cannot show that, since a process that was suspended reads old frames when it continues.
+    private long contactNs;
+    private long nextContactNs;
+    private long tickCount;
 
     Heartbeats(ClientLoop loop, FrameWriter writer, SiteTracker site) {
         this.site = site;
@@ -35,6 +43,8 @@ final class Heartbeats implements SilenceClock {
     void start(FrameReader reader, long intervalMs) {
         stop();
         link = reader.link();
+        contactNs = loop.nowNs();
+        nextContactNs = contactNs;
         // Tick twice per interval, so that the link is never idle for much longer than one interval.
         long periodMs = Math.max(1, intervalMs / 2);
         ticks = loop.scheduleWithFixedDelay(
@@ -64,6 +74,11 @@ final class Heartbeats implements SilenceClock {
         }
     }
 
+    /** For how long the broker may have been without this connection. It overestimates by a few heartbeats. */
+    long absentMs() {
+        return TimeUnit.NANOSECONDS.toMillis(loop.nowNs() - contactNs);
+    }
+
     void stop() {
         link = null;
         if (ticks != null) {
@@ -74,6 +89,10 @@ final class Heartbeats implements SilenceClock {
 
     private void tick(FrameReader reader, long intervalNs) {
         long nowNs = loop.nowNs();
+        if (++tickCount % PROOF_TICKS == 0) {
+            contactNs = nextContactNs;
+            nextContactNs = nowNs;
+        }
         long silentNs = nowNs - reader.link().lastReadNs();
         if (silentNs > SILENCE_LIMIT * intervalNs) {
             stop();

@@ -101,6 +101,11 @@ final class SessionEventHandler {
         }
     }
 
+    /** See {@link SessionOpener#onRestartFound}. */
+    void onRestartFound(long absentMs) {
+        locked(() -> opener.onRestartFound(absentMs));
+    }
+
     /** See {@link SessionOpener#onForcedPromotion}. */
     void onForcedPromotion() {
         locked(opener::onForcedPromotion);

@@ -79,6 +79,13 @@ final class SessionOpener {
         branches.onForcedPromotion();
     }
 
+    /** Precedes {@link #reopen} if the broker has restarted during an absence of at most this length. */
+    void onRestartFound(long absentMs) {
+        if (sends.mayBeForgotten(absentMs)) {
+            consumers.loseSharedNonDurable();
+        }
+    }
+
     /**
      * Writes the frames that open the session and its consumers.
      *

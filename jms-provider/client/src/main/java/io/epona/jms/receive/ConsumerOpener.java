@@ -81,6 +81,15 @@ public final class ConsumerOpener {
         }
     }
 
+    /** Gives up the deliveries that a restarted broker can reject only while it remembers the connection. */
+    public void loseSharedNonDurable() {
+        for (ClientConsumer consumer : consumers.all()) {
+            if (consumer.spec().options().isShared() && !consumer.spec().survivesRestart()) {
+                loseAll(consumer);
+            }
+        }
+    }
+
     private void loseAll(ClientConsumer consumer) {
         consumer.deliveries().markAllLost((id, wasAcknowledged) -> noteRefused(consumer, id, wasAcknowledged));
     }

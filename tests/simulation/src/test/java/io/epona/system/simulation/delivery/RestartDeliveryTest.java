@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.epona.system.simulation.DeliveryFixture;
 import io.epona.system.simulation.world.SimulatedProcess;
 import io.epona.system.simulation.world.VirtualScheduler;
+import io.epona.testing.Full;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -26,8 +27,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restart of the broker makes no message arrive twice, and keeps none out. */
 class RestartDeliveryTest {
-    private static final long OUTAGE_MS = 300_000;
-
     private final DeliveryFixture fixture = new DeliveryFixture();
 
     @AfterEach
@@ -67,6 +66,16 @@ class RestartDeliveryTest {
     @ParameterizedTest
     @ValueSource(ints = {DeliveryMode.PERSISTENT, DeliveryMode.NON_PERSISTENT})
     void shouldFailOnlyTheLateCommitOfASharedNonDurableSubscriber(int mode) {
+        commitAfterOutage(mode, 300_000);
+    }
+
+    @Test
+    @Full
+    void shouldFailALateCommitThoughTheBrokerHasForgottenItsConnection() {
+        commitAfterOutage(DeliveryMode.PERSISTENT, 4_000_000);
+    }
+
+    private void commitAfterOutage(int mode, long outageMs) {
         fixture.run(() -> {
             SimulatedProcess stalled = new SimulatedProcess(fixture.scheduler());
             Session late = fixture.connection(stalled, "").createSession(Session.SESSION_TRANSACTED);
@@ -75,18 +84,19 @@ class RestartDeliveryTest {
             send(other, other.createTopic("prices"), mode, "received", "prefetched");
             assertNotNull(first.receive(1_000));
             pass(100);
-            stalled.pause(VirtualScheduler.ms(OUTAGE_MS));
+            stalled.pause(VirtualScheduler.ms(outageMs));
             MessageConsumer second = share(other);
-            pass(OUTAGE_MS / 2);
+            pass(150_000);
             assertEquals(2, drain(second).size());
             second.close();
 
             fixture.restartBroker();
-            pass(OUTAGE_MS);
+            pass(outageMs);
 
             assertThrows(TransactionRolledBackException.class, late::commit);
             send(other, other.createTopic("prices"), mode, "next");
             assertEquals(List.of("next#1"), drain(first));
+            pass(outageMs / 2);
             fixture.restartBroker();
             assertDoesNotThrow(late::commit);
         });
