@@ -2,6 +2,7 @@
 #Version 1.0
 
 CLSS public final io.epona.broker.BrokerBuilder
+meth public io.epona.broker.BrokerBuilder amqpDetachOnAckTimeout(boolean)
 meth public io.epona.broker.BrokerBuilder amqpIdleTimeout(java.time.Duration)
 meth public io.epona.broker.BrokerBuilder amqpPort(int)
 meth public io.epona.broker.BrokerBuilder anonymous(boolean)
@@ -203,13 +204,16 @@ supr java.lang.Record
 CLSS public final static io.epona.broker.replica.ClusterView$Fitness
  outer io.epona.broker.replica.ClusterView
 cons public init(java.lang.String,java.lang.String,boolean)
+cons public init(java.lang.String,java.lang.String,boolean,java.lang.String)
 fld public final static io.epona.broker.replica.ClusterView$Fitness FIT
 meth public boolean hasOtherFiles()
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
+meth public java.lang.String inexactCopies()
 meth public java.lang.String listenError()
 meth public java.lang.String otherAccess()
+meth public static java.lang.String meaningPrefix(java.lang.String)
 supr java.lang.Record
 
 CLSS public final static io.epona.broker.replica.ClusterView$Member
@@ -509,6 +513,13 @@ meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
 meth public int maxDeliveries()
+meth public io.epona.broker.settings.DeliveryPolicy withDeadLetterQueue(java.lang.String)
+meth public io.epona.broker.settings.DeliveryPolicy withExpiryQueue(java.lang.String)
+meth public io.epona.broker.settings.DeliveryPolicy withMaxDeliveries(int)
+meth public io.epona.broker.settings.DeliveryPolicy withMaxRedeliveryDelayMs(long)
+meth public io.epona.broker.settings.DeliveryPolicy withRedeliveryBackoff(double)
+meth public io.epona.broker.settings.DeliveryPolicy withRedeliveryDelayMs(long)
+meth public io.epona.broker.settings.DeliveryPolicy withRedeliveryJitter(double)
 meth public java.lang.String deadLetterQueue()
 meth public java.lang.String deadLetterQueueOf(java.lang.String)
 meth public java.lang.String expiryQueue()
@@ -1013,6 +1024,7 @@ supr java.lang.Object
 CLSS public final io.epona.broker.users.UsersFile
 meth public static boolean isReadableByOthers(java.nio.file.Path) throws java.io.IOException
 meth public static boolean remove(java.nio.file.Path,java.lang.String) throws java.io.IOException
+meth public static java.lang.String text(java.util.List<io.epona.broker.users.User>)
 meth public static java.util.List<io.epona.broker.users.User> read(java.nio.file.Path) throws java.io.IOException
 meth public static void add(java.nio.file.Path,io.epona.broker.users.User) throws java.io.IOException
 meth public static void setVerifier(java.nio.file.Path,java.lang.String,io.epona.protocol.scram.ScramVerifier) throws java.io.IOException
