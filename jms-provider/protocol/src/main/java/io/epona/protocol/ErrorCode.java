@@ -127,6 +127,9 @@ public enum ErrorCode {
      */
     public static final String PERMANENT = "retrying cannot help: ";
 
+    /** Begins the text of {@link #WRONG_SHARD} for a send that a move has overtaken. Part of the wire protocol. */
+    public static final String KEY_MOVED = "key has moved to another shard";
+
     private static final ErrorCode[] CODES = values();
 
     private final int number;
@@ -140,11 +143,11 @@ public enum ErrorCode {
         return number;
     }
 
-    /**
-     * Whether an error with this text says that the broker has no room for a request at present, and not that the
-     * request is wrong.
-     */
+    /** Whether an error with this text is due to a present lack of room or to a move, and not to a wrong request. */
     public boolean isBackpressure(String text) {
+        if (this == WRONG_SHARD) {
+            return text.startsWith(KEY_MOVED);
+        }
         return (this == SEND_TIMED_OUT || this == RESOURCES_EXHAUSTED || this == QUOTA_EXCEEDED)
                 && !text.startsWith(PERMANENT);
     }

@@ -81,7 +81,7 @@ final class HandoverComponents {
         this.target = new HandoverTarget(destinations, effects, state.bodies(), throttle, store, release, schedules);
 
         HoldConcession concession =
-                new HoldConcession(shards, work, connections, survey, branches, whenDurable, loop, clock);
+                new HoldConcession(shards, work, connections, survey, branches, numbers, whenDurable, loop, clock);
         this.deadline = new HoldDeadline(shards, work, connections, survey, concession, deliveries, effects, loop);
     }
 }

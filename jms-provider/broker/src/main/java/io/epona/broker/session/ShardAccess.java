@@ -191,7 +191,7 @@ public final class ShardAccess {
             throw isRouting
                     ? new RequestRejectedException(
                             ErrorCode.WRONG_SHARD,
-                            "key has moved to another shard while the message was in transit, send it again: destination="
+                            ErrorCode.KEY_MOVED + " while the message was in transit, send it again: destination="
                                     + name + " shard=" + shards.shard())
                     : notWhole(name, rule.acceptingShards());
         }

@@ -14,8 +14,6 @@ import io.epona.jms.xa.SessionXaBranches;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.XidFormat;
-import io.epona.protocol.shard.MovePhase;
-import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import java.nio.ByteBuffer;
@@ -434,15 +432,13 @@ public final class CommitCoordinator {
 
     /** A move's target may have let this session pass its own unacknowledged messages, which now come first again. */
     private List<ClientSession> withTargetsOfMove(List<ClientSession> working) {
-        ShardRule rule = shards.map() == null ? null : shards.map().moving();
-        if (rule == null
-                || rule.phase() != MovePhase.ASSIGNED
-                || working.stream().noneMatch(session -> ShardSets.contains(rule.sources(), session.shard()))) {
+        List<ClientSession> targets = shards.targetsOfMove();
+        int sources = targets.isEmpty() ? 0 : shards.map().moving().sources();
+        if (working.stream().noneMatch(session -> ShardSets.contains(sources, session.shard()))) {
             return working;
         }
         return shards.opened().stream()
-                .filter(session -> working.contains(session)
-                        || ShardSets.contains(rule.targets(), session.shard()) && shards.isConnected(session.shard()))
+                .filter(session -> working.contains(session) || targets.contains(session))
                 .toList();
     }
 }

@@ -8,6 +8,7 @@ import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -240,6 +241,17 @@ public final class SessionShards {
                 session.sender().requireConfirmations();
             }
         }
+    }
+
+    /** The connected parts on the targets of an assigned move. Lock held. */
+    List<ClientSession> targetsOfMove() {
+        ShardRule rule = map() == null ? null : map().moving();
+        if (rule == null || rule.phase() != MovePhase.ASSIGNED) {
+            return List.of();
+        }
+        return opened.stream()
+                .filter(session -> ShardSets.contains(rule.targets(), session.shard()) && isConnected(session.shard()))
+                .toList();
     }
 
     /** From now on the parts are closed one by one, and what is left of a transaction must not commit. Lock held. */

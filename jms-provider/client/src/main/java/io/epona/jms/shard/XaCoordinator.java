@@ -3,6 +3,7 @@ package io.epona.jms.shard;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.link.ClientSession;
 import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.link.TransactionParticipant;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
@@ -420,7 +421,32 @@ public final class XaCoordinator {
         if (verb == BranchVerb.ROLLBACK) {
             awaitNotAssociated(xid);
         }
-        return completer.complete(verb, xid);
+        boolean mayBeUndone = true;
+        try {
+            int result = completer.complete(verb, xid);
+            mayBeUndone = verb == BranchVerb.ROLLBACK;
+            return result;
+        } finally {
+            if (mayBeUndone) {
+                returnPrefetchedToTargets();
+            }
+        }
+    }
+
+    /** A move's target may have let this session pass the messages of a branch, which now come first again. */
+    private void returnPrefetchedToTargets() {
+        lock.lock();
+        try {
+            for (ClientSession session : shards.targetsOfMove()) {
+                TransactionParticipant part = session.transactions();
+                boolean isIdle = !isAssociated() && !shards.isClosing() && part.canCommit() && !part.hasWork();
+                if (isIdle && session.consumers().hasConsumers()) {
+                    part.beginRecovery();
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     /**

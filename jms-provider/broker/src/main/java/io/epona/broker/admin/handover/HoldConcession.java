@@ -1,6 +1,7 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.admin.report.ShardBacklogReport;
+import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.RemainingKeys;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
@@ -15,12 +16,15 @@ import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.HoldResolution;
+import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.agrona.concurrent.EpochClock;
 
@@ -39,11 +43,18 @@ public final class HoldConcession {
     private final ShardConnections connections;
     private final HoldSurvey survey;
     private final XaBranchAssociations branches;
+    private final MessageNumberSequence numbers;
     private final Executor whenDurable;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final QueueScanBudget budget = new QueueScanBudget();
     private final Set<Subject> unanswered = new HashSet<>();
+
+    /** Null unless a move was assigned at the last call of {@link #follow}. */
+    private Assignment assignment;
+
+    /** @param number a transaction whose first send follows this message number has only keys that stay */
+    private record Assignment(ShardRule rule, long overdueNs, long number) {}
 
     private record Subject(int target, long queueId) {}
 
@@ -54,6 +65,7 @@ public final class HoldConcession {
             ShardConnections connections,
             HoldSurvey survey,
             XaBranchAssociations branches,
+            MessageNumberSequence numbers,
             Executor whenDurable,
             BrokerEventLoop loop,
             EpochClock clock) {
@@ -62,9 +74,24 @@ public final class HoldConcession {
         this.connections = connections;
         this.survey = survey;
         this.branches = branches;
+        this.numbers = numbers;
         this.whenDurable = whenDurable;
         this.loop = loop;
         this.clock = clock;
+    }
+
+    /**
+     * Notes since when a move is assigned. Any consumer can send a query, so the source keeps the time itself.
+     *
+     * @param rule null unless a move is assigned
+     */
+    void follow(ShardRule rule) {
+        if (rule == null || !ShardSets.contains(rule.sources(), shards.shard())) {
+            assignment = null;
+        } else if (assignment == null || !assignment.rule().isSameMove(rule)) {
+            long overdueNs = loop.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HoldDeadline.DEADLINE_MS);
+            assignment = new Assignment(rule, overdueNs, numbers.take());
+        }
     }
 
     /**
@@ -93,9 +120,15 @@ public final class HoldConcession {
 
     /** The code is one of backpressure, so the rollback is no failed delivery of what the transaction has received. */
     private void rollBack(MessageQueue queue, LongPredicate isWanted) {
+        follow(shards.map().moving());
+        if (loop.nanoTime() - assignment.overdueNs() < 0) {
+            return;
+        }
         String reason = ROLLED_BACK + ": " + ShardBacklogReport.name(queue) + " timeoutMs=" + HoldDeadline.DEADLINE_MS;
         for (OpenWork.Sends sends : work.sendsTo(shards.map().moving())) {
-            if (sends.queue() != queue || survey.heldBy(sends).stream().noneMatch(isWanted::test)) {
+            if (sends.queue() != queue
+                    || sends.sendingAfter() >= assignment.number()
+                    || survey.heldBy(sends).stream().noneMatch(isWanted::test)) {
                 continue;
             }
             if (sends.buffer() != null) {
@@ -113,10 +146,11 @@ public final class HoldConcession {
         // On the consumer's own connection, a query cannot overtake a rollback that the target has already counted.
         if (active.size() == 1 && active.get(0).client() == client) {
             QueueConsumer sole = active.get(0).consumer();
-            if (sole.prefetched().areAllReceived()) {
-                sole.forEachInFlight((chunk, index) -> own.add(chunk.number(index)));
-            } else {
+            if (!sole.prefetched().areAllReceived()) {
                 survey.recall(active.get(0));
+            } else if (sole.inFlightCount() > 0 && sole.demand().hasDemandedAfter(sole.firstInFlight(Long.MIN_VALUE))) {
+                // One that is still at work would only prefetch the later messages, and get them before a redelivery.
+                sole.forEachInFlight((chunk, index) -> own.add(chunk.number(index)));
             }
         }
         return (chunk, index) -> chunk.isInFlight(index)

@@ -107,6 +107,7 @@ public final class HoldDeadline {
     private void check() {
         List<IncomingHandover.SparedMove> spared = deliveries.hold().sparedMoves();
         effects.require(Durability.FSYNC).run(() -> shards.incoming().setSparedMoves(spared, effects));
+        concession.follow(assigned());
         ShardRule rule = shards.arriving() == null ? null : assigned();
         Map<MessageQueue, Wait> earlier =
                 rule != null && checked != null && rule.isSameMove(checked) ? waits : Map.of();

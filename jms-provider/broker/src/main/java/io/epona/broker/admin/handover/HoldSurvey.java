@@ -113,8 +113,12 @@ public final class HoldSurvey {
 
     /** Two shards must not deliver an exclusive queue at once, and a transaction may have any last value. */
     Set<Long> heldBy(OpenWork.Sends sends) {
+        MovingKeys moving = movingKeys();
+        if (sends.keys().stream().noneMatch(moving::mayLeave)) {
+            return Set.of();
+        }
         boolean isOrderedAcrossKeys = sends.queue().isExclusive()
-                || !movingKeys().lastValueKey(sends.queue()).isEmpty();
+                || !moving.lastValueKey(sends.queue()).isEmpty();
         return isOrderedAcrossKeys ? RemainingKeys.ALL : sends.keys();
     }
 

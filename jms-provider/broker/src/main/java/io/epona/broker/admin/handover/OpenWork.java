@@ -41,7 +41,12 @@ public final class OpenWork {
      * @param branch null if their session still has them
      */
     record Sends(
-            String transaction, TransactionSendBuffer buffer, XaBranch branch, MessageQueue queue, Set<Long> keys) {}
+            String transaction, TransactionSendBuffer buffer, XaBranch branch, MessageQueue queue, Set<Long> keys) {
+        /** See {@link TransactionSendBuffer#sendingAfter}. */
+        long sendingAfter() {
+            return buffer == null ? branch.work().sendingAfter() : buffer.sendingAfter();
+        }
+    }
 
     public OpenWork(
             DestinationRegistry destinations,

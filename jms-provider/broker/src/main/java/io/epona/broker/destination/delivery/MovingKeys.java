@@ -101,6 +101,15 @@ public final class MovingKeys {
         return heirs.get(slot == UNORDERED ? (int) (chunk.number(index) % heirs.size()) : 0);
     }
 
+    /** On a source: whether the messages that a transaction sends with this key may go to a target. */
+    public boolean mayLeave(long key) {
+        if (key == ANY_KEY || !heirs.isEmpty()) {
+            return true;
+        }
+        int slot = isOfSender(key) ? (int) (key / 2) : ShardRule.slotOfGroup(key);
+        return rule.sourceOf(slot) == shard && rule.targetOf(slot) != shard;
+    }
+
     /** On a target: whether a source may have earlier messages of a message's key. */
     boolean mayBeArriving(QueueEntryChunk chunk, int index) {
         int slot = slotOf(chunk, index);

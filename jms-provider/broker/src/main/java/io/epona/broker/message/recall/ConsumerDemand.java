@@ -26,6 +26,8 @@ public final class ConsumerDemand {
 
     /** The client's report since the last delivery. */
     private Demand reported = Demand.NONE;
+    /** The last delivery before the latest report. */
+    private long demandedAfterId;
 
     private int allowance = UNRATIONED;
     private int ration;
@@ -43,6 +45,7 @@ public final class ConsumerDemand {
     /** Called whenever the consumer is opened on a socket. */
     public void onOpened(boolean isNowRecallable) {
         isRecallable = isNowRecallable;
+        demandedAfterId = 0;
         isAsked = false;
         reported = Demand.NONE;
         allowance = UNRATIONED;
@@ -58,6 +61,11 @@ public final class ConsumerDemand {
     /** Whether the application has received all deliveries, and has asked for another. */
     public boolean hasDemand() {
         return isRecallable ? reported != Demand.NONE : consumer.inFlightCount() == 0;
+    }
+
+    /** Whether the application is known to have asked for another message since it received this delivery. */
+    public boolean hasDemandedAfter(long deliveryId) {
+        return deliveryId <= demandedAfterId;
     }
 
     /** Whether the application also has nothing else to do. */
@@ -86,6 +94,7 @@ public final class ConsumerDemand {
         isAsked = false;
         if (nextDeliveryId > consumer.lastDeliveryId()) {
             reported = demand;
+            demandedAfterId = consumer.lastDeliveryId();
             slowStart.onDemand();
             renewRation();
         } else if (allowance() == 0) {
