@@ -18,6 +18,8 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.HoldResolution;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -38,6 +41,9 @@ public final class HoldConcession {
     private static final AsyncLogger LOGGER = AsyncLogger.of(HoldConcession.class);
     private static final String ROLLED_BACK = "transaction has kept consumers waiting during a move between shards";
 
+    /** Each overdue queue has its own query. Those of this time share one pass over all consumers and transactions. */
+    private static final long COLLECT_MS = 50;
+
     private final ShardMembership shards;
     private final OpenWork work;
     private final ShardConnections connections;
@@ -49,6 +55,7 @@ public final class HoldConcession {
     private final EpochClock clock;
     private final QueueScanBudget budget = new QueueScanBudget();
     private final Set<Subject> unanswered = new HashSet<>();
+    private final List<Response> collected = new ArrayList<>();
 
     /** Null unless a move was assigned at the last call of {@link #follow}. */
     private Assignment assignment;
@@ -103,31 +110,37 @@ public final class HoldConcession {
         if (!unanswered.add(subject)) {
             return;
         }
-        Response response = new Response(client, query, subject);
-        for (MessageQueue queue : queues) {
-            List<Receiver> receivers = work.receiversOf(queue);
-            if (survey.isStarving(queue, receivers)) {
-                response.isUrgent = true;
-                rollBack(queue, RemainingKeys.orderedWith(wanted));
-            }
-            boolean areSame = OpenWork.sessionsOf(receivers) == query.sessions();
-            QueueEntryFilter passable = areSame ? passableBy(receivers, client) : (chunk, index) -> false;
-            Set<Long> uncommitted = survey.uncommitted().getOrDefault(queue, Set.of());
-            response.scans.put(queue, survey.scan(queue, receivers, uncommitted, passable));
+        collected.add(new Response(client, query, subject, queues, wanted));
+        if (collected.size() == 1) {
+            loop.schedule(COLLECT_MS, this::beginResponses);
         }
-        response.step();
+    }
+
+    private void beginResponses() {
+        collected.removeIf(Response::dropIfOutdated);
+        if (collected.isEmpty()) {
+            return;
+        }
+        ShardRule rule = shards.map().moving();
+        follow(rule);
+        Map<MessageQueue, List<Receiver>> receivers = work.queuesOf(rule);
+        Map<MessageQueue, List<OpenWork.Sends>> sends =
+                work.sendsTo(rule).stream().collect(Collectors.groupingBy(OpenWork.Sends::queue));
+        collected.forEach(response -> response.giveWay(receivers, sends));
+        Map<MessageQueue, Set<Long>> uncommitted = survey.uncommitted();
+        collected.forEach(response -> response.beginScans(uncommitted));
+        collected.clear();
+        loop.requestCycle();
     }
 
     /** The code is one of backpressure, so the rollback is no failed delivery of what the transaction has received. */
-    private void rollBack(MessageQueue queue, LongPredicate isWanted) {
-        follow(shards.map().moving());
+    private void rollBack(MessageQueue queue, List<OpenWork.Sends> open, LongPredicate isWanted) {
         if (loop.nanoTime() - assignment.overdueNs() < 0) {
             return;
         }
         String reason = ROLLED_BACK + ": " + ShardBacklogReport.name(queue) + " timeoutMs=" + HoldDeadline.DEADLINE_MS;
-        for (OpenWork.Sends sends : work.sendsTo(shards.map().moving())) {
-            if (sends.queue() != queue
-                    || sends.sendingAfter() >= assignment.number()
+        for (OpenWork.Sends sends : open) {
+            if (sends.sendingAfter() >= assignment.number()
                     || survey.heldBy(sends).stream().noneMatch(isWanted::test)) {
                 continue;
             }
@@ -165,21 +178,60 @@ public final class HoldConcession {
         private final BrokerConnection client;
         private final HoldResolution query;
         private final Subject subject;
+        private final List<MessageQueue> queues;
+        private final Set<Long> wanted;
+        private final Map<MessageQueue, List<Receiver>> receivers = new HashMap<>();
         private final Map<MessageQueue, KeyScan> scans = new LinkedHashMap<>();
         private boolean isUrgent;
 
-        Response(BrokerConnection client, HoldResolution query, Subject subject) {
+        Response(
+                BrokerConnection client,
+                HoldResolution query,
+                Subject subject,
+                List<MessageQueue> queues,
+                Set<Long> wanted) {
             this.client = client;
             this.query = query;
             this.subject = subject;
+            this.queues = queues;
+            this.wanted = wanted;
         }
 
-        void step() {
-            budget.refill(unanswered.size());
-            if (shards.map().version() != query.mapVersion()
-                    || scans.keySet().stream().anyMatch(MessageQueue::isDiscarded)) {
+        boolean dropIfOutdated() {
+            boolean isOutdated = shards.map().version() != query.mapVersion()
+                    || queues.stream().anyMatch(MessageQueue::isDiscarded);
+            if (isOutdated) {
                 unanswered.remove(subject);
-            } else if (scans.values().stream().allMatch(scan -> scan.step(budget, clock.time())) || !isUrgent) {
+            }
+            return isOutdated;
+        }
+
+        void giveWay(Map<MessageQueue, List<Receiver>> allReceivers, Map<MessageQueue, List<OpenWork.Sends>> sends) {
+            for (MessageQueue queue : queues) {
+                receivers.put(queue, allReceivers.getOrDefault(queue, List.of()));
+                if (survey.isStarving(queue, receivers.get(queue))) {
+                    isUrgent = true;
+                    rollBack(queue, sends.getOrDefault(queue, List.of()), RemainingKeys.orderedWith(wanted));
+                }
+            }
+        }
+
+        void beginScans(Map<MessageQueue, Set<Long>> uncommitted) {
+            for (MessageQueue queue : queues) {
+                List<Receiver> own = receivers.get(queue);
+                boolean areSame = OpenWork.sessionsOf(own) == query.sessions();
+                QueueEntryFilter passable = areSame ? passableBy(own, client) : (chunk, index) -> false;
+                scans.put(queue, survey.scan(queue, own, uncommitted.getOrDefault(queue, Set.of()), passable));
+            }
+            step();
+        }
+
+        private void step() {
+            if (dropIfOutdated()) {
+                return;
+            }
+            budget.refill(unanswered.size());
+            if (scans.values().stream().allMatch(scan -> scan.step(budget, clock.time())) || !isUrgent) {
                 unanswered.remove(subject);
                 send();
             } else {
@@ -190,7 +242,7 @@ public final class HoldConcession {
         /** A crash could otherwise bring back a message that the response takes for acknowledged. */
         private void send() {
             byte[] keys = scans.keySet().stream()
-                    .map(queue -> survey.reportOf(queue, scans.get(queue).keys(), work.receiversOf(queue)))
+                    .map(queue -> survey.reportOf(queue, scans.get(queue).keys(), receivers.get(queue)))
                     .reduce(RemainingKeys::and)
                     .orElseThrow()
                     .encode(subject.queueId());

@@ -94,10 +94,6 @@ public final class OpenWork {
                 .sum();
     }
 
-    List<Receiver> receiversOf(MessageQueue queue) {
-        return connections.receivers(other -> other == queue).getOrDefault(queue, List.of());
-    }
-
     List<Sends> sendsTo(ShardRule rule) {
         List<Sends> found = new ArrayList<>();
         connections.forEachSending((session, connection) -> {
