@@ -16,6 +16,7 @@ import java.util.Random;
  */
 final class ConsumerWorker implements Worker {
     private static final int RECEIVE_TIMEOUT_MS = 2_500;
+    private static final long ISOLATION_NS = VirtualScheduler.ms(5_000);
 
     private final Workload workload;
     private final Random random;
@@ -24,6 +25,9 @@ final class ConsumerWorker implements Worker {
     private final boolean isListening;
     private final long maxProcessingNs;
     private long activeNs;
+    /** Until then, the broker may withhold messages behind an unsettled redelivery that it has isolated. */
+    private long isolatedUntilNs;
+
     private int untilSettlement;
     private int untilClose;
     private boolean mayHang;
@@ -88,7 +92,8 @@ final class ConsumerWorker implements Worker {
     }
 
     private boolean isToClose(RecordingSession session) {
-        return !session.isUsable() || untilClose <= 0 && !workload.isDraining() || workload.isDrained(activeNs);
+        long idleSinceNs = session.hasUnsettled() ? Math.max(activeNs, isolatedUntilNs) : activeNs;
+        return !session.isUsable() || untilClose <= 0 && !workload.isDraining() || workload.isDrained(idleSinceNs);
     }
 
     private void receive(RecordingSession session, MessageConsumer consumer, Reader reader) throws JMSException {
@@ -154,6 +159,9 @@ final class ConsumerWorker implements Worker {
         workload.history.onProgress(this);
         untilClose--;
         activeNs = workload.scheduler.nowNs();
+        if (message.getJMSRedelivered()) {
+            isolatedUntilNs = activeNs + ISOLATION_NS;
+        }
         if (maxProcessingNs > 0) {
             Coroutine.delay(random.nextLong(maxProcessingNs));
         }

@@ -100,8 +100,7 @@ final class QuotaHolder {
 
     private void askForMore(Session session, MessageConsumer consumer) throws JMSException {
         switch (workload.random.nextInt(3)) {
-            case 0 ->
-                expectRejection("consumer", consumer, () -> session.createConsumer(session.createQueue(OWN_QUEUE)));
+            case 0 -> expectRejection("consumer", consumer, () -> openAnotherConsumer(session));
             case 1 -> expectRejection("temporary queue", consumer, session::createTemporaryQueue);
             default ->
                 expectRejection(
@@ -109,6 +108,18 @@ final class QuotaHolder {
                         consumer,
                         () -> session.createProducer(session.createQueue("quota.extra"))
                                 .send(session.createMessage()));
+        }
+    }
+
+    /**
+     * A consumer whose shards all become unreachable during the call attaches when they are back, so none of them can
+     * reject the call. The next call waits for a shard.
+     */
+    private void openAnotherConsumer(Session session) throws JMSException {
+        MessageConsumer consumer = session.createConsumer(session.createQueue(OWN_QUEUE));
+        if (workload.scenario.has(Feature.SHARDS) && !workload.scenario.isHealthy()) {
+            consumer.close();
+            session.createConsumer(session.createQueue(OWN_QUEUE));
         }
     }
 
