@@ -18,6 +18,8 @@ final class ExampleShell {
     private static final String PYTHON =
             Files.isExecutable(Path.of("/usr/bin/python3")) ? "python3() { /usr/bin/python3 \"$@\"; }\n" : "";
 
+    private static final String CHECKS = "-Dmaven.compiler.showWarnings=true -Dmaven.compiler.failOnWarning=true test";
+
     private ExampleShell() {}
 
     static boolean succeeds(String script) throws IOException, InterruptedException {
@@ -31,39 +33,39 @@ final class ExampleShell {
     /** Returns the exit code. The test's timeout bounds the wait and kills the processes. */
     static int run(ReadmeCommand command, Path repository, Map<String, String> variables, Path log)
             throws IOException, InterruptedException {
-        String maven =
-                mavenCommand(repository).stream().map(ExampleShell::quote).collect(Collectors.joining(" "));
+        String maven = mavenCommand(repository) + " " + CHECKS;
         ProcessBuilder builder = new ProcessBuilder(
                         "sh", "-ec", PYTHON + "mvn() { " + maven + " \"$@\"; }\n" + command.script())
                 .directory(command.example().toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
-        Map<String, String> environment = builder.environment();
-        environment.putAll(variables);
-        String javaHome = System.getProperty("java.home");
-        environment.put("JAVA_HOME", javaHome);
-        environment.put("PATH", Path.of(javaHome, "bin") + File.pathSeparator + environment.get("PATH"));
-        environment.merge("JDK_JAVA_OPTIONS", System.getProperty("epona.test.jit", ""), (old, jit) -> old + " " + jit);
+        builder.environment().putAll(variables);
+        useJavaOfThisBuild(builder.environment());
         Process process = builder.start();
         process.getOutputStream().close();
         return process.waitFor();
     }
 
-    private static List<String> mavenCommand(Path repository) {
+    static void useJavaOfThisBuild(Map<String, String> environment) {
+        String javaHome = System.getProperty("java.home");
+        environment.put("JAVA_HOME", javaHome);
+        environment.put("PATH", Path.of(javaHome, "bin") + File.pathSeparator + environment.get("PATH"));
+        environment.merge("JDK_JAVA_OPTIONS", System.getProperty("epona.test.jit", ""), (old, jit) -> old + " " + jit);
+    }
+
+    /** The Maven of this build with its settings and another local repository, quoted for a shell. */
+    static String mavenCommand(Path repository) {
         List<String> words = new ArrayList<>(List.of(
                 Path.of(System.getProperty("epona.maven.home"), "bin", "mvn").toString(),
                 "--batch-mode",
                 "--no-snapshot-updates",
-                "-Dmaven.repo.local=" + repository,
-                "-Dmaven.compiler.showWarnings=true",
-                "-Dmaven.compiler.failOnWarning=true"));
+                "-Dmaven.repo.local=" + repository));
         addSettings(words, "--settings", "epona.maven.userSettings");
         addSettings(words, "--global-settings", "epona.maven.globalSettings");
         if (Boolean.getBoolean("epona.maven.offline")) {
             words.add("--offline");
         }
-        words.add("test");
-        return words;
+        return words.stream().map(ExampleShell::quote).collect(Collectors.joining(" "));
     }
 
     private static void addSettings(List<String> words, String option, String property) {
@@ -73,7 +75,7 @@ final class ExampleShell {
         }
     }
 
-    private static String quote(String word) {
+    static String quote(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 }
