@@ -7,6 +7,7 @@ import io.epona.protocol.EponaUri.Host;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.tls.ClientTls;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
@@ -56,6 +57,10 @@ final class BrokerDialer {
      * Whether a socket was ever accepted and then closed silently, as by a load balancer that has picked a follower.
      */
     private boolean wasDropped;
+    /** Whether the peer has accepted the socket of the current attempt. */
+    private boolean isAccepted;
+    /** Whether an attempt of this round has timed out although the peer had accepted its socket. */
+    private boolean isPeerSlow;
     /** Incremented when an attempt ends, so that callbacks of earlier attempts are ignored. */
     private int attempt;
 
@@ -128,6 +133,7 @@ final class BrokerDialer {
         reasons.clear();
         code = ErrorCode.CONNECT_FAILED;
         isRejected = false;
+        isPeerSlow = false;
         brokerAddressRotation.startRound();
         startAttempt();
     }
@@ -153,6 +159,7 @@ final class BrokerDialer {
         if (ticket != null && isAwaitingTurn && ticket.takeProgress()) {
             restartTimer();
         } else {
+            isPeerSlow |= isAccepted;
             endTicket(DialLimiter.Outcome.TIMED_OUT);
             failed(attempt, unreachable("no response within connectTimeoutMs=" + timeoutMs), false);
         }
@@ -167,6 +174,7 @@ final class BrokerDialer {
     /** Ends the current attempt, whatever its outcome. */
     void stop() {
         attempt++;
+        isAccepted = false;
         cancelTimer();
         endTicket(DialLimiter.Outcome.FAILED);
     }
@@ -200,6 +208,14 @@ final class BrokerDialer {
     /** Whether a first connection should be tried again after the round that has just failed. */
     boolean isWorthRetrying() {
         return mayReachCluster() && !isRejected;
+    }
+
+    /** The remedy for a round in which no broker has responded. */
+    String advice() {
+        String question = isPeerSlow
+                ? "the port is open, so raise connectTimeoutMs in the URI if either machine is busy. Otherwise, "
+                : "is it running? If so, ";
+        return question + FrameReader.PORT_ADVICE;
     }
 
     private static ErrorCodeAndText unreachable(String text) {
@@ -332,8 +348,9 @@ final class BrokerDialer {
      */
     private Consumer<Boolean> watchConnect(int current) {
         InetSocketAddress address = socketKey.address();
+        Consumer<Boolean> noteAccepted = isConnected -> isAccepted |= isConnected && current == attempt;
         if (!brokerAddressRotation.areSeveral()) {
-            return isConnected -> {};
+            return noteAccepted;
         }
         long startNs = loop.nowNs();
         ScheduledFuture<?> silence = loop.schedule(
@@ -346,6 +363,7 @@ final class BrokerDialer {
                 SilentAddresses.SILENCE_MS,
                 TimeUnit.MILLISECONDS);
         return isConnected -> {
+            noteAccepted.accept(isConnected);
             silence.cancel(false);
             silent.onOutcome(address, startNs, isConnected);
         };
@@ -377,6 +395,8 @@ final class BrokerDialer {
         if (failure != null) {
             onOutcome(current, failure.getCause());
         } else if (current == attempt) {
+            // A JVM's first engine can take seconds to create, which says nothing about the broker.
+            restartTimer();
             Transports.connect(socketKey.address(), timeoutMs, endpoint(current), engine, watchConnect(current))
                     .addListener(outcomeListener(current));
         }
@@ -406,13 +426,15 @@ final class BrokerDialer {
 
     /** @param cause null if the socket is connected */
     private void onOutcome(int current, Throwable cause) {
-        if (cause != null) {
+        if (cause != null && current == attempt) {
             boolean isOfTls = cause instanceof TlsException || cause instanceof SSLException;
+            String text = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+            if (text.startsWith(ClientTls.UNTRUSTED_CA) && uri.tls().context() == null) {
+                text += "; give the client the CA's certificate with the URI option tlsTrust";
+            }
             failed(
                     current,
-                    new ErrorCodeAndText(
-                            isOfTls ? ErrorCode.TLS_FAILED : ErrorCode.CONNECT_FAILED,
-                            cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage()),
+                    new ErrorCodeAndText(isOfTls ? ErrorCode.TLS_FAILED : ErrorCode.CONNECT_FAILED, text),
                     ConnectFailures.isDrop(cause));
         }
     }

@@ -461,7 +461,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             moveTo(ConnectionState.NEW);
             // A rejection names its own remedy.
             boolean needsAdvice = reason.code() == ErrorCode.CONNECT_FAILED && uri.vmName() == null;
-            String advice = needsAdvice ? "; is it running? If so, " + FrameReader.PORT_ADVICE : "";
+            String advice = needsAdvice ? "; " + dialer.advice() : "";
             fail(
                     waiting,
                     new ErrorCodeAndText(reason.code(), "no broker could be reached: tried=" + reason.text() + advice));

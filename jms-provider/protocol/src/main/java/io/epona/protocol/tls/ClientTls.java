@@ -17,6 +17,9 @@ import javax.net.ssl.TrustManager;
  * @param context the application's own, which replaces the files and chooses the protocol versions; null for none
  */
 public record ClientTls(TlsFiles files, String hostName, SSLContext context) {
+    /** Starts the error for a certificate that no trusted CA has issued. */
+    public static final String UNTRUSTED_CA = "untrusted CA";
+
     static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
     /** With key and trust material from files. */

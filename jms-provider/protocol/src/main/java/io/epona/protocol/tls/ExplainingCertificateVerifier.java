@@ -96,7 +96,7 @@ final class ExplainingCertificateVerifier extends X509ExtendedTrustManager {
         if (isOutsideValidity(root)) {
             return "certificate is not valid at this time:" + subject + " " + root.getMessage();
         } else if (root instanceof CertPathBuilderException) {
-            return "untrusted CA, or missing intermediate certificate:" + subject + " issuer="
+            return ClientTls.UNTRUSTED_CA + ", or missing intermediate certificate:" + subject + " issuer="
                     + chain[chain.length - 1].getIssuerX500Principal();
         } else if (root == e && host != null) {
             return "certificate is for another host: host=" + host + " names=" + CertificateSubjectNames.of(own);

@@ -125,7 +125,9 @@ class TlsTest {
             try (JMSContext context = factory.createContext()) {
                 assertSendsAndReceives(context, "trusted");
                 // A factory without the context must not share the socket that is open.
-                assertContains("untrusted CA", refusal("EPONA-1016", broker.uri()));
+                String refusal = refusal("EPONA-1016", broker.uri());
+                assertContains("untrusted CA", refusal);
+                assertContains("URI option tlsTrust", refusal);
 
                 factory.setUrl(broker.uri() + "?tlsHostName=other.example");
                 JMSRuntimeException e = assertThrows(JMSRuntimeException.class, factory::createContext);
@@ -235,10 +237,12 @@ class TlsTest {
 
     @Test
     void shouldTimeOutASilentPeer() throws Exception {
-        try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+        try (ServerSocket silent = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
             String uri = "epona+tls://127.0.0.1:" + silent.getLocalPort() + "?connectTimeoutMs=500";
 
             assertContains("no response", refusal("EPONA-1013", uri));
+            // The first attempt may have timed out while the JVM initialized TLS.
+            assertContains("raise connectTimeoutMs", refusal("EPONA-1013", uri));
         }
     }
 
