@@ -166,8 +166,13 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     /** Whether the consumer holds others up, by not acknowledging its messages or by not accepting more. */
     boolean isSlow(long nowMs) {
+        return hasStoppedAcknowledging(nowMs) && consumer.isHoldingUp(nowMs - SLOW_MS);
+    }
+
+    /** Whether the consumer has had messages in flight for a long time without acknowledging any. */
+    boolean hasStoppedAcknowledging(long nowMs) {
         long longAgoMs = nowMs - SLOW_MS;
-        return !isLoaded && Math.max(sinceMs, acknowledgedMs(nowMs)) < longAgoMs && consumer.isHoldingUp(longAgoMs);
+        return !isLoaded && Math.max(sinceMs, acknowledgedMs(nowMs)) < longAgoMs && consumer.isBusySince(longAgoMs);
     }
 
     long sinceMs() {

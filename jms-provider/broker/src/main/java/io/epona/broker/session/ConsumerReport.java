@@ -48,7 +48,7 @@ public final class ConsumerReport implements Report<ConsumerRow> {
 
     @Override
     public void fill(ReportPageBuilder<ConsumerRow> page, String about, long after) throws RequestRejectedException {
-        boolean isForMove = about.equals(ConsumerRow.WITHOUT_ROUTING);
+        boolean isForMove = about.equals(ConsumerRow.WITHOUT_ROUTING) || about.equals(ConsumerRow.NOT_ACKNOWLEDGING);
         if (isForMove) {
             page.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
         } else {
@@ -67,7 +67,7 @@ public final class ConsumerReport implements Report<ConsumerRow> {
                 }
                 cursor = (long) connection.number() << CONSUMER_BITS | Integer.toUnsignedLong(consumer.number());
                 boolean isWanted = isForMove
-                        ? !connection.authorizer().shards().isRouting()
+                        ? concernsMove(connection, consumer, about, nowMs)
                         : matches(consumer, about, nowMs) && page.shows(ConnectionAuthorizer.scopeOf(consumer.queue()));
                 if (isWanted) {
                     add(page, connection, consumer, nowMs);
@@ -98,6 +98,12 @@ public final class ConsumerReport implements Report<ConsumerRow> {
         if (!isThere) {
             throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such destination: name=" + about);
         }
+    }
+
+    private static boolean concernsMove(BrokerConnection client, BrokerConsumer consumer, String about, long nowMs) {
+        return about.equals(ConsumerRow.WITHOUT_ROUTING)
+                ? !client.authorizer().shards().isRouting()
+                : consumer.hasStoppedAcknowledging(nowMs);
     }
 
     private boolean matches(BrokerConsumer consumer, String about, long nowMs) {

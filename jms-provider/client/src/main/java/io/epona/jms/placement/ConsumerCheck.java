@@ -10,6 +10,7 @@ import io.epona.protocol.report.DestinationRow;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.ShardMap;
+import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
@@ -21,8 +22,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds the connected consumers that cannot route, and whose destinations a change takes from their shard. Methods
- * block.
+ * Finds the connected consumers that cannot route, and whose destinations a change takes from their shard, and those
+ * that can block a move. Methods block.
  */
 final class ConsumerCheck {
     private static final String NATIVE_PROTOCOL = "epona";
@@ -58,6 +59,21 @@ final class ConsumerCheck {
                 findings.warn(
                         "consumer cannot route, and must connect to its new shard after the move",
                         values + " newShard=" + target);
+            }
+        }
+    }
+
+    /** Warns of a source's consumers that do not acknowledge, since a message in flight cannot be handed over. */
+    void checkUnacknowledged(AdminSession source, ShardRule rule) throws JMSException {
+        if (source.session().protocolVersion() < Protocol.MOVE_CHECK_VERSION) {
+            return;
+        }
+        for (ConsumerRow consumer : source.rows(ReportType.CONSUMERS, ConsumerRow.NOT_ACKNOWLEDGING)) {
+            DestinationName name = DestinationName.parse(consumer.destination());
+            if (!name.isTemporary() && rule.concerns(name.name(), name.isQueue())) {
+                findings.warn(
+                        "consumer is not acknowledging, which can block the move and its cancellation",
+                        describe(consumer, source) + " unacknowledged=" + consumer.unacknowledged());
             }
         }
     }

@@ -88,6 +88,9 @@ final class MoveCheck {
                 findings.warn("shard is too old for some of the checks", which);
             }
         }
+        for (int source : ShardSets.list(rule.sources())) {
+            new ConsumerCheck(shards, after, findings).checkUnacknowledged(shards.on(source), rule);
+        }
         new DefinitionCopier(all, rule::concerns).check(all);
     }
 

@@ -27,4 +27,7 @@ public record ConsumerRow(
         implements Row {
     /** Asks the report for the consumers whose clients cannot route between shards. */
     public static final String WITHOUT_ROUTING = "routing=false";
+
+    /** Asks the report for the consumers that have long had messages in flight without acknowledging any. */
+    public static final String NOT_ACKNOWLEDGING = "acknowledging=false";
 }

@@ -333,7 +333,12 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     /** Whether the consumer has continuously had messages in flight since this time, while others are ready. */
     public boolean isHoldingUp(long sinceMs) {
-        return inFlight.count() > 0 && busySinceMs <= sinceMs && queue.readyCount() > 0;
+        return isBusySince(sinceMs) && queue.readyCount() > 0;
+    }
+
+    /** Whether the consumer has continuously had messages in flight since this time. */
+    public boolean isBusySince(long sinceMs) {
+        return inFlight.count() > 0 && busySinceMs <= sinceMs;
     }
 
     /** Whether this message is in flight under this delivery id. */

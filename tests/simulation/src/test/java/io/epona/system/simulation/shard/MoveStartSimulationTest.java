@@ -8,12 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.ShardStatus;
+import io.epona.jms.admin.Shards;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.system.simulation.SimulatedShards;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
@@ -70,6 +72,26 @@ class MoveStartSimulationTest {
                 assertLinesMatch(List.of("target has no room on its disk.*shard=1 .*"), warnings(admin, 1));
                 assertEquals(List.of(), warnings(admin, 0, 1, 2));
                 assertEquals(List.of(), warnings(admin, 2));
+            });
+        }
+    }
+
+    @Test
+    void shouldWarnOfAConsumerThatDoesNotAcknowledge() {
+        try (SimulatedShards shards = new SimulatedShards(false)) {
+            shards.run(admin -> {
+                Session session = shards.connect().createSession(Session.CLIENT_ACKNOWLEDGE);
+                session.createProducer(ORDERS).send(session.createMessage());
+                Message received = session.createConsumer(ORDERS).receive(1_000);
+                assertEquals(List.of(), warnings(admin, 1));
+
+                Coroutine.delay(VirtualScheduler.ms(35_000));
+
+                assertLinesMatch(List.of("consumer is not acknowledging.*orders.*connection=.*"), warnings(admin, 1));
+                Shards.CheckResult other = admin.shards().checkMove("queue://other", List.of(1), false);
+                assertEquals(List.of(), other.warnings());
+                received.acknowledge();
+                assertEquals(List.of(), warnings(admin, 1));
             });
         }
     }
