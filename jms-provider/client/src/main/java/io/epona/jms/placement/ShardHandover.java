@@ -180,7 +180,9 @@ public final class ShardHandover {
 
     private static List<String> describe(BacklogOffer offer, List<String> details) {
         if (offer.blocker().isEmpty()) {
-            return List.of(details.isEmpty() ? IN_PROGRESS + "in progress" : details.get(0));
+            // The estimate can be 0 while a transfer is still in transit.
+            boolean lacksEstimate = details.isEmpty() || details.get(0).equals(IN_PROGRESS + "estimatedLeft=0");
+            return List.of(lacksEstimate ? IN_PROGRESS + "in progress" : details.get(0));
         }
         return Stream.concat(Stream.of(offer.blocker()), details.stream().filter(line -> !line.startsWith(IN_PROGRESS)))
                 .toList();

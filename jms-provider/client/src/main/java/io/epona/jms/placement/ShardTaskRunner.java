@@ -201,12 +201,14 @@ final class ShardTaskRunner {
             ShardMap map = first.map();
             ShardRule move = map.moving();
             if (first.task() instanceof ShardTask.Cancel cancel) {
+                announce(cancel, move);
                 return resultOf(cancel, finishOrWithdraw(map, cancel));
             } else if (move != null) {
                 ShardTask.Cancel cancel = ShardTask.Cancel.of(move);
                 if (move.phase() != MovePhase.ASSIGNED) {
                     editor.checkSchedules(move, move.shards() & ~move.initialShards());
                 }
+                announce(cancel, move);
                 ShardMap next = record(map, cancel);
                 if (next == null) {
                     return resultOf(cancel, cancelUnrecorded(map, cancel));
@@ -220,6 +222,14 @@ final class ShardTaskRunner {
             } else if (withdraw(map, drain)) {
                 return new Placement("", List.of(drain.shard()), false);
             }
+        }
+    }
+
+    /** Explains why a cancellation first reports the progress of the move that it cancels. */
+    private void announce(ShardTask.Cancel cancel, ShardRule move) {
+        if (move != null && move.phase() == MovePhase.ASSIGNED && cancel.undoes(move)) {
+            progress.accept("the move is already assigned, so cancel first finishes it and then moves back to shards "
+                    + ShardSets.list(cancel.initialShards()));
         }
     }
 

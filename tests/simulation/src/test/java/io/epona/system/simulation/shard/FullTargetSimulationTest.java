@@ -189,6 +189,7 @@ class FullTargetSimulationTest {
                 .toList();
         assertTrue(waits.stream().anyMatch(line -> line.contains("has not finished its handover")), waits::toString);
         assertTrue(waits.stream().noneMatch(line -> line.matches(".*(duplicate ids|schedules).*")), waits::toString);
+        assertTrue(waits.stream().noneMatch(line -> line.endsWith("estimatedLeft=0")), waits::toString);
         assertTrue(waits.get(0).matches(".*: handover estimatedLeft=[12][0-9]"), waits::toString);
     }
 }

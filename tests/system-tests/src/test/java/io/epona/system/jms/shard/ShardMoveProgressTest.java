@@ -137,6 +137,19 @@ class ShardMoveProgressTest extends ShardedJmsTest {
                 notices());
     }
 
+    @Test
+    void shouldSayThatACancellationFirstFinishesAnAssignedMove() throws Exception {
+        fill(ORDERS, 1);
+        hold("slow", 1);
+        moveUntilBlocked(1);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            lines.clear();
+            assertThrows(JMSException.class, () -> admin.shards().cancel(recorded));
+            assertTrue(lines.get(0).endsWith("finishes it and then moves back to shards [0]"), lines::toString);
+        }
+    }
+
     private List<String> notices() {
         return lines.stream().filter(line -> line.contains("has not started")).toList();
     }
