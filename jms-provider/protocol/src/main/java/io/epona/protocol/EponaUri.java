@@ -44,6 +44,8 @@ public record EponaUri(
             UriText.FOREIGN_SYNTAX,
             List.of("warn", "reject", "allow"));
     private static final Set<String> CREDENTIALS = Set.of("user", "username", "password");
+    /** The options with which a {@code vm://} URI that asks for routing verifies the other shards. */
+    private static final Set<UriText> SHARD_TRUST = Set.of(UriText.TLS_TRUST, UriText.TLS_PASSWORD_FILE);
     /** Also that of {@code failover:(tcp://…)}. */
     private static final Pattern SCHEME = Pattern.compile("[\\w+.-]+:(//|(?=\\())");
     /** An {@code @} that is in no option's value: a password may contain a question mark. */
@@ -74,12 +76,14 @@ public record EponaUri(
         if (query >= 0) {
             parseOptions(uri.substring(query + 1), texts, options);
         }
+        boolean isVmRouter = address.startsWith(VM_SCHEME) && options.getOrDefault(UriOption.SHARD_ROUTING, 0) == 1;
         addDefaults(options);
         if (address.startsWith(TLS_SCHEME)) {
             return new EponaUri(parseHosts(address, TLS_SCHEME), null, texts, options, tls(texts));
         }
         for (UriText option : texts.keySet()) {
-            if (option.isForTls() || revealsSecret(option, texts) && !address.startsWith(VM_SCHEME)) {
+            boolean isForShards = isVmRouter && SHARD_TRUST.contains(option);
+            if (option.isForTls() && !isForShards || revealsSecret(option, texts) && !address.startsWith(VM_SCHEME)) {
                 throw new IllegalArgumentException(
                         "option needs a URI that begins with epona+tls://: option=" + option.key() + " uri=" + address);
             }
@@ -280,7 +284,8 @@ public record EponaUri(
 
     /** This URI with the hosts of another. It never gives up TLS, and keeps its own TLS settings if it has any. */
     public EponaUri withHostsOf(EponaUri other) {
-        return new EponaUri(other.hosts, null, texts, options, tls == null ? other.tls : tls);
+        ClientTls offered = other.tls != null && texts.containsKey(UriText.TLS_TRUST) ? tls(texts) : other.tls;
+        return new EponaUri(other.hosts, null, texts, options, tls == null ? offered : tls);
     }
 
     /** The scheme and the hosts, without options; null for a broker in this JVM. */

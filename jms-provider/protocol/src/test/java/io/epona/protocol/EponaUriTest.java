@@ -89,6 +89,8 @@ class EponaUriTest {
         "epona+tls://a?tlsKey=x, missing=tlsCertificate",
         "epona://a?tlsTrust=x, begins with epona+tls://",
         "vm://a?tlsTrust=x, begins with epona+tls://",
+        "vm://a?shardRouting=1&tlsCertificate=x, begins with epona+tls://",
+        "epona://a?shardRouting=1&tlsTrust=x, begins with epona+tls://",
         "vm://, must start with epona://",
         "epona://, host=",
         "'epona://a,,b', host=",

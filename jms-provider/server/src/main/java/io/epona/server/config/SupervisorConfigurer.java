@@ -13,6 +13,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Creates a shard's supervisor from a configuration. The files are read for each new connection, so they can be
@@ -65,7 +66,7 @@ public final class SupervisorConfigurer {
             throw new JMSException("broker has users, set shards.user and shards.passwordFile");
         }
         try {
-            String complete = EponaUri.parse(uri).tls() == null ? uri : uri + tlsOptions();
+            String complete = EponaUri.parse(uri).tls() == null ? uri : uri + tlsOptions(TLS_OPTIONS.keySet());
             Credentials credentials = configuration.has(ConfigKey.SHARDS_USER)
                     ? Credentials.of(configuration.text(ConfigKey.SHARDS_USER), password())
                     : Credentials.ANONYMOUS;
@@ -75,10 +76,16 @@ public final class SupervisorConfigurer {
         }
     }
 
-    private String tlsOptions() {
+    /** The URI options with which a client verifies the shards, without the supervisor's identity. */
+    public static String trustOptions(ServerConfiguration configuration) {
+        return new SupervisorConfigurer(configuration)
+                .tlsOptions(Set.of(ConfigKey.SHARDS_TLS_TRUST, ConfigKey.SHARDS_TLS_PASSWORD_FILE));
+    }
+
+    private String tlsOptions(Set<ConfigKey> keys) {
         StringBuilder options = new StringBuilder();
         TLS_OPTIONS.forEach((key, option) -> {
-            if (configuration.has(key)) {
+            if (keys.contains(key) && configuration.has(key)) {
                 options.append('&').append(option.key()).append('=');
                 options.append(URLEncoder.encode(configuration.text(key), StandardCharsets.UTF_8));
             }

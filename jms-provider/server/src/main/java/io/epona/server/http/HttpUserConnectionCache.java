@@ -30,6 +30,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
     private static final String MONITOR_KEY = "monitor";
 
     private final String vmName;
+    private final String shardTrust;
     private final HttpLoginThrottle throttle = new HttpLoginThrottle();
     private final HttpDirectoryAuthenticator directory = new HttpDirectoryAuthenticator(throttle);
     private final FollowerHttpAuthenticator nodeAccess = new FollowerHttpAuthenticator(throttle, directory);
@@ -46,8 +47,12 @@ final class HttpUserConnectionCache implements AutoCloseable {
         return thread;
     });
 
-    /** @param vmName the broker's name for in-VM connections */
-    HttpUserConnectionCache(String vmName, LocalNodeState local) {
+    /**
+     * @param vmName the broker's name for in-VM connections
+     * @param shardTrust the URI options that verify the certificates of other shards
+     */
+    HttpUserConnectionCache(String vmName, LocalNodeState local, String shardTrust) {
+        this.shardTrust = shardTrust;
         this.local = local;
         this.vmName = vmName;
         cleaner.setRemoveOnCancelPolicy(true);
@@ -63,7 +68,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
      * @param isRouting whether the login connects to all shards
      */
     HttpUserBrokerConnection acquire(String header, HttpPeer peer, boolean isRouting) throws HttpException {
-        String options = "?resumeTimeoutMs=1000&shardRouting=" + (isRouting ? 1 : 0);
+        String options = "?resumeTimeoutMs=1000&shardRouting=" + (isRouting ? "1" + shardTrust : "0");
         String credentials = header == null ? "" : header;
         if (credentials.isEmpty() && !peer.certificateNames().isEmpty()) {
             return acquire(List.of(peer, options), () -> connect(peer, options));

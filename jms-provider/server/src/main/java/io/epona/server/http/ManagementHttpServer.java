@@ -11,6 +11,7 @@ import io.epona.protocol.tls.TlsException;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
+import io.epona.server.config.SupervisorConfigurer;
 import io.epona.server.monitor.ProcessMetrics;
 import io.epona.shaded.io.netty.channel.EventLoopGroup;
 import io.epona.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -66,7 +67,7 @@ public final class ManagementHttpServer implements AutoCloseable {
     private ManagementHttpServer(ServerConfiguration configuration, long timeoutMs) {
         this.timeoutMs = timeoutMs;
         local = new LocalNodeState(configuration);
-        connections = new HttpUserConnectionCache(vmName, local);
+        connections = new HttpUserConnectionCache(vmName, local, SupervisorConfigurer.trustOptions(configuration));
         process = new ProcessMetrics(BrokerConfigurer.certificates(configuration));
     }
 

@@ -8,13 +8,21 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.ServerConfiguration;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.shard.ShardFixture;
 import io.epona.testing.Full;
+import io.epona.testing.production.LoopbackTls;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,6 +81,29 @@ class ShardConsoleTest {
         assertTrue(rows(http, "/api/connections").stream()
                 .anyMatch(row -> ((Map<?, ?>) row).get("shard").equals(0)));
         assertEquals(Optional.empty(), http.get("/api/destinations").headers().firstValue(MISSING));
+    }
+
+    @Test
+    void shouldVerifyOtherShardsWithTheTruststoreOfTheSupervisor() throws Exception {
+        for (Path trust : Arrays.asList(LoopbackTls.trust(), null)) {
+            shards.startWith(ServerConfiguration.defaults()
+                    .override(ConfigKey.TLS_CERTIFICATE, LoopbackTls.certificateAndKey())
+                    .override(ConfigKey.SHARDS_TLS_TRUST, trust));
+        }
+        String url = LoopbackTls.secure(shards.uri(0).replace("+tls", ""));
+        shards.run(0, "shards add " + shards.uri(1) + " --url " + url);
+
+        assertEquals(Optional.empty(), missingOverTls(0));
+        assertEquals(Optional.of("0"), missingOverTls(1));
+    }
+
+    private Optional<String> missingOverTls(int shard) throws Exception {
+        HttpClient client =
+                HttpClient.newBuilder().sslContext(LoopbackTls.clientContext()).build();
+        URI uri = URI.create(shards.http(shard).url()).resolve("/api/destinations");
+        HttpResponse<String> response = client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString());
+        assertEquals(200, response.statusCode(), response.body());
+        return response.headers().firstValue(MISSING);
     }
 
     @Test

@@ -24,10 +24,11 @@ public final class ShardFixture implements AutoCloseable {
 
     /** Starts a broker that is no shard yet; {@code users} is null for none. */
     public HttpBrokerFixture start(Path users) throws Exception {
-        ServerConfiguration settings = ServerConfiguration.defaults()
-                .override(ConfigKey.HTTP_PORT, 0)
-                .override(ConfigKey.USERS, users)
-                .override(ConfigKey.SEGMENT_LENGTH, "1MB");
+        return startWith(ServerConfiguration.defaults().override(ConfigKey.USERS, users));
+    }
+
+    public HttpBrokerFixture startWith(ServerConfiguration settings) throws Exception {
+        settings.override(ConfigKey.HTTP_PORT, 0).override(ConfigKey.SEGMENT_LENGTH, "1MB");
         HttpBrokerFixture broker = HttpBrokerFixture.of(settings).onDisk(directory.resolve("data" + brokers.size()));
         brokers.add(broker);
         return broker.start();
