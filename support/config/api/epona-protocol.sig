@@ -87,6 +87,7 @@ supr java.lang.Record
 CLSS public final io.epona.protocol.tls.ClientTls
 cons public init(io.epona.protocol.tls.TlsFiles,java.lang.String)
 cons public init(io.epona.protocol.tls.TlsFiles,java.lang.String,javax.net.ssl.SSLContext)
+fld public final static java.lang.String UNTRUSTED_CA = "untrusted CA"
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()

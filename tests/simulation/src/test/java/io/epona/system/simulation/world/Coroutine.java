@@ -25,7 +25,7 @@ public final class Coroutine extends Thread {
     private boolean isDone;
     private boolean isAborted;
 
-    /** What a coroutine does. An exception fails the trial. */
+    /** The code that a coroutine runs. An exception fails the trial. */
     public interface Body {
         void run() throws Exception;
     }
