@@ -40,7 +40,6 @@ class FileErrorsTest {
     @CsvSource({
         "journal import @data --file @missing, read, missing",
         "journal export @folder --file @missing/out, open, missing/out",
-        "restore @folder --data @plain/data, create directory, plain",
         "backup @plain/backup --url epona://127.0.0.1:1, create directory, plain",
         "definitions apply @folder --url epona://127.0.0.1:1, read, folder",
         "users add ops --file @users --password-file @folder, read, folder",
@@ -58,6 +57,22 @@ class FileErrorsTest {
 
         assertNotEquals(0, run.exitCode());
         assertNames(operation, path, String.join("\n", run.err()));
+    }
+
+    /** A restore checks its source first, so this needs a real backup. */
+    @Test
+    void shouldNameThemInARestore() throws Exception {
+        String backup = directory.resolve("backup").toString();
+        try (EponaBroker broker = EponaBroker.builder()
+                .dataDirectory(directory.resolve("data"))
+                .port(0)
+                .start()) {
+            assertEquals(
+                    0,
+                    CliResult.run("", "backup", backup, "--url", broker.uri()).exitCode());
+        }
+
+        shouldNameThemInACommand("restore @backup --data @plain/data", "create directory", "plain");
     }
 
     private void assertNames(String operation, String path, String error) {
