@@ -55,9 +55,11 @@ class CrashIsolationTest {
             send(isSharded, 201, groupCount);
 
             restartUntil(() -> world.admin().queue(Jobs.NAME).messages() < BATCH, () -> runBatches(true));
-            // The other jobs may all be done during the culprit's last backoff, and its batch then needs more.
-            Jobs.send(world, 201, 10 * BATCH, groupCount);
-            restartUntil(() -> world.admin().queue(Jobs.NAME).messages() < BATCH, () -> runBatches(true));
+            // The other jobs may all be done during any of the culprit's five backoffs, and its batch then needs more.
+            for (int i = 0; i < 5; i++) {
+                Jobs.send(world, 201 + i * 10 * BATCH, 10 * BATCH, groupCount);
+                restartUntil(() -> world.admin().queue(Jobs.NAME).messages() < BATCH, () -> runBatches(true));
+            }
 
             assertEquals(List.of(POISON), Jobs.takeAll(world, Jobs.DEAD));
             assertTrue(highestHealthyCount <= (isSharded ? 6 : 4), "count=" + highestHealthyCount);
