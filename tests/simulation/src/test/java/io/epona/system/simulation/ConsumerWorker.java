@@ -16,7 +16,6 @@ import java.util.Random;
  */
 final class ConsumerWorker implements Worker {
     private static final int RECEIVE_TIMEOUT_MS = 2_500;
-    private static final long ISOLATION_NS = VirtualScheduler.ms(5_000);
 
     private final Workload workload;
     private final Random random;
@@ -25,9 +24,6 @@ final class ConsumerWorker implements Worker {
     private final boolean isListening;
     private final long maxProcessingNs;
     private long activeNs;
-    /** Until then, the broker may withhold messages behind an unsettled redelivery that it has isolated. */
-    private long isolatedUntilNs;
-
     private int untilSettlement;
     private int untilClose;
     private boolean mayHang;
@@ -92,8 +88,7 @@ final class ConsumerWorker implements Worker {
     }
 
     private boolean isToClose(RecordingSession session) {
-        long idleSinceNs = session.hasUnsettled() ? Math.max(activeNs, isolatedUntilNs) : activeNs;
-        return !session.isUsable() || untilClose <= 0 && !workload.isDraining() || workload.isDrained(idleSinceNs);
+        return !session.isUsable() || untilClose <= 0 && !workload.isDraining() || workload.isDrained(activeNs);
     }
 
     private void receive(RecordingSession session, MessageConsumer consumer, Reader reader) throws JMSException {
@@ -160,7 +155,7 @@ final class ConsumerWorker implements Worker {
         untilClose--;
         activeNs = workload.scheduler.nowNs();
         if (message.getJMSRedelivered()) {
-            isolatedUntilNs = activeNs + ISOLATION_NS;
+            workload.onRedelivery();
         }
         if (maxProcessingNs > 0) {
             Coroutine.delay(random.nextLong(maxProcessingNs));

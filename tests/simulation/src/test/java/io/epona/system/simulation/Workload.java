@@ -35,6 +35,7 @@ final class Workload {
     private Runnable beforeCommit = () -> {};
     private int largeCount;
     private long drainingSinceNs = NOT_DRAINING;
+    private long isolatedUntilNs;
     private long hangsUntilNs;
 
     Workload(Scenario scenario, VirtualScheduler scheduler, Observer observer) {
@@ -134,6 +135,12 @@ final class Workload {
         // A message that gateway consumers keep leaving behind waits for up to 16 s.
         long backoffMs = scenario.has(Feature.STOMP) || scenario.has(Feature.AMQP) ? 16_000 : 0;
         long waitNs = VirtualScheduler.ms(3_000 + transferMs + backoffMs);
-        return isDraining() && scheduler.nowNs() - Math.max(idleSinceNs, drainingSinceNs) > waitNs;
+        long sinceNs = Math.max(Math.max(idleSinceNs, drainingSinceNs), isolatedUntilNs);
+        return isDraining() && scheduler.nowNs() - sinceNs > waitNs;
+    }
+
+    /** The broker may isolate a redelivery for 5 s, during which the other redeliveries to its process wait. */
+    void onRedelivery() {
+        isolatedUntilNs = scheduler.nowNs() + VirtualScheduler.ms(5_000);
     }
 }
