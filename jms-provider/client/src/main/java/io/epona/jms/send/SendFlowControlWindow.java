@@ -97,7 +97,7 @@ public final class SendFlowControlWindow {
         this.lock = link.lock();
         this.unsent = new UnsentFrameLimit(writer, lock);
         this.log = new UnconfirmedSendLog(
-                uri.option(UriOption.TRANSACTION_REPLAY_BYTES), new UnsettledSendClock(lock::nowNs));
+                uri.option(UriOption.TRANSACTION_REPLAY_BYTES), new UnsettledSendClock(lock::nowNs, lock::unixTimeMs));
         this.sendTimeoutMs = uri.option(UriOption.SEND_TIMEOUT_MS);
     }
 

@@ -24,10 +24,6 @@ final class UnsettledSendClock {
 
     private long lastSequence;
 
-    UnsettledSendClock(LongSupplier monotonicNs) {
-        this(monotonicNs, System::currentTimeMillis);
-    }
-
     UnsettledSendClock(LongSupplier monotonicNs, LongSupplier unixTimeMs) {
         this.monotonicNs = monotonicNs;
         this.unixTimeMs = unixTimeMs;

@@ -1,24 +1,25 @@
 package io.epona.jms.xa;
 
+import io.epona.jms.session.SessionLock;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 
 /**
  * Gives an upper bound on the time since its creation. It reads the monotonic clock and the wall clock, because the
  * first stands still while a machine is suspended and the second can be set back.
  */
 final class RequestAgeClock {
-    private final LongSupplier monotonicNs;
+    private final SessionLock clocks;
     private final long startNs;
-    private final long startMs = System.currentTimeMillis();
+    private final long startMs;
 
-    RequestAgeClock(LongSupplier monotonicNs) {
-        this.monotonicNs = monotonicNs;
-        this.startNs = monotonicNs.getAsLong();
+    RequestAgeClock(SessionLock clocks) {
+        this.clocks = clocks;
+        this.startNs = clocks.nowNs();
+        this.startMs = clocks.unixTimeMs();
     }
 
     long ageMs() {
-        long monotonicMs = TimeUnit.NANOSECONDS.toMillis(monotonicNs.getAsLong() - startNs);
-        return Math.max(monotonicMs, System.currentTimeMillis() - startMs);
+        long monotonicMs = TimeUnit.NANOSECONDS.toMillis(clocks.nowNs() - startNs);
+        return Math.max(monotonicMs, clocks.unixTimeMs() - startMs);
     }
 }

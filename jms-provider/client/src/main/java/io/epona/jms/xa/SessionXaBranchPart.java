@@ -13,7 +13,6 @@ import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.LongSupplier;
 
 /**
  * The work of one session on an XA branch between a start and the matching end. It is kept for replay after a reconnect
@@ -181,9 +180,9 @@ final class SessionXaBranchPart {
         backupGeneration = generation;
     }
 
-    void onCompletionRequested(LongSupplier monotonicNs) {
+    void onCompletionRequested(SessionLock clocks) {
         if (ageClock == null) {
-            ageClock = new RequestAgeClock(monotonicNs);
+            ageClock = new RequestAgeClock(clocks);
         }
     }
 

@@ -376,7 +376,7 @@ public final class SessionXaBranches {
     void onCompletionRequested(BranchXid xid) {
         lock.lock();
         try {
-            ended.of(xid).forEach(part -> part.onCompletionRequested(lock::nowNs));
+            ended.of(xid).forEach(part -> part.onCompletionRequested(lock));
         } finally {
             lock.unlock();
         }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class UnconfirmedSendLogTest {
     private static final ErrorCodeAndText REFUSAL = new ErrorCodeAndText(ErrorCode.RESOURCES_EXHAUSTED, "no room");
 
-    private final UnconfirmedSendLog log = new UnconfirmedSendLog(10, new UnsettledSendClock(() -> 0));
+    private final UnconfirmedSendLog log = new UnconfirmedSendLog(10, new UnsettledSendClock(() -> 0, () -> 0));
 
     private static EncodedMessageSlice bytes(String text) {
         byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
