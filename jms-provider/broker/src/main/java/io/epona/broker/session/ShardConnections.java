@@ -112,6 +112,7 @@ public final class ShardConnections {
         List<BrokerConnection> own = receivers.stream()
                 .filter(Receiver::isActive)
                 .map(Receiver::client)
+                .distinct()
                 .filter(isFit)
                 .toList();
         return own.isEmpty() ? connections.from(0).stream().filter(isFit).toList() : own;

@@ -13,7 +13,8 @@ import org.agrona.MutableDirectBuffer;
  * @param generation changes with the queue's consumers on the target, and with their rollbacks. A response repeats it
  *     if it holds only until then, and otherwise has {@link #ANY_GENERATION}
  * @param sessions a hash of the sessions of the queue's active consumers on the target
- * @param keys in a query, those of the held messages; in a response, those that must stay held
+ * @param keys in a query, those of the held messages; in a response, those that must stay held, and the groups
+ *     among them that each session of the relaying client may continue
  */
 public record HoldResolution(int to, int from, long mapVersion, long generation, long sessions, byte[] keys) {
     /** The generation of a response that holds for all consumers. */

@@ -33,7 +33,7 @@ import org.agrona.concurrent.EpochClock;
 
 /**
  * Gives way on a move's source to the consumers of a queue whose hold has passed its {@link HoldDeadline}. They pass
- * what a single broker would let them pass: a sole consumer's own unacknowledged messages, and those that no selector
+ * what a single broker would let them pass: their own unacknowledged messages, and those that no selector
  * matches. Uncommitted sends cannot be passed, since their commit would then put one key on two shards that both
  * deliver it. So their transaction is rolled back. Event loop only.
  */
@@ -43,6 +43,9 @@ public final class HoldConcession {
 
     /** Each overdue queue has its own query. Those of this time share one pass over all consumers and transactions. */
     private static final long COLLECT_MS = 50;
+
+    /** A list of one group takes at most as much of a response as so many keys. */
+    private static final int KEYS_PER_LIST = 4;
 
     private final ShardMembership shards;
     private final OpenWork work;
@@ -153,21 +156,30 @@ public final class HoldConcession {
         }
     }
 
-    private QueueEntryFilter passableBy(List<Receiver> receivers, BrokerConnection client) {
-        List<Receiver> active = receivers.stream().filter(Receiver::isActive).toList();
-        Set<Long> own = new HashSet<>();
-        // On the consumer's own connection, a query cannot overtake a rollback that the target has already counted.
-        if (active.size() == 1 && active.get(0).client() == client) {
-            QueueConsumer sole = active.get(0).consumer();
-            if (!sole.prefetched().areAllReceived()) {
-                survey.recall(active.get(0));
-            } else if (sole.inFlightCount() > 0 && sole.demand().hasDemandedAfter(sole.firstInFlight(Long.MIN_VALUE))) {
+    /**
+     * The sessions of a client that ask for more before they acknowledge, by the numbers of their messages. Only on a
+     * consumer's own connection is a query sure not to overtake a rollback that the target has already counted.
+     */
+    private Map<Long, Long> receivedBy(List<Receiver> receivers, BrokerConnection client) {
+        Map<Long, Long> received = new HashMap<>();
+        OpenWork.bySession(receivers, client).forEach((session, receiver) -> {
+            QueueConsumer consumer = receiver.consumer();
+            if (!consumer.prefetched().areAllReceived()) {
+                survey.recall(receiver);
+            } else if (consumer.inFlightCount() > 0
+                    && consumer.demand().hasDemandedAfter(consumer.firstInFlight(Long.MIN_VALUE))) {
                 // One that is still at work would only prefetch the later messages, and get them before a redelivery.
-                sole.forEachInFlight((chunk, index) -> own.add(chunk.number(index)));
+                consumer.forEachInFlight((chunk, index) -> received.put(chunk.number(index), session));
             }
-        }
+        });
+        return received;
+    }
+
+    /** Accepts the messages that all present consumers may pass. */
+    private static QueueEntryFilter passableBy(List<Receiver> receivers, Set<Long> received) {
+        List<Receiver> active = receivers.stream().filter(Receiver::isActive).toList();
         return (chunk, index) -> chunk.isInFlight(index)
-                ? own.contains(chunk.number(index))
+                ? active.size() == 1 && received.contains(chunk.number(index))
                 : active.stream()
                         .map(receiver -> receiver.consumer().filter())
                         .noneMatch(filter -> filter == null || filter.matches(chunk, index));
@@ -220,8 +232,10 @@ public final class HoldConcession {
             for (MessageQueue queue : queues) {
                 List<Receiver> own = receivers.get(queue);
                 boolean areSame = OpenWork.sessionsOf(own) == query.sessions();
-                QueueEntryFilter passable = areSame ? passableBy(own, client) : (chunk, index) -> false;
-                scans.put(queue, survey.scan(queue, own, uncommitted.getOrDefault(queue, Set.of()), passable));
+                Map<Long, Long> received = areSame ? receivedBy(own, client) : Map.of();
+                QueueEntryFilter passable = areSame ? passableBy(own, received.keySet()) : (chunk, index) -> false;
+                scans.put(
+                        queue, survey.scan(queue, own, uncommitted.getOrDefault(queue, Set.of()), passable, received));
             }
             step();
         }
@@ -239,14 +253,31 @@ public final class HoldConcession {
             }
         }
 
+        /** Some of the wanted groups that each session may continue. The next query asks for the rest again. */
+        private Map<Long, RemainingKeys> ownGroups() {
+            LongPredicate isWanted = RemainingKeys.orderedWith(wanted);
+            Map<Long, RemainingKeys> bySession = new HashMap<>();
+            for (KeyScan scan : scans.values()) {
+                scan.owners().entrySet().stream()
+                        .filter(owned -> isWanted.test(owned.getKey()))
+                        .limit(Math.max(0, RemainingKeys.MAX_KEYS - scan.keys().size()) / KEYS_PER_LIST)
+                        .collect(Collectors.groupingBy(
+                                Map.Entry::getValue, Collectors.mapping(Map.Entry::getKey, Collectors.toSet())))
+                        .forEach((session, groups) -> bySession.put(session, new RemainingKeys(groups, false, 0)));
+            }
+            return bySession;
+        }
+
         /** A crash could otherwise bring back a message that the response takes for acknowledged. */
         private void send() {
-            byte[] keys = scans.keySet().stream()
+            RemainingKeys held = scans.keySet().stream()
                     .map(queue -> survey.reportOf(queue, scans.get(queue).keys(), receivers.get(queue)))
                     .reduce(RemainingKeys::and)
-                    .orElseThrow()
-                    .encode(subject.queueId());
-            HoldResolution response = query.respond(scans.values().stream().noneMatch(KeyScan::hasPassed), keys);
+                    .orElseThrow();
+            Map<Long, RemainingKeys> lists = ownGroups();
+            boolean isForAll = lists.isEmpty() && scans.values().stream().noneMatch(KeyScan::hasPassed);
+            lists.put(subject.queueId(), held);
+            HoldResolution response = query.respond(isForAll, RemainingKeys.encode(lists, Integer.MAX_VALUE));
             whenDurable.execute(() -> connections.relay(client, response));
             loop.requestCycle();
         }

@@ -5,6 +5,7 @@ import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.destination.delivery.RemainingKeys;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueScanBudget;
@@ -66,6 +67,7 @@ public final class HoldDeadline {
     private static final class Wait {
         private long waitedMs;
         private long attachedCount;
+        private List<Receiver> receivers = List.of();
     }
 
     public HoldDeadline(
@@ -139,6 +141,7 @@ public final class HoldDeadline {
             return;
         }
         wait.attachedCount = queue.attachedCount();
+        wait.receivers = receivers;
         Set<Long> held = heldKeys(queue);
         boolean mayHoldAny = !held.isEmpty() || budget.isSpent();
         wait.waitedMs = mayHoldAny || wait.waitedMs > DEADLINE_MS ? wait.waitedMs + CHECK_MS : 0;
@@ -147,7 +150,7 @@ public final class HoldDeadline {
         if (relays.isEmpty()) {
             return;
         }
-        // They take turns, since one may be unable to reach a source.
+        // They take turns, since one may be unable to reach a source, and each learns only of its own groups.
         BrokerConnection relay = relays.get((int) (wait.waitedMs / CHECK_MS % relays.size()));
         byte[] keys = new RemainingKeys(held, false, 0).encode(OpenWork.idOf(queue, receivers));
         long version = shards.map().version();
@@ -184,14 +187,15 @@ public final class HoldDeadline {
                 || message.mapVersion() != shards.map().version()) {
             return;
         }
-        decode(message).forEach((id, remaining) -> {
+        Map<Long, RemainingKeys> lists = decode(message);
+        lists.forEach((id, remaining) -> {
             List<MessageQueue> queues = queuesWith(id, rule);
             if (queues.isEmpty() || !ShardConnections.mayRelay(client, queues.get(0))) {
                 return;
             } else if (isBetween(message, rule.targets(), rule.sources())) {
                 concession.onQuery(client, message, id, queues, remaining.keys());
             } else if (isBetween(message, rule.sources(), rule.targets())) {
-                queues.forEach(queue -> onResponse(queue, message, remaining));
+                queues.forEach(queue -> onResponse(queue, message, remaining, owners(queue, client, lists)));
             }
         });
     }
@@ -208,10 +212,24 @@ public final class HoldDeadline {
         return ShardSets.list(senders).contains(message.from()) && ShardSets.contains(receivers, message.to());
     }
 
-    private void onResponse(MessageQueue queue, HoldResolution response, RemainingKeys remaining) {
+    /** Finds the consumers of the groups that a response lists under the producer ids of its client's sessions. */
+    private Map<Long, QueueConsumer> owners(
+            MessageQueue queue, BrokerConnection client, Map<Long, RemainingKeys> lists) {
+        Map<Long, QueueConsumer> owners = new HashMap<>();
+        OpenWork.bySession(waits.getOrDefault(queue, new Wait()).receivers, client)
+                .forEach((session, receiver) -> {
+                    if (lists.containsKey(session)) {
+                        lists.get(session).keys().forEach(group -> owners.put(group, receiver.consumer()));
+                    }
+                });
+        return owners;
+    }
+
+    private void onResponse(
+            MessageQueue queue, HoldResolution response, RemainingKeys remaining, Map<Long, QueueConsumer> owners) {
         Wait wait = waits.get(queue);
         if (wait != null && wait.waitedMs > DEADLINE_MS && deliveries.hold().awaitsRelease(queue)) {
-            deliveries.hold().onResponse(queue, response, remaining);
+            deliveries.hold().onResponse(queue, response, remaining, owners);
             deliveries.schedule(queue);
         }
     }

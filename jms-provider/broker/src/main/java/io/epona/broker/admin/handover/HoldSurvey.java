@@ -137,7 +137,7 @@ public final class HoldSurvey {
     private RemainingKeys survey(MessageQueue queue, List<Receiver> receivers, Set<Long> uncommitted) {
         Set<Long> keys = RemainingKeys.ALL;
         if (isStarving(queue, receivers) && loop.nanoTime() - assignedNs >= DEADLINE_NS) {
-            KeyScan scan = scan(queue, receivers, uncommitted, (chunk, index) -> false);
+            KeyScan scan = scan(queue, receivers, uncommitted, (chunk, index) -> false, Map.of());
             scan.step(budget, deliveries.nowMs());
             keys = scan.keys();
         }
@@ -165,14 +165,20 @@ public final class HoldSurvey {
         return receivers.stream().filter(Receiver::isActive).map(Receiver::consumer);
     }
 
-    /** @param passable accepts the messages that only the present consumers may pass */
-    KeyScan scan(MessageQueue queue, List<Receiver> receivers, Set<Long> uncommitted, QueueEntryFilter passable) {
+    /** The constructor of {@link KeyScan} explains the last two parameters. */
+    KeyScan scan(
+            MessageQueue queue,
+            List<Receiver> receivers,
+            Set<Long> uncommitted,
+            QueueEntryFilter passable,
+            Map<Long, Long> received) {
         return new KeyScan(
                 queue,
                 movingKeys(),
                 catchUp.isReadingHistory(queue) ? RemainingKeys.ALL : uncommitted,
                 queue.isExclusive() ? Set.of() : overtakable(queue, receivers),
-                passable);
+                passable,
+                received);
     }
 
     /**

@@ -8,7 +8,9 @@ import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueScanBudget;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -23,7 +25,12 @@ final class KeyScan {
     private final MovingKeys moving;
     private final Set<Long> overtakable;
     private final QueueEntryFilter passable;
+    private final Map<Long, Long> received;
     private final Set<Long> keys;
+
+    /** The session that has received all messages of a group so far, by the group's key. */
+    private final Map<Long, Long> owners = new HashMap<>();
+
     private int priority = MessageQueue.PRIORITIES - 1;
     private long number;
     private boolean hasPassed;
@@ -31,18 +38,21 @@ final class KeyScan {
     /**
      * @param overtakable the numbers of the messages that any consumer may overtake, unless they have a group
      * @param passable accepts the messages that only the present consumers may pass
+     * @param received the sessions that may continue the groups of their own messages, by message number
      */
     KeyScan(
             MessageQueue queue,
             MovingKeys moving,
             Set<Long> uncommitted,
             Set<Long> overtakable,
-            QueueEntryFilter passable) {
+            QueueEntryFilter passable,
+            Map<Long, Long> received) {
         this.queue = queue;
         this.moving = moving;
         this.keys = new HashSet<>(uncommitted);
         this.overtakable = overtakable;
         this.passable = passable;
+        this.received = received;
     }
 
     /** Returns whether the scan is complete. */
@@ -72,9 +82,26 @@ final class KeyScan {
         if (!mayBeOvertaken && passable.matches(chunk, index)) {
             hasPassed = true;
         } else if (!mayBeOvertaken) {
-            keys.add(queue.isExclusive() ? MovingKeys.ANY_KEY : moving.keyOf(chunk, index));
+            boolean hasGroup = chunk.group(index) != MessageGroupKey.NONE;
+            hold(
+                    queue.isExclusive() ? MovingKeys.ANY_KEY : moving.keyOf(chunk, index),
+                    hasGroup && chunk.isInFlight(index) ? received.get(chunk.number(index)) : null);
         }
         keys.remove(MovingKeys.NO_KEY);
+    }
+
+    /** @param session the only one that may pass the message; null for none */
+    private void hold(long key, Long session) {
+        if (keys.add(key) && session != null) {
+            owners.put(key, session);
+        } else if (session == null || !session.equals(owners.get(key))) {
+            owners.remove(key);
+        }
+    }
+
+    /** The sessions that may continue some of the held groups, by group. Empty unless the scan has reached the end. */
+    Map<Long, Long> owners() {
+        return priority < 0 ? owners : Map.of();
     }
 
     private boolean holdsAll() {

@@ -7,6 +7,7 @@ import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.session.ShardConnections;
 import io.epona.broker.session.ShardConnections.Receiver;
 import io.epona.broker.transaction.SendKeyReader;
@@ -20,6 +21,8 @@ import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +95,23 @@ public final class OpenWork {
                 .filter(Receiver::isActive)
                 .mapToLong(receiver -> GroupHash.of(Long.toString(MovingKeys.keyOfSender(receiver.producerId()))))
                 .sum();
+    }
+
+    /**
+     * A client's active consumers by the producer id of their session, which is the same on all shards. Those of one
+     * session cannot be told apart, and are left out.
+     */
+    static Map<Long, Receiver> bySession(List<Receiver> receivers, BrokerConnection client) {
+        Map<Long, Receiver> byKey = new HashMap<>();
+        Set<Long> shared = new HashSet<>();
+        for (Receiver receiver : receivers) {
+            long key = receiver.producerId();
+            if (receiver.isActive() && receiver.client() == client && byKey.put(key, receiver) != null) {
+                shared.add(key);
+            }
+        }
+        byKey.keySet().removeAll(shared);
+        return byKey;
     }
 
     List<Sends> sendsTo(ShardRule rule) {

@@ -3,6 +3,7 @@ package io.epona.broker.destination.delivery;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueName;
@@ -211,9 +212,14 @@ public final class ArrivingKeyHold {
         return holdOf(queue).generation(queue);
     }
 
-    /** Takes a source's response about a queue that {@link #awaitsRelease}. It applies from the next turn. */
-    public void onResponse(MessageQueue queue, HoldResolution response, RemainingKeys remaining) {
-        holdOf(queue).onResponse(response.from(), remaining, response.generation(), clock.time());
+    /**
+     * Takes a source's response about a queue that {@link #awaitsRelease}. It applies from the next turn.
+     *
+     * @param owners the remaining groups that one consumer may receive nevertheless
+     */
+    public void onResponse(
+            MessageQueue queue, HoldResolution response, RemainingKeys remaining, Map<Long, QueueConsumer> owners) {
+        holdOf(queue).onResponse(response.from(), remaining, owners, response.generation(), clock.time());
     }
 
     /** Called when a consumer or a transaction returns its messages of a queue, even if it has none here. */

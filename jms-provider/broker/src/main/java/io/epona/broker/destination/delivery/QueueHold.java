@@ -1,6 +1,7 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueScanBudget;
@@ -38,6 +39,9 @@ final class QueueHold {
     private long requeueCount;
     private Set<Long> keys = RemainingKeys.ALL;
 
+    /** The held groups that one consumer may receive, because it has all of their messages on the source. */
+    private Map<Long, QueueConsumer> owners = Map.of();
+
     /** Null until it is needed for the current keys. */
     private QueueEntryFilter filter;
 
@@ -45,7 +49,8 @@ final class QueueHold {
     private long lagMs;
     private long caughtUpMs;
 
-    private record Response(RemainingKeys remaining, long generation, long arrivedMs) {}
+    private record Response(
+            RemainingKeys remaining, Map<Long, QueueConsumer> owners, long generation, long arrivedMs) {}
 
     QueueHold(long sinceMs) {
         waitingSinceMs = sinceMs;
@@ -59,7 +64,7 @@ final class QueueHold {
             followsResponses = false;
         }
         if (!followsResponses) {
-            hold(remaining, nowMs);
+            hold(remaining, Map.of(), nowMs);
         }
     }
 
@@ -78,9 +83,9 @@ final class QueueHold {
     }
 
     /** {@link #followResponses} must follow. */
-    void onResponse(int source, RemainingKeys remaining, long generation, long nowMs) {
+    void onResponse(int source, RemainingKeys remaining, Map<Long, QueueConsumer> groups, long generation, long nowMs) {
         if (!isReleased()) {
-            responses.put(source, new Response(remaining, generation, nowMs));
+            responses.put(source, new Response(remaining, groups, generation, nowMs));
         }
     }
 
@@ -91,8 +96,14 @@ final class QueueHold {
         }
         responses.values().removeIf(response -> !applies(response, queue, nowMs));
         followsResponses = responses.size() == sourceCount;
+        if (!followsResponses) {
+            hold(reported, Map.of(), nowMs);
+            return;
+        }
+        Map<Long, QueueConsumer> groups = new HashMap<>();
+        responses.values().forEach(response -> groups.putAll(response.owners()));
         Stream<RemainingKeys> responded = responses.values().stream().map(Response::remaining);
-        hold(followsResponses ? responded.reduce(RemainingKeys::and).orElseThrow() : reported, nowMs);
+        hold(responded.reduce(RemainingKeys::and).orElseThrow(), groups, nowMs);
     }
 
     private boolean applies(Response response, MessageQueue queue, long nowMs) {
@@ -106,17 +117,20 @@ final class QueueHold {
         return nowMs + Math.min(MAX_CATCH_UP_MS, MIN_CATCH_UP_MS + CATCH_UP_FACTOR * lagMs);
     }
 
-    private void hold(RemainingKeys remaining, long nowMs) {
+    private void hold(RemainingKeys remaining, Map<Long, QueueConsumer> groups, long nowMs) {
         if (remaining.isBusy() || keys.isEmpty()) {
             waitingSinceMs = nowMs;
         }
         waitingSinceMs = Math.min(waitingSinceMs, nowMs - remaining.lagMs());
-        if (!remaining.keys().equals(RemainingKeys.ALL) && !remaining.keys().containsAll(keys)) {
+        boolean releasesAny =
+                !remaining.keys().containsAll(keys) || !owners.keySet().containsAll(groups.keySet());
+        if (!remaining.keys().equals(RemainingKeys.ALL) && releasesAny) {
             lagMs = Math.max(lagMs(nowMs), Math.max(1, nowMs - waitingSinceMs));
             caughtUpMs = caughtUpMs(lagMs, nowMs);
         }
-        if (!remaining.keys().equals(keys)) {
+        if (!remaining.keys().equals(keys) || !groups.equals(owners)) {
             keys = remaining.keys();
+            owners = groups;
             filter = null;
         }
     }
@@ -147,7 +161,7 @@ final class QueueHold {
     QueueEntryFilter filter(MovingKeys moving, IncomingHandover incoming) {
         if (filter == null) {
             LongPredicate held = keys.isEmpty() ? null : RemainingKeys.orderedWith(keys);
-            filter = new OtherKeys(moving, held, holdsAllKeys(), incoming.after(), incoming.last());
+            filter = new OtherKeys(moving, held, owners, holdsAllKeys(), incoming.after(), incoming.last());
         }
         return filter;
     }
@@ -158,8 +172,22 @@ final class QueueHold {
      *
      * @param held null for no key
      */
-    private record OtherKeys(MovingKeys moving, LongPredicate held, boolean holdsAll, long after, long last)
+    private record OtherKeys(
+            MovingKeys moving,
+            LongPredicate held,
+            Map<Long, QueueConsumer> owners,
+            boolean holdsAll,
+            long after,
+            long last)
             implements QueueEntryFilter {
+        @Override
+        public QueueEntryFilter forConsumer(QueueConsumer consumer) {
+            return held == null || owners.isEmpty()
+                    ? this
+                    : new OtherKeys(
+                            moving, held.and(key -> owners.get(key) != consumer), Map.of(), holdsAll, after, last);
+        }
+
         @Override
         public boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
             return !holdsAll || chunk.number(index) <= after || chunk.number(index) > last;

@@ -100,7 +100,8 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
      * null.
      */
     void restrict(QueueEntryFilter restriction) {
-        QueueEntryFilter both = QueueEntryFilter.both(restriction, filter);
+        QueueEntryFilter both =
+                QueueEntryFilter.both(restriction == null ? null : restriction.forConsumer(this), filter);
         cursor = both == null ? null : queue.dispatcher().newCursor(both, this);
     }
 

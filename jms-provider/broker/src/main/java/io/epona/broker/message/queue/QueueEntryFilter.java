@@ -32,6 +32,11 @@ public interface QueueEntryFilter {
         return false;
     }
 
+    /** The form of a queue's restriction that applies to one of its consumers. */
+    default QueueEntryFilter forConsumer(QueueConsumer consumer) {
+        return this;
+    }
+
     /** Accepts what both filters do, and has the selector of the second. Null stands for no filter. */
     static QueueEntryFilter both(QueueEntryFilter first, QueueEntryFilter second) {
         if (first == null || second == null) {

@@ -14,6 +14,7 @@ import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.testing.Extended;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -23,6 +24,7 @@ import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XASession;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -133,6 +135,39 @@ class HoldDeadlineSimulationTest extends MoveScenario {
 
             assertEquals(group + "1", consumer.receive(PAST_DEADLINE_MS).getBody(String.class));
             assertEquals(group + "3", consumer.receive(PAST_DEADLINE_MS).getBody(String.class));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldLetEachOfSeveralConsumersContinueItsOwnGroupUntilItRecovers(boolean shareConnection) {
+        shards.run(admin -> {
+            Connection shared = shards.connect();
+            Map<String, Session> sessions = new TreeMap<>();
+            Map<String, MessageConsumer> owners = new TreeMap<>();
+            for (String group : List.of("a:", "b:")) {
+                Session session =
+                        (shareConnection ? shared : shards.connect()).createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE);
+                sessions.put(group, session);
+                owners.put(group, session.createConsumer(ORDERS, "JMSXGroupID = '" + group.charAt(0) + "'"));
+                send(sender, ORDERS, group + "1");
+                owners.get(group).receive();
+            }
+            List<String> others = listen(shared.createSession().createConsumer(ORDERS), 0);
+            startMove(RULE);
+            sendExpiring("a:2");
+            send(sender, ORDERS, "b:2", "c:1");
+            for (String group : owners.keySet()) {
+                Message next = owners.get(group).receive(OVERDUE_MS + PAST_DEADLINE_MS);
+                assertEquals(group + "2", next.getBody(String.class));
+            }
+            assertEquals(List.of("c:1"), others);
+
+            owners.get("b:").close();
+            sessions.get("b:").recover();
+            send(sender, ORDERS, "b:3");
+            pass(2 * PAST_DEADLINE_MS);
+            assertEquals(List.of("c:1", "b:1", "b:2", "b:3"), others);
         });
     }
 
