@@ -36,10 +36,18 @@ def on_page_markdown(markdown: str, page: Page, config: MkDocsConfig, files: Fil
         return markdown.replace("](docs/", "](")
     if name == "reference/javadoc.md":
         markdown = re.sub(r"`(epona-[a-z-]+)`", lambda match: link_javadoc(match[1], Path(config.site_dir)), markdown)
+    if name == "reference/errors.md":
+        markdown = with_section_per_code(markdown)
     # On the site, the root's pages are beside the manual's first page, one level lower than in the repository.
     for root_page in ROOT_PAGES:
         markdown = markdown.replace("../" + root_page, root_page)
     return markdown
+
+
+def with_section_per_code(markdown: str) -> str:
+    """Turns the rows of error codes into sections, since the search ranks headings first and links only to them."""
+    markdown = markdown.replace("| code | name | cause and remedy |\n|---|---|---|\n", "")
+    return re.sub(r"^\| `(EPONA-\d+)` \| (\w+) \| (.*) \|$", r"### \1\n\n`\2`: \3\n", markdown, flags=re.MULTILINE)
 
 
 def link_javadoc(artifact: str, site: Path) -> str:
