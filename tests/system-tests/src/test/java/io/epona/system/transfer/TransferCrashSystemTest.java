@@ -6,6 +6,7 @@ import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.server.cli.CliProcess;
+import io.epona.testing.Extended;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
 import jakarta.jms.Connection;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Depona.seed=N} repeats one trial, {@code -Depona.transfer.runs=N} does so many.
  */
+@Extended
 class TransferCrashSystemTest {
     private static final int MOVE_COUNT = 1_000;
     private static final int MAX_KILL_DELAY_MS = 1_500;
