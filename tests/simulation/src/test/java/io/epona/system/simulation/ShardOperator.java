@@ -33,7 +33,7 @@ import java.util.concurrent.TimeUnit;
  * stays in doubt.
  */
 final class ShardOperator {
-    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(30);
+    private static final long TIMEOUT_NS = TimeUnit.MINUTES.toNanos(10);
     /** Longer than the shards take to resolve a transaction. */
     private static final long RESOLUTION_NS = VirtualScheduler.ms(40_000);
 
@@ -53,6 +53,7 @@ final class ShardOperator {
     private final MoveBystanders bystanders;
     private Coroutine changes;
     private int entryShard;
+    private String lastProgress = "";
 
     private interface Step {
         void run(Shards shards) throws JMSException;
@@ -380,9 +381,11 @@ final class ShardOperator {
             try {
                 run(step);
                 workload.observer.count(outcome, "");
+                lastProgress = outcome;
                 return;
             } catch (JMSException e) {
                 workload.observer.count("move interrupted", e.getMessage());
+                lastProgress = e.getMessage();
             }
         }
     }
@@ -412,7 +415,7 @@ final class ShardOperator {
             makeRoom.run();
         }
         if (changes != null && !workload.scheduler.runUntil(changes::isOver, TIMEOUT_NS)) {
-            throw changes.stuck("change of the shards does not end after the faults have");
+            throw changes.stuck("change of the shards does not end after the faults have: last=" + lastProgress);
         } else if (changes != null) {
             operate("check bystanders", shards -> bystanders.check());
         }
