@@ -232,7 +232,8 @@ public final class HoldConcession {
             for (MessageQueue queue : queues) {
                 List<Receiver> own = receivers.get(queue);
                 boolean areSame = OpenWork.sessionsOf(own) == query.sessions();
-                Map<Long, Long> received = areSame ? receivedBy(own, client) : Map.of();
+                Map<Long, Long> received =
+                        areSame && !survey.mayRedeliverElsewhere(queue) ? receivedBy(own, client) : Map.of();
                 QueueEntryFilter passable = areSame ? passableBy(own, received.keySet()) : (chunk, index) -> false;
                 scans.put(
                         queue, survey.scan(queue, own, uncommitted.getOrDefault(queue, Set.of()), passable, received));
@@ -253,7 +254,7 @@ public final class HoldConcession {
             }
         }
 
-        /** Some of the wanted groups that each session may continue. The next query asks for the rest again. */
+        /** The wanted groups that each session may continue, as far as the response has room for them. */
         private Map<Long, RemainingKeys> ownGroups() {
             LongPredicate isWanted = RemainingKeys.orderedWith(wanted);
             Map<Long, RemainingKeys> bySession = new HashMap<>();

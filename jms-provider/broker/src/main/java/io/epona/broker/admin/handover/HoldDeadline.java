@@ -42,6 +42,9 @@ public final class HoldDeadline {
 
     private static final long CHECK_MS = 500;
 
+    /** The longest turn of a relay, which leaves time for a slow scan and for the delivery of its consumers' groups. */
+    private static final long TURN_MS = 1_500;
+
     private final ShardMembership shards;
     private final OpenWork work;
     private final ShardConnections connections;
@@ -67,6 +70,8 @@ public final class HoldDeadline {
     private static final class Wait {
         private long waitedMs;
         private long attachedCount;
+        private int turn;
+        private long turnEndMs;
         private List<Receiver> receivers = List.of();
     }
 
@@ -151,7 +156,11 @@ public final class HoldDeadline {
             return;
         }
         // They take turns, since one may be unable to reach a source, and each learns only of its own groups.
-        BrokerConnection relay = relays.get((int) (wait.waitedMs / CHECK_MS % relays.size()));
+        if (wait.waitedMs >= wait.turnEndMs) {
+            wait.turn++;
+            wait.turnEndMs = wait.waitedMs + TURN_MS;
+        }
+        BrokerConnection relay = relays.get(Math.floorMod(wait.turn, relays.size()));
         byte[] keys = new RemainingKeys(held, false, 0).encode(OpenWork.idOf(queue, receivers));
         long version = shards.map().version();
         long generation = deliveries.hold().generation(queue);
@@ -231,6 +240,7 @@ public final class HoldDeadline {
         if (wait != null && wait.waitedMs > DEADLINE_MS && deliveries.hold().awaitsRelease(queue)) {
             deliveries.hold().onResponse(queue, response, remaining, owners);
             deliveries.schedule(queue);
+            wait.turnEndMs = owners.isEmpty() ? 0 : wait.turnEndMs;
         }
     }
 

@@ -122,6 +122,12 @@ public final class HoldSurvey {
         return isOrderedAcrossKeys ? RemainingKeys.ALL : sends.keys();
     }
 
+    /** Whether this shard may give a consumer's message to another, without the targets learning of it. */
+    boolean mayRedeliverElsewhere(MessageQueue queue) {
+        return queue.hasCompetingConsumers()
+                && policies.consumerLimits(queue.fullName()).ackTimeoutMs() > 0;
+    }
+
     MovingKeys movingKeys() {
         return new MovingKeys(shards.map().moving(), policies, deliveries.reader());
     }

@@ -98,7 +98,7 @@ public final class OpenWork {
     }
 
     /**
-     * A client's active consumers by the producer id of their session, which is the same on all shards. Those of one
+     * A client's active consumers by the producer id of their session, which other shards know too. Those of one
      * session cannot be told apart, and are left out.
      */
     static Map<Long, Receiver> bySession(List<Receiver> receivers, BrokerConnection client) {

@@ -102,6 +102,12 @@ final class QueueHold {
         }
         Map<Long, QueueConsumer> groups = new HashMap<>();
         responses.values().forEach(response -> groups.putAll(response.owners()));
+        // After a forced move, two sources can have messages of one group.
+        for (Response response : responses.values()) {
+            groups.entrySet()
+                    .removeIf(owned -> response.remaining().keys().contains(owned.getKey())
+                            && response.owners().get(owned.getKey()) != owned.getValue());
+        }
         Stream<RemainingKeys> responded = responses.values().stream().map(Response::remaining);
         hold(responded.reduce(RemainingKeys::and).orElseThrow(), groups, nowMs);
     }

@@ -3,6 +3,7 @@ package io.epona.system.simulation.shard;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -168,6 +169,25 @@ class HoldDeadlineSimulationTest extends MoveScenario {
             send(sender, ORDERS, "b:3");
             pass(2 * PAST_DEADLINE_MS);
             assertEquals(List.of("c:1", "b:1", "b:2", "b:3"), others);
+        });
+    }
+
+    @Test
+    void shouldKeepAGroupTogetherThatATimeoutGivesToAnotherConsumer() {
+        shards.run(admin -> {
+            configure(admin, "ackTimeoutMs=20000");
+            MessageConsumer consumer = shards.connect()
+                    .createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE)
+                    .createConsumer(ORDERS);
+            send(sender, ORDERS, "a:1");
+            consumer.receive();
+            List<String> others = listen(ORDERS);
+            startMove(RULE);
+            send(sender, ORDERS, "a:2");
+            assertNull(consumer.receive(OVERDUE_MS));
+            consumer.close();
+            pass(OVERDUE_MS);
+            assertEquals(List.of("a:1", "a:2"), others);
         });
     }
 
