@@ -104,8 +104,7 @@ final class SiteJournal {
      */
     boolean isFillingUp() {
         long wanted = (long) FREE_SEGMENTS * journal.segmentLength();
-        // The capacity includes the dropped segments whose files are about to be removed.
-        return journal.capacity() - journal.logLength() - journal.reserveLength() < wanted
-                && !journal.hasRoomFor(wanted);
+        // The first figure counts dropped segments as removed. In a cluster, both are those of the fullest node.
+        return journal.roomUntilFull() < wanted - journal.segmentLength() && !journal.hasRoomFor(wanted);
     }
 }
