@@ -28,6 +28,7 @@ final class ConsumerWorker implements Worker {
     private int untilClose;
     private boolean mayHang;
     private boolean isHanging;
+    private boolean hasUncommittedSend;
     private boolean isDone;
 
     ConsumerWorker(Workload workload, Source source) {
@@ -115,11 +116,13 @@ final class ConsumerWorker implements Worker {
     }
 
     /**
-     * Unacknowledged messages may time out, and a move recalls none that are acknowledged individually. In those cases
-     * a listener must not wait for the rest of its batch forever.
+     * Unacknowledged messages may time out, and a move recalls none that are acknowledged individually. A move also
+     * waits for a transaction's sends to a queue without consumers. In those cases a listener must not wait for the
+     * rest of its batch forever.
      */
     private boolean isBatchOverdue(RecordingSession session) {
-        boolean mayBlockMove = workload.scenario.has(Feature.SHARD_MOVES) && mode == Mode.INDIVIDUAL;
+        boolean mayBlockMove =
+                workload.scenario.has(Feature.SHARD_MOVES) && (mode == Mode.INDIVIDUAL || hasUncommittedSend);
         long timeoutMs = workload.scenario.hasAckTimeout(source) ? RECEIVE_TIMEOUT_MS : Scenario.OVERDUE_HOLD_MS;
         return (mayBlockMove || workload.scenario.hasAckTimeout(source))
                 && !workload.isDraining()
@@ -162,10 +165,12 @@ final class ConsumerWorker implements Worker {
         }
         boolean mayFail = !workload.isDraining();
         boolean isForwarding = mayFail && mode.isTransacted() && workload.uses(Feature.FORWARDING, 2);
+        hasUncommittedSend |= isForwarding;
         if (isForwarding && !session.send(SendStyle.draw(workload, Target.SINK, true, false))
                 || mayFail && workload.uses(Feature.REQUEUING, 12)) {
             onRequeue();
             session.rollBack();
+            hasUncommittedSend = false;
         } else if (mayFail && mayHang && random.nextInt(6) == 0) {
             hang(session);
         } else if (--untilSettlement <= 0) {
@@ -197,6 +202,7 @@ final class ConsumerWorker implements Worker {
     }
 
     private void commit(RecordingSession session) throws JMSException {
+        hasUncommittedSend = false;
         if (!session.commit()) {
             onRequeue();
             activeNs = workload.scheduler.nowNs();
