@@ -54,6 +54,9 @@ public final class ShardSupervisor implements AutoCloseable {
      */
     private static final long TAKEOVER_NS = TimeUnit.MILLISECONDS.toNanos(900);
 
+    /** A move reports about once a second why it waits. */
+    private static final int WAITS_PER_LOG_LINE = 60;
+
     private final SupervisedShard local;
     private final boolean isConfigured;
     private final Connector connector;
@@ -68,6 +71,7 @@ public final class ShardSupervisor implements AutoCloseable {
     private int partialSteps;
     private long attemptedVersion;
     private int backoffSteps;
+    private int waitCount;
     private int stepsToSkip;
     private long seenVersion;
     private long seenNs;
@@ -275,8 +279,11 @@ public final class ShardSupervisor implements AutoCloseable {
 
     private void onProgress(String line) {
         if (!line.startsWith(ShardMapEditor.WAITING)) {
+            waitCount = 0;
             LOG.info("supervisor is {}", line);
             return;
+        } else if (++waitCount % WAITS_PER_LOG_LINE == 0) {
+            LOG.info("supervisor is {}", line);
         }
         runChecks();
         try {
