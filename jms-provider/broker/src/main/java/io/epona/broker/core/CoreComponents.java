@@ -438,7 +438,7 @@ final class CoreComponents {
                 flow.throttle(),
                 branches,
                 shardConnections(),
-                new DeliveryRecall(connections, deliveries, frames, loop),
+                new DeliveryRecall(connections, deliveries, frames),
                 task -> awaitingDurability.addTask(effects.lastPosition(), task),
                 loop,
                 clock,

@@ -47,12 +47,12 @@ final class BacklogSearch {
      */
     record Result(MessageQueue queue, int target, List<TakenMessage> transfer, String blocker) {}
 
-    /** @param onInFlight gets each queue at which a move waits for a message in flight, and that message's number */
+    /** @param recall gets the queue and the number of each message in flight, once a second while a move waits for it */
     BacklogSearch(
             BacklogSelection selection,
             DestinationRegistry destinations,
             QueuedMessageReader reader,
-            ObjLongConsumer<MessageQueue> onInFlight) {
+            ObjLongConsumer<MessageQueue> recall) {
         this.selection = selection;
         ShardMap map = destinations.shards().map();
         ShardRule rule = selection.scope() == HandoverScope.ALL ? null : map.moving();
@@ -65,7 +65,7 @@ final class BacklogSearch {
                 .toList();
         for (MessageQueue queue : queues) {
             for (int target : ShardSets.list(targetsOf(queue.fullName(), map, rule))) {
-                sweeps.add(new QueueSweep(queue, target, reader, keys, selection.lastMessage(), onInFlight));
+                sweeps.add(new QueueSweep(queue, target, reader, keys, selection.lastMessage(), recall));
             }
         }
     }
@@ -123,7 +123,7 @@ final class BacklogSearch {
             refusals.computeIfPresent(sweep, (key, old) -> old.isRecent(nowNs) ? old : null);
             Refusal refusal = refusals.get(sweep);
             QueueSweep.Step step = sweep.next(
-                    budget, refusal != null ? refusal.reason() : vetoes.apply(sweep.queue(), sweep.target()));
+                    budget, refusal != null ? refusal.reason() : vetoes.apply(sweep.queue(), sweep.target()), nowNs);
             if (!step.transfer().isEmpty()) {
                 waitingCount = 0;
                 current = sweep;

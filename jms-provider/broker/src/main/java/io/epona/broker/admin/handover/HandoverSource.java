@@ -281,8 +281,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
     private BacklogOffer openMessages(AdminRequest request, BacklogSelection selection)
             throws RequestRejectedException {
         if (search == null || !search.isFor(selection)) {
-            recall.clear();
-            search = new BacklogSearch(selection, destinations, deliveries.reader(), recall::onBlocked);
+            search = new BacklogSearch(selection, destinations, deliveries.reader(), recall::recall);
         }
         BacklogSearch.Result found = request.get(() ->
                 search.next((queue, target) -> veto(request.authorizer(), queue, target, selection), loop.nanoTime()));
@@ -290,7 +289,6 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
             open(selection, found.queue().number(), found.target(), found.transfer());
         } else if (search.isComplete()) {
             sweptVersion = search.mapVersion();
-            recall.clear();
             search = null;
             return BacklogOffer.COMPLETE;
         }

@@ -12,6 +12,7 @@ import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
 /**
@@ -19,11 +20,14 @@ import java.util.function.ObjLongConsumer;
  * message that may be for the target. So the messages of a key that are left always precede those that the target has.
  */
 final class QueueSweep {
+    private static final String IN_FLIGHT = "a message is in flight";
     static final String UNKNOWN_KEY = "a message has neither a group nor an id, and must be consumed";
     static final String TOO_LONG = "a message is too long, and must be consumed";
 
     /** No message is added to a transfer that has this many bytes. */
     private static final int TRANSFER_LENGTH = 512 * 1024;
+
+    private static final long RECALL_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final MessageQueue queue;
     private final int target;
@@ -34,7 +38,7 @@ final class QueueSweep {
      */
     private final MovingKeys keys;
 
-    private final ObjLongConsumer<MessageQueue> onInFlight;
+    private final ObjLongConsumer<MessageQueue> recall;
 
     private ReverseQueueIterator position;
     /** Where the sweep continues once the target has stored the last transfer. */
@@ -45,6 +49,9 @@ final class QueueSweep {
     private int foundPriority;
     private String obstacle;
     private long stoppedAt;
+
+    /** When the sweep first stopped at that message, or last recalled it. */
+    private long stoppedNs;
 
     /**
      * The messages of the next transfer. If there are none and there is no obstacle, the sweep is complete or needs
@@ -60,8 +67,8 @@ final class QueueSweep {
             QueuedMessageReader reader,
             MovingKeys keys,
             long lastMessage,
-            ObjLongConsumer<MessageQueue> onInFlight) {
-        this.onInFlight = onInFlight;
+            ObjLongConsumer<MessageQueue> recall) {
+        this.recall = recall;
         this.queue = queue;
         this.target = target;
         this.reader = reader;
@@ -93,11 +100,18 @@ final class QueueSweep {
     }
 
     /** @param veto why no message may be taken now; null if they may */
-    Step next(QueueScanBudget budget, String veto) {
+    Step next(QueueScanBudget budget, String veto, long nowNs) {
         found.clear();
         foundLength = 0;
         obstacle = null;
+        long formerStop = stoppedAt;
         boolean isAtEnd = keys == null ? searchFromHead(budget, veto) : searchFromTail(budget, veto);
+        if (stoppedAt != formerStop) {
+            stoppedNs = nowNs;
+        } else if (IN_FLIGHT.equals(obstacle) && nowNs - stoppedNs >= RECALL_NS) {
+            stoppedNs = nowNs;
+            recall.accept(queue, stoppedAt);
+        }
         return new Step(List.copyOf(found), obstacle, isAtEnd && found.isEmpty());
     }
 
@@ -143,8 +157,7 @@ final class QueueSweep {
             obstacle = veto;
             return false;
         } else if (chunk.isInFlight(index)) {
-            obstacle = "a message is in flight";
-            onInFlight.accept(queue, chunk.number(index));
+            obstacle = IN_FLIGHT;
             return false;
         }
         StoredMessage message = reader.intact(chunk, index);

@@ -186,6 +186,23 @@ class SplitBatchSimulationTest {
     }
 
     @Test
+    void shouldRecallABatchWhoseGroupsGoToDifferentShards() {
+        shards.run(admin -> {
+            Session session = shards.connect().createSession(Session.SESSION_TRANSACTED);
+            session.createConsumer(ORDERS).setMessageListener(message -> batch.add("received"));
+            for (int group = 0; group < 10; group++) {
+                send("g" + group, List.of("first"));
+            }
+            Coroutine.await(() -> batch.size() == 10);
+
+            admin.shards().move("queue://orders", List.of(1, 2), false, BOUNDED);
+
+            assertEquals(0, admin.shards().status().shards().get(0).messages());
+            assertEquals(10, admin.queue("orders").messages());
+        });
+    }
+
+    @Test
     void shouldRecallWhatAnIdleConsumerHasPrefetched() {
         shards.run(admin -> {
             MessageConsumer idle = shards.connect().createSession().createConsumer(ORDERS);
