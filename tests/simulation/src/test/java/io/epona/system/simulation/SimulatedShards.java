@@ -9,6 +9,7 @@ import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.NetworkPath;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.SimulatedNetwork;
+import io.epona.system.simulation.world.SimulatedSocket;
 import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.production.Login;
 import jakarta.jms.JMSContext;
@@ -28,8 +29,7 @@ public final class SimulatedShards implements AutoCloseable {
 
     private final Random random = new Random(1);
     private final VirtualScheduler scheduler = new VirtualScheduler(random);
-    private final Scenario scenario =
-            new Scenario(Set.of(Feature.SHARDS, Feature.NO_LOGINS), Set.of(), Durability.FSYNC, 1_000, 500, 120_000);
+    private final Scenario scenario;
     private final SimulatedNetwork network = new SimulatedNetwork(scheduler);
     private final ClientMachine machine = new ClientMachine(
             scheduler, network, new NetworkPath(scheduler, 200_000, 64 * Scenario.KIB, NetworkPath.FAST_BYTES_PER_S));
@@ -41,6 +41,16 @@ public final class SimulatedShards implements AutoCloseable {
     }
 
     public SimulatedShards(boolean hasSupervisors) {
+        this(hasSupervisors, Set.of(Feature.SHARDS, Feature.NO_LOGINS));
+    }
+
+    /** Returns shards that are clusters, without supervisors. */
+    public static SimulatedShards ofClusters() {
+        return new SimulatedShards(false, Set.of(Feature.SHARDS, Feature.NO_LOGINS, Feature.CLUSTER));
+    }
+
+    private SimulatedShards(boolean hasSupervisors, Set<Feature> features) {
+        scenario = new Scenario(features, Set.of(), Durability.FSYNC, 1_000, 500, 120_000);
         Observer observer = new Observer(scheduler, scenario, line -> {}, new HashSet<>());
         ShardSupervisors supervisors = new ShardSupervisors(new Workload(scenario, scheduler, observer), network);
         for (int shard = 0; shard < COUNT; shard++) {
@@ -51,7 +61,7 @@ public final class SimulatedShards implements AutoCloseable {
                     scenario.drawCoreSettings(random),
                     scenario.drawJournalConfig(random),
                     400_000,
-                    false));
+                    scenario.has(Feature.CLUSTER)));
             if (hasSupervisors) {
                 supervisors.installAlways(brokers.get(shard));
             }
@@ -66,6 +76,17 @@ public final class SimulatedShards implements AutoCloseable {
 
     public SimulatedBroker broker(int shard) {
         return brokers.get(shard);
+    }
+
+    /** Breaks the newest connection's link to a shard, and lets no client connect there again. */
+    public void cutNewestLink(int shard) {
+        network.setSilent(Scenario.port(shard), true);
+        SimulatedSocket newest = network.socketsOf(machine.process()).stream()
+                .filter(broker(shard)::serves)
+                .reduce((older, newer) -> newer)
+                .orElseThrow();
+        newest.toBroker().reset(0);
+        newest.toClient().reset(0);
     }
 
     /** Returns when the script has ended. */

@@ -73,6 +73,9 @@ public final class HoldDeadline {
         private int turn;
         private long turnEndMs;
         private List<Receiver> receivers = List.of();
+
+        /** Each consumer's last delivery before keys were last held again. */
+        private Map<QueueConsumer, Long> withdrawnAfter = Map.of();
     }
 
     public HoldDeadline(
@@ -147,6 +150,7 @@ public final class HoldDeadline {
         }
         wait.attachedCount = queue.attachedCount();
         wait.receivers = receivers;
+        recallWithdrawn(queue, wait);
         Set<Long> held = heldKeys(queue);
         boolean mayHoldAny = !held.isEmpty() || budget.isSpent();
         wait.waitedMs = mayHoldAny || wait.waitedMs > DEADLINE_MS ? wait.waitedMs + CHECK_MS : 0;
@@ -167,6 +171,23 @@ public final class HoldDeadline {
         long sessions = OpenWork.sessionsOf(receivers);
         for (int source : ShardSets.list(checked.sources())) {
             connections.relay(relay, new HoldResolution(source, shards.shard(), version, generation, sessions, keys));
+        }
+    }
+
+    /**
+     * Recalls what consumers have prefetched of keys that are held again. One may have lost its link to a source, which
+     * then redelivers the earlier messages to another. The recall is repeated, since a resume can lose it.
+     */
+    private void recallWithdrawn(MessageQueue queue, Wait wait) {
+        List<QueueConsumer> consumers =
+                wait.receivers.stream().map(Receiver::consumer).toList();
+        if (deliveries.hold().takeWithdrawal(queue)) {
+            wait.withdrawnAfter =
+                    consumers.stream().collect(Collectors.toMap(each -> each, QueueConsumer::lastDeliveryId));
+        }
+        for (QueueConsumer consumer : consumers) {
+            deliveries.recallHeld(
+                    consumer, Math.min(consumer.lastDeliveryId(), wait.withdrawnAfter.getOrDefault(consumer, 0L)));
         }
     }
 

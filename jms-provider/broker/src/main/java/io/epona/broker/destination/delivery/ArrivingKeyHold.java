@@ -222,6 +222,13 @@ public final class ArrivingKeyHold {
         holdOf(queue).onResponse(response.from(), remaining, owners, response.generation(), clock.time());
     }
 
+    /** See {@link QueueHold#takeWithdrawal}. The queue {@link #awaitsRelease}. */
+    public boolean takeWithdrawal(MessageQueue queue) {
+        QueueHold hold = holdOf(queue);
+        hold.followResponses(queue, Integer.bitCount(current.rule.sources()), clock.time());
+        return hold.takeWithdrawal();
+    }
+
     /** Called when a consumer or a transaction returns its messages of a queue, even if it has none here. */
     void onRequeued(MessageQueue queue) {
         QueueHold hold = holdOf(queue);

@@ -323,6 +323,13 @@ public final class DeliveryScheduler {
         }
     }
 
+    /** Like {@link #recallForMove} on a target, which evicts nothing while its consumers lag. */
+    public void recallHeld(QueueConsumer consumer, long deliveryId) {
+        if (hold.lagMs(consumer.queue()) > 0 || mayRecall(consumer.queue())) {
+            consumer.prefetched().recall(deliveryId, clock.time());
+        }
+    }
+
     /** Recalled messages count against a limit again, which must not evict them. */
     private boolean mayRecall(MessageQueue queue) {
         QueueName name = queue.fullName();

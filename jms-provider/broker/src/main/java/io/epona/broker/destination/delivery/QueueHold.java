@@ -5,6 +5,7 @@ import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.message.recall.TrackedConsumer;
 import io.epona.broker.storage.handover.IncomingHandover;
 import io.epona.protocol.shard.HoldResolution;
 import java.util.HashMap;
@@ -37,6 +38,11 @@ final class QueueHold {
     private RemainingKeys reported = UNREPORTED;
     private boolean followsResponses;
     private long requeueCount;
+
+    /** Whether the present consumers may pass messages that are left on a source. */
+    private boolean isConceded;
+
+    private boolean isWithdrawn;
     private Set<Long> keys = RemainingKeys.ALL;
 
     /** The held groups that one consumer may receive, because it has all of their messages on the source. */
@@ -98,6 +104,7 @@ final class QueueHold {
         followsResponses = responses.size() == sourceCount;
         if (!followsResponses) {
             hold(reported, Map.of(), nowMs);
+            isConceded = false;
             return;
         }
         Map<Long, QueueConsumer> groups = new HashMap<>();
@@ -110,6 +117,15 @@ final class QueueHold {
         }
         Stream<RemainingKeys> responded = responses.values().stream().map(Response::remaining);
         hold(responded.reduce(RemainingKeys::and).orElseThrow(), groups, nowMs);
+        isConceded = !holdsAllKeys()
+                && responses.values().stream().anyMatch(each -> each.generation() != HoldResolution.ANY_GENERATION);
+    }
+
+    /** Returns whether keys that a consumer was allowed to continue have been held again since the last call. */
+    boolean takeWithdrawal() {
+        boolean wasWithdrawn = isWithdrawn;
+        isWithdrawn = false;
+        return wasWithdrawn;
     }
 
     private boolean applies(Response response, MessageQueue queue, long nowMs) {
@@ -135,6 +151,8 @@ final class QueueHold {
             caughtUpMs = caughtUpMs(lagMs, nowMs);
         }
         if (!remaining.keys().equals(keys) || !groups.equals(owners)) {
+            isWithdrawn |= isConceded
+                    && !(keys.containsAll(remaining.keys()) && groups.entrySet().containsAll(owners.entrySet()));
             keys = remaining.keys();
             owners = groups;
             filter = null;
@@ -187,7 +205,7 @@ final class QueueHold {
             long last)
             implements QueueEntryFilter {
         @Override
-        public QueueEntryFilter forConsumer(QueueConsumer consumer) {
+        public QueueEntryFilter forConsumer(TrackedConsumer consumer) {
             return held == null || owners.isEmpty()
                     ? this
                     : new OtherKeys(

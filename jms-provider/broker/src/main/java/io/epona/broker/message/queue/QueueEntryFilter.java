@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.recall.TrackedConsumer;
 import io.epona.broker.message.selector.MessageKeys;
 import io.epona.broker.message.selector.MessageSelector;
 
@@ -33,7 +34,7 @@ public interface QueueEntryFilter {
     }
 
     /** The form of a queue's restriction that applies to one of its consumers. */
-    default QueueEntryFilter forConsumer(QueueConsumer consumer) {
+    default QueueEntryFilter forConsumer(TrackedConsumer consumer) {
         return this;
     }
 

@@ -172,6 +172,34 @@ class HoldDeadlineSimulationTest extends MoveScenario {
         });
     }
 
+    @ParameterizedTest
+    @CsvSource({"false,", "true,", "true,maxAgeMs=3600000"})
+    void shouldRecallAContinuedGroupFromAConsumerThatLosesTheSource(boolean isSole, String property) {
+        shards.run(admin -> {
+            configure(admin, property);
+            Session second = shards.connect().createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE);
+            MessageConsumer owner = shards.connect()
+                    .createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE)
+                    .createConsumer(ORDERS);
+            send(sender, ORDERS, "a:1");
+            owner.receive();
+            MessageConsumer early = isSole ? null : second.createConsumer(ORDERS);
+            HandoverSteps.assign(admin, RULE, 1);
+            send(sender, ORDERS, "a:2", "a:3");
+            owner.receive(OVERDUE_MS + PAST_DEADLINE_MS).acknowledge();
+
+            shards.cutNewestLink(0);
+            pass(PAST_DEADLINE_MS);
+            MessageConsumer heir = isSole ? second.createConsumer(ORDERS) : early;
+            Message redelivered = heir.receive(PAST_DEADLINE_MS);
+
+            assertEquals("a:1", redelivered.getBody(String.class));
+            assertNull(owner.receive(PAST_DEADLINE_MS));
+            redelivered.acknowledge();
+            assertEquals("a:3", owner.receive(2 * PAST_DEADLINE_MS).getBody(String.class));
+        });
+    }
+
     @Test
     void shouldKeepAGroupTogetherThatATimeoutGivesToAnotherConsumer() {
         shards.run(admin -> {

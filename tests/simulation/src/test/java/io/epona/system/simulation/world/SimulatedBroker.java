@@ -365,6 +365,10 @@ public final class SimulatedBroker {
         return isMoreDue;
     }
 
+    public boolean serves(SimulatedSocket socket) {
+        return socket.broker() == process;
+    }
+
     public void pause(long durationNs) {
         process.pause(durationNs);
     }
