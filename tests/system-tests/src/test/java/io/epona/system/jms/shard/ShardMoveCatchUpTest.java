@@ -32,14 +32,12 @@ class ShardMoveCatchUpTest extends ShardedJmsTest {
         return builder.budgets(Budgets.ofProcess().withHeap(SMALL_HEAP)).queueCache(SMALL_HEAP);
     }
 
-    private void publishHistory() throws JMSException {
-        try (Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED)) {
-            MessageProducer producer = session.createProducer(session.createTopic("news"));
-            for (int sent = 1; sent <= HISTORY; sent++) {
-                producer.send(session.createTextMessage("before"));
-                if (sent % BATCH == 0) {
-                    session.commit();
-                }
+    private static void publishHistory(Session session) throws JMSException {
+        MessageProducer producer = session.createProducer(session.createTopic("news"));
+        for (int sent = 1; sent <= HISTORY; sent++) {
+            producer.send(session.createTextMessage("before"));
+            if (sent % BATCH == 0) {
+                session.commit();
             }
         }
     }
@@ -63,13 +61,15 @@ class ShardMoveCatchUpTest extends ShardedJmsTest {
     @Test
     void shouldHoldNewMessagesUntilASubscriptionHasConsumedItsHistory() throws Exception {
         admin.setTopicProperties("news", true, Map.of("retentionMs", "86400000", "maxAgeMs", "86400000"));
-        publishHistory();
+        // One session sends everything, since a narrowed hold lets the messages of other sessions pass.
+        Session publisher = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
+        publishHistory(publisher);
         Session session = connect(uri(0)).createSession(Session.SESSION_TRANSACTED);
         MessageConsumer late = session.createSharedDurableConsumer(session.createTopic("news?from=start"), "late");
 
         assertFails(ErrorCode.ILLEGAL_STATE, "catchingUp=true", () -> moveUntilAssigned("topic://news"));
-        send(session, session.createTopic("news"), null, "after");
-        session.commit();
+        send(publisher, publisher.createTopic("news"), null, "after");
+        publisher.commit();
         AtomicBoolean isWaiting = new AtomicBoolean();
         MoveOptions options = new MoveOptions(Duration.ofMinutes(1), false, line -> {
             if (line.startsWith("waiting")) {
