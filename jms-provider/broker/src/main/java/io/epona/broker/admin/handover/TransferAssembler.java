@@ -72,7 +72,9 @@ final class TransferAssembler {
             writer = writer == null ? bodies.begin(content.externalBody().length()) : writer;
             NioBuffer buffer = new NioBuffer();
             buffer.wrap(bytes);
-            writer.write(buffer, 0, bytes.length);
+            if (!writer.tryWrite(buffer, 0, bytes.length)) {
+                throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, HandoverTarget.DISK_FULL);
+            }
             return;
         }
         head.writeBytes(bytes);

@@ -133,10 +133,8 @@ final class LargeSend {
     }
 
     private void store(DirectBuffer buffer, int offset, int length) {
-        if (writer != null && receiver.isDiskFull()) {
+        if (writer != null && !writer.tryWrite(buffer, offset, length)) {
             close();
-        } else if (writer != null) {
-            writer.write(buffer, offset, length);
         }
     }
 

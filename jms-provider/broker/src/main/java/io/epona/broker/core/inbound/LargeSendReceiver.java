@@ -58,12 +58,8 @@ public final class LargeSendReceiver {
         boolean isStored = messageLength - SenderStamper.importAllowance(message) <= messageLimit
                 && versions.allows(EffectsSchemaVersions.EXTERNAL_BODIES)
                 && connection.authorizer().maySend(destination)
-                && !isDiskFull()
+                && !throttle.isDiskFull()
                 && throttle.hasRoomFor(messageLength);
         return isStored ? bodies.begin(message.length(EncodedMessage.MessagePart.BODY)) : null;
-    }
-
-    boolean isDiskFull() {
-        return throttle.isDiskFull();
     }
 }

@@ -349,7 +349,12 @@ public final class JournalCompactor {
     /** The copies need the space of the last dropped segment, which is freed once the log is synced up to its drop. */
     private boolean hasRoomToBegin() {
         long length = copyLength();
-        return (length == 0 || journal.syncedPosition() >= droppedPosition) && reserve.hasRoomToCompact(length);
+        if (length > 0 && journal.syncedPosition() < droppedPosition) {
+            // The journal delays that fsync if only another node is full, and paused clients get turns meanwhile.
+            journal.requestSync();
+            return false;
+        }
+        return reserve.hasRoomToCompact(length);
     }
 
     /** An estimate of what it takes to copy the oldest segment. History is left out, since it gives way. */

@@ -44,6 +44,21 @@ public final class ExternalBodyWriter implements AutoCloseable {
         }
     }
 
+    /**
+     * Like {@link #write}, but stops as soon as the disk is full, since the bytes may be more than its reserve.
+     *
+     * @return false if the body is incomplete, and must be given up
+     */
+    public boolean tryWrite(DirectBuffer buffer, int offset, int length) {
+        for (int taken = 0; taken < length; taken += chunk.length) {
+            if (journal.isFull()) {
+                return false;
+            }
+            write(buffer, offset + taken, Math.min(chunk.length, length - taken));
+        }
+        return true;
+    }
+
     /** Whether the disk lags behind this body. */
     public boolean isBusy() {
         return index >= BACKLOG_CHUNKS
