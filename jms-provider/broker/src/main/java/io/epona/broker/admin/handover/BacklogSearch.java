@@ -47,7 +47,7 @@ final class BacklogSearch {
      */
     record Result(MessageQueue queue, int target, List<TakenMessage> transfer, String blocker) {}
 
-    /** @param recall gets the queue and the number of each message in flight, once a second while a move waits for it */
+    /** @param recall gets the queue and number of a message in flight, once a second while a move waits for it */
     BacklogSearch(
             BacklogSelection selection,
             DestinationRegistry destinations,

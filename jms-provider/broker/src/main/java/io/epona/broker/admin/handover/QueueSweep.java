@@ -20,9 +20,9 @@ import java.util.function.ObjLongConsumer;
  * message that may be for the target. So the messages of a key that are left always precede those that the target has.
  */
 final class QueueSweep {
-    private static final String IN_FLIGHT = "a message is in flight";
     static final String UNKNOWN_KEY = "a message has neither a group nor an id, and must be consumed";
     static final String TOO_LONG = "a message is too long, and must be consumed";
+    private static final String IN_FLIGHT = "a message is in flight";
 
     /** No message is added to a transfer that has this many bytes. */
     private static final int TRANSFER_LENGTH = 512 * 1024;
