@@ -2,6 +2,7 @@ package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -288,6 +289,22 @@ public final class ArrivingKeyHold {
         return lagMs;
     }
 
+    /**
+     * The lag that counts for one message. Senders may learn before this shard that a move is cancelled, so a message
+     * of a paused key may have waited since the pause began.
+     */
+    private long lagMs(QueueEntryChunk chunk, int index) {
+        MessageQueue queue = MessageQueue.of(chunk);
+        long lagMs = lagMs(queue);
+        if (current == null || followed.moving().phase() != MovePhase.FENCED || current.holdOf(queue) == null) {
+            return lagMs;
+        }
+        long pausedMs = Math.min(clock.time(), MessageNumbers.timeMs(chunk.number(index))) - current.startedMs;
+        return pausedMs > lagMs && isConsumed(queue) && current.keys.targetOf(chunk, index) != MovingKeys.STAYS
+                ? pausedMs
+                : lagMs;
+    }
+
     /** An application that opens a consumer for each message has none for much of the time. */
     private boolean isConsumed(MessageQueue queue) {
         return queue.attachedCount() > 0 || reconnectedMs != 0 && clock.time() < reconnectedMs;
@@ -302,7 +319,7 @@ public final class ArrivingKeyHold {
     /** Whether a message that has expired may have done so only because of a move. */
     boolean sparesFromExpiry(QueueEntryChunk chunk, int index) {
         MessageQueue queue = MessageQueue.of(chunk);
-        long lagMs = lagMs(queue);
+        long lagMs = lagMs(chunk, index);
         return lagMs > 0 && !chunk.isExpired(index, clock.time() - lagMs)
                 || isConsumed(queue)
                         && holds(queue, chunk, index)
@@ -314,7 +331,7 @@ public final class ArrivingKeyHold {
         if (moves.isEmpty() || chunk.expirationMs(index) == 0) {
             return 0;
         }
-        long lagMs = lagMs(MessageQueue.of(chunk));
+        long lagMs = lagMs(chunk, index);
         // It may wait in a prefetch buffer behind all that was held.
         return chunk.isExpired(index, clock.time() + 2 * lagMs + QueueHold.MIN_CATCH_UP_MS) ? lagMs : 0;
     }
@@ -322,7 +339,7 @@ public final class ArrivingKeyHold {
     /** Whether a queue with this oldest ready message may exceed its limit only because of a move. */
     boolean sparesFromEviction(QueueEntryChunk chunk, int index) {
         MessageQueue queue = MessageQueue.of(chunk);
-        return lagMs(queue) > 0 || isLeaving(queue) || isConsumed(queue) && holds(queue, chunk, index);
+        return lagMs(chunk, index) > 0 || isLeaving(queue) || isConsumed(queue) && holds(queue, chunk, index);
     }
 
     /**

@@ -211,6 +211,23 @@ class MoveHoldSimulationTest extends MoveScenario {
     }
 
     @Test
+    void shouldNotExpireAPausedSendThatReachesItsShardBeforeTheCancellation() {
+        shards.run(admin -> {
+            admin.shards().move(RULE, List.of(2), false, BOUNDED);
+            pass(PAST_DEADLINE_MS);
+            List<String> orders = listen(ORDERS);
+            HandoverSteps.moveUntil(admin, RULE, 1, "fenced");
+            shards.start(unused -> sendExpiring("paused"));
+            pass(PAST_DEADLINE_MS);
+
+            HandoverSteps.retreatOnFirstShard(admin);
+            pass(SOON_MS);
+
+            assertEquals(List.of("paused"), orders);
+        });
+    }
+
+    @Test
     void shouldExpireWhatABusyConsumerWouldHaveMissedAnyway() {
         shards.run(admin -> {
             List<String> orders = listen(shards.connect().createSession().createConsumer(ORDERS), 5_000);
