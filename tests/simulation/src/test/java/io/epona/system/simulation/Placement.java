@@ -2,6 +2,7 @@ package io.epona.system.simulation;
 
 import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -14,6 +15,7 @@ final class Placement {
     private final Set<Source> moving = EnumSet.noneOf(Source.class);
     private final Set<Target> movable = EnumSet.noneOf(Target.class);
     private final Set<Target> needingKeys = EnumSet.noneOf(Target.class);
+    private final Set<String> moved = new HashSet<>();
 
     /** Notes that the destination may get other shards during the trial, which pauses its senders. */
     void setMovable(Target target) {
@@ -22,6 +24,15 @@ final class Placement {
 
     boolean isMovable(Target target) {
         return movable.contains(target);
+    }
+
+    /** Called before a move that the applications may notice. */
+    void onMove(String destinations) {
+        moved.add(destinations.replaceFirst("(\\w+)://", "/$1/"));
+    }
+
+    boolean mayHaveMoved(Source source) {
+        return moved.contains(source.address());
     }
 
     /**

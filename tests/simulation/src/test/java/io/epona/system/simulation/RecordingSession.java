@@ -15,6 +15,7 @@ import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -41,6 +42,8 @@ final class RecordingSession {
     private final List<Received> unsettled = new ArrayList<>();
     /** The acknowledgements that have returned without waiting for the broker. */
     private final Set<Work> unconfirmed = new LinkedHashSet<>();
+
+    private final Set<Source> sources = EnumSet.noneOf(Source.class);
 
     /** Null between two settlements. */
     private Work work;
@@ -109,6 +112,7 @@ final class RecordingSession {
         boolean isExclusive = isSole && connection.isFirst();
         // After a long outage two consumers may process a message, and automatic acknowledgement does not report it.
         hasReliableAcknowledgements &= isExclusive || isHealthy;
+        sources.add(source);
         return history.newReader(source.origin(), number, isExclusive, !isHealthy);
     }
 
@@ -301,10 +305,15 @@ final class RecordingSession {
             session.close();
             // The close of a failed connection throws nothing, and its exception listener may not have run yet.
             Coroutine.delay(VirtualScheduler.ms(5));
-            if (hasReliableAcknowledgements && !connection.hasFailed()) {
+            if (hasReliableAcknowledgements && !mayHaveLostMessagesToAMove() && !connection.hasFailed()) {
                 confirmUnawaitedAcknowledgements();
             }
         }
+    }
+
+    /** After the grace period, a handover takes a message as another consumer would. */
+    private boolean mayHaveLostMessagesToAMove() {
+        return !workload.scenario.isHealthy() && sources.stream().anyMatch(workload.placement::mayHaveMoved);
     }
 
     private void confirmUnawaitedAcknowledgements() {

@@ -195,6 +195,7 @@ final class ShardOperator {
             for (int left = 1 + workload.random.nextInt(4); left > 0; left--) {
                 String queue = Scenario.oneOf(workload.random, movable);
                 List<Integer> targets = Scenario.oneOf(workload.random, LATER_PLACEMENTS);
+                workload.placement.onMove(queue);
                 switch (workload.random.nextInt(4)) {
                     case 0 -> abandonMove(queue, targets);
                     case 1 -> cancelMove(queue, targets);
