@@ -113,12 +113,16 @@ final class QuotaHolder {
 
     /**
      * A consumer whose shards all become unreachable during the call attaches when they are back, so none of them can
-     * reject the call. The next call waits for a shard.
+     * reject the call. The next call waits for a shard, unless the queue's shard is down and the other is silent.
      */
     private void openAnotherConsumer(Session session) throws JMSException {
         MessageConsumer consumer = session.createConsumer(session.createQueue(OWN_QUEUE));
         if (workload.scenario.has(Feature.SHARDS) && !workload.scenario.isHealthy()) {
             consumer.close();
+            while (workload.outages.overlap(workload.scheduler.nowMs(), workload.scheduler.nowMs())) {
+                session.createConsumer(session.createQueue(OWN_QUEUE)).close();
+                Coroutine.delay(PAUSE_NS);
+            }
             session.createConsumer(session.createQueue(OWN_QUEUE));
         }
     }
