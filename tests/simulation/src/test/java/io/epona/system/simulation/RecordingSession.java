@@ -31,6 +31,7 @@ final class RecordingSession {
     private final ApplicationConnection connection;
     private final Mode mode;
     private final int number;
+    private final int abandonedBefore;
     private final Session session;
     private final RecordingProducer producer;
     /** Null unless the mode is XA. */
@@ -64,6 +65,7 @@ final class RecordingSession {
         this.connection = connection;
         this.mode = mode;
         this.number = history.newSession();
+        this.abandonedBefore = workload.abandoned.count();
         observer.trace("open session " + mode);
         if (mode == Mode.XA) {
             XASession xa = ((XAConnection) connection.jms()).createXASession();
@@ -313,7 +315,9 @@ final class RecordingSession {
 
     /** After the grace period, a handover takes a message as another consumer would. */
     private boolean mayHaveLostMessagesToAMove() {
-        return !workload.scenario.isHealthy() && sources.stream().anyMatch(workload.placement::mayHaveMoved);
+        return !workload.scenario.isHealthy()
+                && sources.stream().anyMatch(workload.placement::mayHaveMoved)
+                && workload.abandoned.includesCallerSince(abandonedBefore);
     }
 
     private void confirmUnawaitedAcknowledgements() {

@@ -142,6 +142,7 @@ final class Simulation implements AutoCloseable {
 
     /** @throws AssertionError if a guarantee is violated */
     void run() {
+        workload.abandoned.watch(network);
         try {
             brokers.forEach(SimulatedBroker::start);
             sites.awaitPrimaries();
@@ -188,6 +189,7 @@ final class Simulation implements AutoCloseable {
     /** Frees threads and buffers. That runs code of killed processes, whose log lines mean nothing. */
     @Override
     public void close() {
+        workload.abandoned.close();
         scheduler.close();
     }
 

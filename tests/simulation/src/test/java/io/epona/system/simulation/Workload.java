@@ -26,6 +26,7 @@ final class Workload {
     final History history = new History();
     final Placement placement = new Placement();
     final Outages outages = new Outages();
+    final AbandonedClients abandoned = new AbandonedClients();
     final JobLedger jobs = new JobLedger(this);
     final SenderLedger senders = new SenderLedger(this);
     /** The asynchronous sends whose listener has not been called, and who has sent them. */

@@ -52,6 +52,10 @@ public final class Coroutine extends Thread {
         return (Coroutine) Thread.currentThread();
     }
 
+    public SimulatedProcess process() {
+        return process;
+    }
+
     @Override
     public void start() {
         super.start();

@@ -2,6 +2,8 @@ package io.epona.system.simulation.world;
 
 import io.epona.protocol.transport.Transports;
 import io.epona.protocol.wire.SuspendConsumerEncoder;
+import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.shaded.io.netty.util.concurrent.Future;
 import io.epona.shaded.io.netty.util.concurrent.Promise;
 import java.net.ConnectException;
@@ -12,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -59,6 +62,16 @@ public final class SimulatedNetwork {
         return sockets.stream()
                 .filter(socket -> socket.client() == client && socket.isInUse())
                 .toList();
+    }
+
+    /** Whether a process has ever sent this connection id in a handshake. */
+    public boolean hasConnectedAs(SimulatedProcess client, UUID connection) {
+        ByteBuf id = Unpooled.buffer()
+                .writeLongLE(connection.getMostSignificantBits())
+                .writeLongLE(connection.getLeastSignificantBits());
+        return sockets.stream()
+                .anyMatch(
+                        socket -> socket.client() == client && socket.toBroker().hasInHandshake(id));
     }
 
     /** Cancels the faults that wait for further bytes. */

@@ -3,6 +3,7 @@ package io.epona.system.simulation.world;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.ByteBufUtil;
 import io.epona.shaded.io.netty.buffer.Unpooled;
 import java.util.ArrayDeque;
 import java.util.Arrays;
@@ -14,6 +15,7 @@ public final class SimulatedStream {
     private static final byte[] FIN = {};
     private static final byte[] RST = {};
     private static final int MAX_SEGMENT_LENGTH = 64 * 1024;
+    private static final int MAX_HANDSHAKE_LENGTH = 1024;
     /** A slow link delivers something at least this often. */
     private static final int SEGMENTS_PER_S = 100;
 
@@ -21,6 +23,7 @@ public final class SimulatedStream {
     private final NetworkPath path;
     private final Deque<Segment> inFlight = new ArrayDeque<>();
     private final Deque<byte[]> received = new ArrayDeque<>();
+    private final ByteBuf firstBytes = Unpooled.buffer(MAX_HANDSHAKE_LENGTH);
     private Runnable onReadable = () -> {};
     private Runnable onWritable = () -> {};
     private Runnable onRefused = () -> {};
@@ -74,6 +77,10 @@ public final class SimulatedStream {
         onHeader = listener;
     }
 
+    boolean hasInHandshake(ByteBuf bytes) {
+        return ByteBufUtil.indexOf(bytes, firstBytes) >= 0;
+    }
+
     boolean hasRoom() {
         return unreadLength < path.windowLength();
     }
@@ -87,6 +94,7 @@ public final class SimulatedStream {
                 [scheduler.random().nextInt(8) == 0 ? 1 + scheduler.random().nextInt(length) : length];
         source.getBytes(source.readerIndex(), bytes);
         unreadLength += bytes.length;
+        firstBytes.writeBytes(bytes, 0, Math.min(bytes.length, firstBytes.writableBytes()));
         for (int i = 0; onHeader != null && i < bytes.length; i++) {
             latestBytes = latestBytes >>> Byte.SIZE | (long) bytes[i] << Long.SIZE - Byte.SIZE;
             if (latestBytes == awaitedHeader) {
