@@ -3,6 +3,7 @@ package io.epona.tools.offline;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.effects.FormatActivatedDecoder;
+import io.epona.broker.effects.HandoverReceivedDecoder;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.storage.effect.EffectType;
@@ -16,6 +17,7 @@ import io.epona.protocol.Durability;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * Appends to the journal of a restored shard, before a broker can use it. Methods block until the change is durable.
@@ -31,16 +33,17 @@ public final class RestoredShardAmender {
      */
     public static void run(Path directory, long id, Collection<BranchXid> rollbacks, long timeMs) throws IOException {
         ShardMembership shards = new ShardMembership();
+        JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
         try (BlockingJournalWriter writer = BlockingJournalWriter.open(
-                JournalConfig.builder(directory).build(), view -> restoreMap(view, shards))) {
+                JournalConfig.builder(directory).build(), view -> read(view, shards, effects))) {
             if (shards.map() == null) {
                 throw new IOException("journal has no shard map: directory=" + directory);
             }
-            JournalEffectWriter effects = new JournalEffectWriter(Durability.FSYNC);
             effects.open(writer.journal());
             effects.versions().activate(ShardMembership.EFFECTS_VERSION, effects);
             rollbacks.forEach(
                     xid -> new XaBranchRecordEncoder(effects).completed(xid, BranchOutcome.ROLLED_BACK, timeMs, 0));
+            forgetSparedMoves(shards, effects);
             shards.setRestoredFrom(0);
             shards.set(shards.shard(), shards.map().withId(id), effects);
             writer.sync();
@@ -64,6 +67,7 @@ public final class RestoredShardAmender {
                 return false;
             }
             effects.open(writer.journal());
+            forgetSparedMoves(shards, effects);
             shards.setRestoredFrom(timeMs);
             shards.set(shards.shard(), shards.map(), effects);
             writer.sync();
@@ -73,17 +77,21 @@ public final class RestoredShardAmender {
         }
     }
 
+    /** The age of the backup would otherwise count as the delay of a move, and extend each time to live. */
+    private static void forgetSparedMoves(ShardMembership shards, JournalEffectWriter effects) {
+        shards.incoming().setSparedMoves(List.of(), effects);
+    }
+
     private static void read(JournalRecordView view, ShardMembership shards, JournalEffectWriter effects) {
-        restoreMap(view, shards);
         if (view.type() == EffectType.FORMAT_ACTIVATED.id()) {
             FormatActivatedDecoder effect = new FormatActivatedDecoder();
             effect.wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder());
             effects.versions().restore(effect, view.position());
-        }
-    }
-
-    private static void restoreMap(JournalRecordView view, ShardMembership shards) {
-        if (view.type() == EffectType.SHARD_MAP_SET.id()) {
+        } else if (view.type() == EffectType.HANDOVER_RECEIVED.id()) {
+            HandoverReceivedDecoder effect = new HandoverReceivedDecoder();
+            effect.wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder());
+            shards.incoming().restore(effect, view.position());
+        } else if (view.type() == EffectType.SHARD_MAP_SET.id()) {
             ShardMapSetDecoder effect = new ShardMapSetDecoder();
             effect.wrapAndApplyHeader(view.buffer(), view.offset(), new MessageHeaderDecoder());
             shards.restore(effect, view.position());

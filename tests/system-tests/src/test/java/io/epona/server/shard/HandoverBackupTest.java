@@ -5,11 +5,14 @@ import static io.epona.jms.admin.NumberedBacklog.counts;
 import static io.epona.jms.admin.NumberedBacklog.range;
 import static io.epona.jms.admin.NumberedBacklog.receive;
 import static io.epona.jms.admin.NumberedBacklog.send;
+import static io.epona.server.shard.SupervisedShards.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.broker.EponaBroker;
 import io.epona.harness.Ports;
+import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.HandoverSteps;
 import io.epona.jms.admin.MoveOptions;
@@ -18,7 +21,10 @@ import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.wire.TransferOutcome;
 import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
+import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Queue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Restores backups that were taken while shard 0 was handing a backlog to shard 1. The brokers have no supervisors. */
 @Full
@@ -149,6 +156,35 @@ class HandoverBackupTest {
         restore("backup", "--with-all-shards", 0, 1);
 
         assertHandedOverOnce();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotExtendATimeToLiveByTheAgeOfABackup(boolean isAlone) throws Exception {
+        long expirationMs;
+        try (JMSContext context = new EponaConnectionFactory(uri(0)).createContext()) {
+            Queue orders = context.createQueue("orders");
+            // A queue that has had a consumer keeps its held messages, however long the backup takes.
+            context.createConsumer(orders, "number < 0").receiveNoWait();
+            Message message = context.createMessage();
+            context.createProducer().setTimeToLive(1_000).send(orders, message);
+            expirationMs = message.getJMSExpiration();
+        }
+        backUp("backup");
+        await("the message has expired", () -> System.currentTimeMillis() > expirationMs);
+
+        if (isAlone) {
+            restore("backup", "--alone", 1);
+        } else {
+            restore("backup", "--with-all-shards", 0, 1);
+        }
+        resume();
+
+        try (JMSContext context = new EponaConnectionFactory(uri(0)).createContext()) {
+            assertNull(context.createConsumer(context.createQueue("orders"), "number IS NULL")
+                    .receive(1_000));
+        }
+        assertEquals(range(0, COUNT), receive(uri(0), COUNT));
     }
 
     @Test
