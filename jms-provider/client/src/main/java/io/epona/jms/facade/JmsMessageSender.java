@@ -74,32 +74,9 @@ final class JmsMessageSender {
         try {
             EponaMessage own = message instanceof EponaMessage m ? m : ForeignMessageCopier.copyOf(message);
             foreignSyntax.check(own);
-            setHeaders(own, destination, options);
-            // Another provider has set the JMSXUserID of its message, so that is no claim either.
-            boolean isVerified = session.verifiesSender();
-            boolean hasClaim = isVerified && own == message && own.claimsSender();
-            EncodedMessageSlice encoded = encode(own, isVerified && !hasClaim);
-            EncodedMessageSlice written = first.isCompressing() ? encoded.compressed() : encoded;
-            if (own != message) {
-                // Before the send: the other provider's setters may throw, and a caller that retries must make no
-                // copies.
-                ForeignMessageCopier.copySendHeaders(own, message);
-            }
-            String group = own.groupId();
-            session.lock().lock();
-            try {
-                // The broker may reject a claim, so even a non-persistent message is confirmed then.
-                sent = session.send(written, options.isPersistent() || hasClaim, listener == null, destination, group);
-                if (listener != null) {
-                    completions.add(new AsyncSend(
-                            sent.sequence(), message, encoded.length(), listener, sent.sender(), producer));
-                }
-            } catch (Throwable e) {
-                session.lock().scope().failIfUnchecked(e);
-                throw e;
-            } finally {
-                session.lock().unlock();
-            }
+            do {
+                sent = trySend(producer, destination, message, own, options, listener);
+            } while (sent == null);
         } finally {
             if (buffer.capacity() > KEPT_LENGTH) {
                 replaceBuffer();
@@ -108,6 +85,50 @@ final class JmsMessageSender {
         }
         if (listener == null && sent.sequence() != 0) {
             sent.sender().awaitSent(sent.sequence(), destination.name());
+        }
+    }
+
+    /**
+     * Returns null if it has only waited for the pause of a move. The next attempt sets new headers, so that the pause
+     * does not use up the time to live.
+     *
+     * @param own the message, or the copy of another provider's
+     */
+    private ShardedSession.Sent trySend(
+            MessageProducer producer,
+            EponaDestination destination,
+            Message message,
+            EponaMessage own,
+            SendOptions options,
+            CompletionListener listener)
+            throws JMSException {
+        setHeaders(own, destination, options);
+        // Another provider has set the JMSXUserID of its message, so that is no claim either.
+        boolean isVerified = session.verifiesSender();
+        boolean hasClaim = isVerified && own == message && own.claimsSender();
+        EncodedMessageSlice encoded = encode(own, isVerified && !hasClaim);
+        EncodedMessageSlice written = first.isCompressing() ? encoded.compressed() : encoded;
+        if (own != message) {
+            // Before the send: the other provider's setters may throw, and a caller that retries must make no
+            // copies.
+            ForeignMessageCopier.copySendHeaders(own, message);
+        }
+        String group = own.groupId();
+        session.lock().lock();
+        try {
+            // The broker may reject a claim, so even a non-persistent message is confirmed then.
+            ShardedSession.Sent sent = session.sendUnlessPaused(
+                    written, options.isPersistent() || hasClaim, listener == null, destination, group);
+            if (sent != null && listener != null) {
+                completions.add(
+                        new AsyncSend(sent.sequence(), message, encoded.length(), listener, sent.sender(), producer));
+            }
+            return sent;
+        } catch (Throwable e) {
+            session.lock().scope().failIfUnchecked(e);
+            throw e;
+        } finally {
+            session.lock().unlock();
         }
     }
 

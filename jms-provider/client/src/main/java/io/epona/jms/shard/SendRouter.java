@@ -34,7 +34,8 @@ final class SendRouter {
     }
 
     /**
-     * Returns the session on a message's shard. Blocks while a move pauses the senders of its slot.
+     * Returns the session on a message's shard. If a move pauses the senders of its slot, blocks until that ends,
+     * and returns null.
      *
      * @param group the message's {@code JMSXGroupID}; null for none
      */
@@ -53,7 +54,7 @@ final class SendRouter {
                                     timeoutMs,
                                     () -> "key is moving to another shard, see epona shards status: destination="
                                             + destination.name()));
-            return route(destination, group, message);
+            return null;
         }
         return shards.on(shard);
     }

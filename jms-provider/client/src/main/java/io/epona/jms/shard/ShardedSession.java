@@ -152,10 +152,28 @@ public final class ShardedSession {
             EponaDestination destination,
             String group)
             throws JMSException {
+        Sent sent;
+        do {
+            sent = sendUnlessPaused(message, isPersistent, isAwaited, destination, group);
+        } while (sent == null);
+        return sent;
+    }
+
+    /** Like {@link #send}, but at the end of a pause it returns null, and has sent nothing. */
+    public Sent sendUnlessPaused(
+            EncodedMessageSlice message,
+            boolean isPersistent,
+            boolean isAwaited,
+            EponaDestination destination,
+            String group)
+            throws JMSException {
         assert lock.isHeld();
         transactions.beforeSend();
         while (true) {
             ClientSession session = router.route(destination, group, message);
+            if (session == null) {
+                return null;
+            }
             session.link().setNeeded();
             ShardMap routedBy = shards.map();
             if (!session.sender().isWithinLimit(message)) {

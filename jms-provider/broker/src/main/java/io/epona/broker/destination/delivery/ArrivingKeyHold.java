@@ -151,7 +151,7 @@ public final class ArrivingKeyHold {
         follow();
     }
 
-    /** A move counts from its pause, since a message's time to live runs while its sender waits there. */
+    /** A move counts from its pause, since consumers get nothing while the senders wait. */
     private void follow() {
         if (shards.map() == followed) {
             return;
@@ -296,13 +296,17 @@ public final class ArrivingKeyHold {
     private long lagMs(QueueEntryChunk chunk, int index) {
         MessageQueue queue = MessageQueue.of(chunk);
         long lagMs = lagMs(queue);
-        if (current == null || followed.moving().phase() != MovePhase.FENCED || current.holdOf(queue) == null) {
+        if (!isPaused(queue)) {
             return lagMs;
         }
         long pausedMs = Math.min(clock.time(), MessageNumbers.timeMs(chunk.number(index))) - current.startedMs;
         return pausedMs > lagMs && isConsumed(queue) && current.keys.targetOf(chunk, index) != MovingKeys.STAYS
                 ? pausedMs
                 : lagMs;
+    }
+
+    private boolean isPaused(MessageQueue queue) {
+        return current != null && followed.moving().phase() == MovePhase.FENCED && current.holdOf(queue) != null;
     }
 
     /** An application that opens a consumer for each message has none for much of the time. */
@@ -339,7 +343,9 @@ public final class ArrivingKeyHold {
     /** Whether a queue with this oldest ready message may exceed its limit only because of a move. */
     boolean sparesFromEviction(QueueEntryChunk chunk, int index) {
         MessageQueue queue = MessageQueue.of(chunk);
-        return lagMs(chunk, index) > 0 || isLeaving(queue) || isConsumed(queue) && holds(queue, chunk, index);
+        return lagMs(queue) > 0
+                || isLeaving(queue)
+                || isConsumed(queue) && (isPaused(queue) || holds(queue, chunk, index));
     }
 
     /**

@@ -17,6 +17,7 @@ import io.epona.protocol.shard.ShardRule;
 import io.epona.system.simulation.DeliveryFixture;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
+import io.epona.system.simulation.world.VirtualScheduler;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -220,10 +221,57 @@ class MoveHoldSimulationTest extends MoveScenario {
             shards.start(unused -> sendExpiring("paused"));
             pass(PAST_DEADLINE_MS);
 
+            // The message arrives expired, like that of an older client, which sets its headers before the pause.
+            shards.broker(2).pause(VirtualScheduler.ms(1_200));
             HandoverSteps.retreatOnFirstShard(admin);
+            pass(PAST_DEADLINE_MS);
+
+            assertEquals(List.of("paused"), orders);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotExpireAPausedSendWhoseShardHasMissedThePause(boolean isCancelled) {
+        shards.run(admin -> {
+            admin.shards().move(RULE, List.of(2), false, BOUNDED);
+            pass(PAST_DEADLINE_MS);
+            List<String> orders = listen(ORDERS);
+            HandoverSteps.fenceOnFirstShard(admin, NAME, 1);
+            pass(SOON_MS);
+            shards.start(unused -> sendExpiring("paused"));
+            pass(PAST_DEADLINE_MS);
+            assertEquals(List.of(), orders);
+
+            if (isCancelled) {
+                admin.shards().cancel(BOUNDED);
+            } else {
+                admin.shards().resume(BOUNDED);
+            }
             pass(SOON_MS);
 
             assertEquals(List.of("paused"), orders);
+        });
+    }
+
+    @Test
+    void shouldNotEvictForPausedSendsThatReachTheirShardBeforeTheCancellation() {
+        shards.run(admin -> {
+            admin.setQueueProperties(NAME, true, Map.of("maxMessages", "2", "atLimit", "dropOldest"));
+            admin.shards().move(RULE, List.of(2), false, BOUNDED);
+            pass(PAST_DEADLINE_MS);
+            shards.connect().createSession().createConsumer(ORDERS).close();
+            send(sender, ORDERS, "a");
+            HandoverSteps.moveUntil(admin, RULE, 1, "fenced");
+            shards.start(unused -> send(sender, ORDERS, "b", "c"));
+            pass(SOON_MS);
+
+            HandoverSteps.retreatOnFirstShard(admin);
+            pass(SOON_MS);
+
+            List<String> orders = listen(ORDERS);
+            pass(SOON_MS);
+            assertEquals(List.of("a", "b", "c"), orders);
         });
     }
 
