@@ -53,7 +53,7 @@ final class ClientResumeGracePeriod {
             }
         }
         if (!queues.isEmpty()) {
-            loop.schedule(settings.resumeGraceMs(), this::expire);
+            loop.schedule(destinations.shards().resumeGraceMs(settings.resumeGraceMs()), this::expire);
         }
     }
 

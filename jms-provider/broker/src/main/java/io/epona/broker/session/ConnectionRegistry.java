@@ -332,7 +332,7 @@ public final class ConnectionRegistry implements JournaledState {
             closeAndRemove(connection, ending == ConnectionEnding.CLOSED);
             return;
         }
-        int graceMs = settings.resumeGraceMs();
+        int graceMs = destinations.shards().resumeGraceMs(settings.resumeGraceMs());
         LOGGER.info(
                 "connection lost: client={} peer={} graceMs={}",
                 connection.name(),

@@ -277,6 +277,9 @@ public final class HoldConcession {
                     .orElseThrow();
             Map<Long, RemainingKeys> lists = ownGroups();
             boolean isForAll = lists.isEmpty() && scans.values().stream().noneMatch(KeyScan::hasPassed);
+            if (!isForAll) {
+                shards.onConceded();
+            }
             lists.put(subject.queueId(), held);
             HoldResolution response = query.respond(isForAll, RemainingKeys.encode(lists, Integer.MAX_VALUE));
             whenDurable.execute(() -> connections.relay(client, response));

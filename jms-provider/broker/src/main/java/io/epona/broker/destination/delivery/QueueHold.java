@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
-import java.util.stream.Stream;
 
 /**
  * The hold of one queue on a move's target, and the <em>lag</em> that it has caused: the time that its consumers have
@@ -54,6 +53,8 @@ final class QueueHold {
     private long waitingSinceMs;
     private long lagMs;
     private long caughtUpMs;
+    private long observedMs;
+    private boolean wasBusy;
 
     private record Response(
             RemainingKeys remaining, Map<Long, QueueConsumer> owners, long generation, long arrivedMs) {}
@@ -65,6 +66,7 @@ final class QueueHold {
     /** Takes the combined report of all sources. */
     void update(RemainingKeys remaining, long nowMs) {
         reported = remaining;
+        deductBusyTime(remaining.isBusy(), nowMs);
         if (isReleased()) {
             responses.clear();
             followsResponses = false;
@@ -115,8 +117,16 @@ final class QueueHold {
                     .removeIf(owned -> response.remaining().keys().contains(owned.getKey())
                             && response.owners().get(owned.getKey()) != owned.getValue());
         }
-        Stream<RemainingKeys> responded = responses.values().stream().map(Response::remaining);
-        hold(responded.reduce(RemainingKeys::and).orElseThrow(), groups, nowMs);
+        RemainingKeys responded = responses.values().stream()
+                .map(Response::remaining)
+                .reduce(RemainingKeys::and)
+                .orElseThrow();
+        long oldestMs =
+                responses.values().stream().mapToLong(Response::arrivedMs).min().orElseThrow();
+        if (oldestMs > observedMs) {
+            deductBusyTime(responded.isBusy(), oldestMs);
+        }
+        hold(responded, groups, nowMs);
         isConceded = !holdsAllKeys()
                 && responses.values().stream().anyMatch(each -> each.generation() != HoldResolution.ANY_GENERATION);
     }
@@ -139,9 +149,21 @@ final class QueueHold {
         return nowMs + Math.min(MAX_CATCH_UP_MS, MIN_CATCH_UP_MS + CATCH_UP_FACTOR * lagMs);
     }
 
+    /**
+     * Consumers lose no time between two close observations that both find them busy. One alone says nothing about the
+     * time before it, and a source takes a consumer for busy until that has reported its demand.
+     */
+    private void deductBusyTime(boolean isBusy, long atMs) {
+        if (isBusy && wasBusy && atMs - observedMs < RESPONSE_MS) {
+            waitingSinceMs += atMs - observedMs;
+        }
+        wasBusy = isBusy;
+        observedMs = atMs;
+    }
+
     private void hold(RemainingKeys remaining, Map<Long, QueueConsumer> groups, long nowMs) {
-        if (remaining.isBusy() || keys.isEmpty()) {
-            waitingSinceMs = nowMs;
+        if (keys.isEmpty()) {
+            waitingSinceMs = nowMs - lagMs(nowMs);
         }
         waitingSinceMs = Math.min(waitingSinceMs, nowMs - remaining.lagMs());
         boolean releasesAny =
@@ -151,12 +173,21 @@ final class QueueHold {
             caughtUpMs = caughtUpMs(lagMs, nowMs);
         }
         if (!remaining.keys().equals(keys) || !groups.equals(owners)) {
-            isWithdrawn |= isConceded
-                    && !(keys.containsAll(remaining.keys()) && groups.entrySet().containsAll(owners.entrySet()));
+            if (isConceded
+                    && !(keys.containsAll(remaining.keys()) && groups.entrySet().containsAll(owners.entrySet()))) {
+                withdraw(nowMs);
+            }
             keys = remaining.keys();
             owners = groups;
             filter = null;
         }
+    }
+
+    /** A recall follows. It counts as a lag, so that no limit evicts the recalled messages. */
+    private void withdraw(long nowMs) {
+        isWithdrawn = true;
+        lagMs = Math.max(1, lagMs(nowMs));
+        caughtUpMs = nowMs + MAX_CATCH_UP_MS;
     }
 
     boolean holdsAllKeys() {

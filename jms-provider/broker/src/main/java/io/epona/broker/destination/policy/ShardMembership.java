@@ -10,8 +10,10 @@ import io.epona.broker.storage.handover.IncomingHandover;
 import io.epona.broker.storage.handover.OutgoingHandover;
 import io.epona.broker.storage.handover.PendingShardTask;
 import io.epona.protocol.Durability;
+import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
+import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.shard.SupervisedShard;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,6 +31,9 @@ public final class ShardMembership implements JournaledState {
     public static final String RESTORED = "shard was restored alone, and lacks the changes of the others until it is"
             + " reconciled; if that does not happen by itself, run epona shards resume";
 
+    /** Covers the expiry of the last response on a target, that target's next check, and its recall. */
+    private static final int CONCESSION_GRACE_MS = 3_000;
+
     private final SupervisedShard supervised = new SupervisedShard();
     private final DefinitionChangeLog changes = new DefinitionChangeLog();
     private final PendingShardTask task = new PendingShardTask();
@@ -43,6 +48,7 @@ public final class ShardMembership implements JournaledState {
     private long restoredFromMs;
     private long backupGeneration = 1;
     private boolean isRequired;
+    private boolean mayHaveConceded;
     private int expectedShard = -1;
 
     /** Sets whether the broker is configured to serve only as a shard. */
@@ -137,6 +143,25 @@ public final class ShardMembership implements JournaledState {
         }
         shard = newShard;
         map = newMap;
+        mayHaveConceded &= isAssignedSource();
+    }
+
+    private boolean isAssignedSource() {
+        ShardRule rule = map.moving();
+        return rule != null && rule.phase() == MovePhase.ASSIGNED && ShardSets.contains(rule.sources(), shard);
+    }
+
+    /** Notes that a consumer may continue a key on a move's target, ahead of its unacknowledged messages here. */
+    public void onConceded() {
+        mayHaveConceded = true;
+    }
+
+    /**
+     * The grace period for a client that is lost now. After a concession, the target must have recalled the client's
+     * later messages before another consumer gets the earlier ones.
+     */
+    public int resumeGraceMs(int configuredMs) {
+        return mayHaveConceded ? Math.max(configuredMs, CONCESSION_GRACE_MS) : configuredMs;
     }
 
     /**
@@ -185,6 +210,7 @@ public final class ShardMembership implements JournaledState {
         backupGeneration = Math.max(1, effect.backupEpoch());
         setRestoredFrom(Math.max(0, effect.restoredFromMs()));
         adopt(effect.shard(), ShardMap.parse(effect.text()));
+        mayHaveConceded = isAssignedSource();
         onDurable(map);
         recordedAt = position;
     }

@@ -16,6 +16,7 @@ import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.testing.Extended;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -173,9 +174,17 @@ class HoldDeadlineSimulationTest extends MoveScenario {
     }
 
     @ParameterizedTest
-    @CsvSource({"false,", "true,", "true,maxAgeMs=3600000"})
-    void shouldRecallAContinuedGroupFromAConsumerThatLosesTheSource(boolean isSole, String property) {
+    @CsvSource({
+        "false,,0,3000",
+        "true,,0,3000",
+        "true,,0,1000",
+        "true,maxAgeMs=3600000,0,3000",
+        "true,maxAgeMs=3600000,65000,3000"
+    })
+    void shouldRecallAContinuedGroupFromAConsumerThatLosesTheSource(
+            boolean isSole, String property, long workMs, long awayMs) {
         shards.run(admin -> {
+            configure(admin, "atLimit=dropOldest");
             configure(admin, property);
             Session second = shards.connect().createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE);
             MessageConsumer owner = shards.connect()
@@ -188,8 +197,9 @@ class HoldDeadlineSimulationTest extends MoveScenario {
             send(sender, ORDERS, "a:2", "a:3");
             owner.receive(OVERDUE_MS + PAST_DEADLINE_MS).acknowledge();
 
+            pass(workMs);
             shards.cutNewestLink(0);
-            pass(PAST_DEADLINE_MS);
+            pass(awayMs);
             MessageConsumer heir = isSole ? second.createConsumer(ORDERS) : early;
             Message redelivered = heir.receive(PAST_DEADLINE_MS);
 
@@ -197,6 +207,70 @@ class HoldDeadlineSimulationTest extends MoveScenario {
             assertNull(owner.receive(PAST_DEADLINE_MS));
             redelivered.acknowledge();
             assertEquals("a:3", owner.receive(2 * PAST_DEADLINE_MS).getBody(String.class));
+        });
+    }
+
+    @Test
+    void shouldLeaveTimeForARecallAfterARestartOfTheSource() {
+        shards.run(admin -> {
+            Connection owner = shards.connect();
+            send(sender, ORDERS, "a:1");
+            owner.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE)
+                    .createConsumer(ORDERS)
+                    .receive();
+            HandoverSteps.assign(admin, RULE, 1);
+            shards.broker(0).stop(SimulatedBroker.Stop.GRACEFUL);
+            pass(SOON_MS);
+            owner.close();
+            shards.broker(0).start();
+
+            List<String> orders = listen(ORDERS);
+
+            pass(PAST_DEADLINE_MS - SOON_MS);
+            assertEquals(List.of(), orders);
+            pass(2 * SOON_MS);
+            assertEquals(List.of("a:1"), orders);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {0, 2_000})
+    void shouldNotForgetAConsumersWaitIfItIsBusyAtTheDeadline(long workMs) {
+        shards.run(admin -> {
+            MessageConsumer owner = shards.connect()
+                    .createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE)
+                    .createConsumer(ORDERS);
+            send(sender, ORDERS, "a:1");
+            owner.receive();
+            HandoverSteps.assign(admin, RULE, 1);
+            sender.createProducer(ORDERS).send(messageOf(sender, "a:2"), DeliveryMode.PERSISTENT, 4, 1_000 + workMs);
+            assertNull(owner.receive(14_500));
+            pass(workMs);
+
+            assertEquals("a:2", owner.receive(OVERDUE_MS).getBody(String.class));
+        });
+    }
+
+    @Test
+    void shouldNotExpireWhatItHoldsAgain() {
+        shards.run(admin -> {
+            configure(admin, "ackTimeoutMs=600000");
+            MessageConsumer owner = shards.connect()
+                    .createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE)
+                    .createConsumer(ORDERS);
+            send(sender, ORDERS, "a:1");
+            owner.receive();
+            HandoverSteps.assign(admin, RULE, 1);
+            send(sender, ORDERS, "a:2");
+            sender.createProducer(ORDERS).send(messageOf(sender, "a:3"), DeliveryMode.PERSISTENT, 4, 5_000);
+            owner.receive(OVERDUE_MS + PAST_DEADLINE_MS);
+
+            MessageConsumer rival = shards.connect().createSession().createConsumer(ORDERS);
+            pass(PAST_DEADLINE_MS);
+            assertNull(owner.receive(OVERDUE_MS));
+            rival.close();
+
+            assertEquals("a:3", owner.receive(PAST_DEADLINE_MS).getBody(String.class));
         });
     }
 
