@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 
+import io.epona.jms.EponaJms;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.SimulatedAdmins;
 import io.epona.jms.destination.EponaQueue;
@@ -15,17 +16,20 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageListener;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
  * Ordinary applications on the queues of one rule: an idle cached consumer, a slow listener, a worker with a long job,
- * and listeners whose messages have a time to live or a limit that evicts. No move may cost them a message, or keep a
- * listener waiting for long. Only an outage of a broker or a lack of room excuses a pause, an expiry or an eviction.
+ * a consumer that leaves the first message of a group unacknowledged, and listeners whose messages have a time to live
+ * or a limit that evicts. No move may cost them a message, or keep a listener waiting for long. Only an outage of a
+ * broker or a lack of room excuses a pause, an expiry or an eviction.
  */
 final class MoveBystanders {
     static final String DESTINATIONS = "queue://side.#";
@@ -37,6 +41,7 @@ final class MoveBystanders {
     private static final long MAX_PAUSE_MS = 16_000;
 
     private static final long LONG_JOB_MS = 25_000;
+    private static final long UNACKNOWLEDGED_MS = 45_000;
     private static final long INTERVAL_MS = 500;
     private static final long TIME_TO_LIVE_MS = 1_000;
     private static final int MAX_ROUNDS = 80;
@@ -46,6 +51,7 @@ final class MoveBystanders {
     private static final String JOBS = "side.jobs";
     private static final String EXPIRING = "side.expiring";
     private static final String LIMITED = "side.limited";
+    private static final String GROUPED = "side.grouped";
 
     private final Workload workload;
     private final Scenario scenario;
@@ -56,9 +62,13 @@ final class MoveBystanders {
     private Session job;
     private Connection producing;
     private Connection consuming;
+    private Connection competing;
     private MessageConsumer cached;
+    private MessageConsumer groupOwner;
+    private Message firstOfGroup;
     private Coroutine producer;
     private Coroutine worker;
+    private Coroutine groupWorker;
     private int rounds;
     private boolean isEnding;
 
@@ -96,10 +106,52 @@ final class MoveBystanders {
                     .createConsumer(new EponaQueue(queue))
                     .setMessageListener(message -> onMessage(queue, message));
         }
+        beginGroup();
+    }
+
+    private void beginGroup() throws JMSException {
+        received.put(GROUPED, new ArrayList<>());
+        send(GROUPED, LONG_JOB);
+        groupOwner = consuming.createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE).createConsumer(new EponaQueue(GROUPED));
+        firstOfGroup = groupOwner.receive();
+        if (workload.random.nextBoolean()) {
+            competing = connect(Login.CONSUMER, "");
+            competing.createSession().createConsumer(new EponaQueue(GROUPED)).setMessageListener(message -> {
+                if (firstOfGroup != null && scenario.isHealthy()) {
+                    workload.observer.fail("a move has given a group to two consumers", null);
+                }
+                onMessage(GROUPED, message);
+            });
+        }
+    }
+
+    /** In a quarter of the trials, only the deadline of the hold lets the consumer continue its group in time. */
+    private void continueGroup() throws JMSException {
+        long endMs = workload.scheduler.nowMs() + (workload.random.nextInt(4) == 0 ? UNACKNOWLEDGED_MS : 0);
+        MessageListener listener = message -> {
+            onMessage(GROUPED, message);
+            acknowledge(message);
+        };
+        while (workload.scheduler.nowMs() < endMs) {
+            Optional.ofNullable(groupOwner.receive(INTERVAL_MS)).ifPresent(listener::onMessage);
+        }
+        Message first = firstOfGroup;
+        firstOfGroup = null;
+        acknowledge(first);
+        groupOwner.setMessageListener(listener);
+    }
+
+    private void acknowledge(Message message) {
+        try {
+            message.acknowledge();
+        } catch (JMSException e) {
+            workload.observer.onException("bystander's acknowledge", GROUPED, e, false);
+        }
     }
 
     void start() {
         worker = Coroutine.start(machine.process(), "long job", this::finishLongJob);
+        groupWorker = Coroutine.start(machine.process(), "owner of a group", this::continueGroup);
         producer = Coroutine.start(machine.process(), "bystanders' producer", () -> {
             for (; !isEnding && rounds < MAX_ROUNDS; rounds++) {
                 for (String queue : received.keySet()) {
@@ -144,19 +196,27 @@ final class MoveBystanders {
     private void send(String queue, int round) throws JMSException {
         Message message = sender.createMessage();
         message.setIntProperty("round", round);
+        // The timestamp omits the senders' pause.
+        message.setLongProperty("sentMs", workload.scheduler.nowMs());
+        message.setStringProperty("JMSXGroupID", queue.equals(GROUPED) ? "g" : null);
         try (MessageProducer each = sender.createProducer(new EponaQueue(queue))) {
-            each.setTimeToLive(queue.equals(EXPIRING) ? TIME_TO_LIVE_MS : 0);
+            each.setTimeToLive(List.of(EXPIRING, GROUPED).contains(queue) && round != LONG_JOB ? TIME_TO_LIVE_MS : 0);
             each.send(message);
         }
     }
 
-    private boolean isDisturbed(long sentMs) {
-        return !scenario.hasRoom() || workload.outages.overlap(sentMs, sentMs + MAX_PAUSE_MS);
+    private static long maxPauseMs(String queue) {
+        return MAX_PAUSE_MS + (queue.equals(GROUPED) ? Scenario.OVERDUE_HOLD_MS : 0);
+    }
+
+    private boolean isDisturbed(String queue, long sentMs) {
+        return !scenario.hasRoom() || workload.outages.overlap(sentMs, sentMs + maxPauseMs(queue));
     }
 
     private boolean mustArrive(Sent message) {
-        boolean isPerishable = List.of(EXPIRING, LIMITED).contains(message.queue());
-        return message.outcome() == Outcome.CONFIRMED && !(isPerishable && isDisturbed(message.timeMs()));
+        boolean isPerishable = List.of(EXPIRING, LIMITED, GROUPED).contains(message.queue());
+        return message.outcome() == Outcome.CONFIRMED
+                && !(isPerishable && isDisturbed(message.queue(), message.timeMs()));
     }
 
     private boolean hasArrived(Sent message) {
@@ -171,8 +231,9 @@ final class MoveBystanders {
                 return;
             }
             received.get(queue).add(round);
-            long pauseMs = workload.scheduler.nowMs() - message.getJMSTimestamp();
-            if (pauseMs > MAX_PAUSE_MS && !isDisturbed(message.getJMSTimestamp())) {
+            long sentMs = message.getLongProperty("sentMs");
+            long pauseMs = workload.scheduler.nowMs() - sentMs;
+            if (pauseMs > maxPauseMs(queue) && !isDisturbed(queue, sentMs)) {
                 workload.observer.fail("a move has stalled a listener: queue=" + queue + " pauseMs=" + pauseMs, null);
             } else if (queue.equals(SLOW)) {
                 Coroutine.delay(VirtualScheduler.ms(INTERVAL_MS / 2));
@@ -185,7 +246,7 @@ final class MoveBystanders {
     /** Runs after the faults and the moves, and leaves the queues empty. */
     void check() throws JMSException {
         isEnding = true;
-        Coroutine.await(() -> producer.isOver() && worker.isOver());
+        Coroutine.await(() -> producer.isOver() && worker.isOver() && groupWorker.isOver());
         long endMs = workload.scheduler.nowMs() + MAX_PAUSE_MS;
         Coroutine.await(() -> workload.scheduler.nowMs() > endMs
                 || sent.stream().allMatch(each -> each.outcome() == Outcome.REJECTED || hasArrived(each)));
@@ -203,5 +264,8 @@ final class MoveBystanders {
         assertFalse(kept.getJMSRedelivered() && !workload.outages.overlap(0, Long.MAX_VALUE), CACHED);
         consuming.close();
         producing.close();
+        if (competing != null) {
+            competing.close();
+        }
     }
 }
