@@ -9,6 +9,7 @@ import io.epona.broker.effects.ShardMapSetDecoder;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.XaBranchRecordEncoder;
+import io.epona.broker.storage.handover.IncomingHandover.SparedMove;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecordView;
@@ -43,7 +44,7 @@ public final class RestoredShardAmender {
             effects.versions().activate(ShardMembership.EFFECTS_VERSION, effects);
             rollbacks.forEach(
                     xid -> new XaBranchRecordEncoder(effects).completed(xid, BranchOutcome.ROLLED_BACK, timeMs, 0));
-            forgetSparedMoves(shards, effects);
+            countMovesFromNow(shards, effects);
             shards.setRestoredFrom(0);
             shards.set(shards.shard(), shards.map().withId(id), effects);
             writer.sync();
@@ -67,7 +68,7 @@ public final class RestoredShardAmender {
                 return false;
             }
             effects.open(writer.journal());
-            forgetSparedMoves(shards, effects);
+            countMovesFromNow(shards, effects);
             shards.setRestoredFrom(timeMs);
             shards.set(shards.shard(), shards.map(), effects);
             writer.sync();
@@ -78,8 +79,12 @@ public final class RestoredShardAmender {
     }
 
     /** The age of the backup would otherwise count as the delay of a move, and extend each time to live. */
-    private static void forgetSparedMoves(ShardMembership shards, JournalEffectWriter effects) {
-        shards.incoming().setSparedMoves(List.of(), effects);
+    private static void countMovesFromNow(ShardMembership shards, JournalEffectWriter effects) {
+        long nowMs = System.currentTimeMillis();
+        List<SparedMove> moves = shards.incoming().sparedMoves().stream()
+                .map(move -> new SparedMove(nowMs, move.destinations()))
+                .toList();
+        shards.incoming().setSparedMoves(moves, effects);
     }
 
     private static void read(JournalRecordView view, ShardMembership shards, JournalEffectWriter effects) {

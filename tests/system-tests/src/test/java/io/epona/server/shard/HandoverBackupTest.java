@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -185,6 +186,26 @@ class HandoverBackupTest {
                     .receive(1_000));
         }
         assertEquals(range(0, COUNT), receive(uri(0), COUNT));
+    }
+
+    @Test
+    void shouldEvictNoHeldMessageBeforeConsumersHaveReturnedToARestoredShard() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(uri(0));
+                JMSContext context = new EponaConnectionFactory(uri(0)).createContext()) {
+            admin.setQueueProperties("orders", false, Map.of("maxMessages", "" + COUNT, "atLimit", "dropOldest"));
+            context.createConsumer(context.createQueue("orders"), "number < 0").receiveNoWait();
+        }
+        send(uri(0), COUNT, 2 * COUNT, 1);
+        send(uri(0), 2 * COUNT, 3 * COUNT, 1);
+        backUp("backup");
+
+        restore("backup", "--with-all-shards", 0, 1);
+        // The limit is enforced after a send at the latest.
+        send(uri(0), 3 * COUNT, 3 * COUNT + 1, 1);
+
+        try (EponaAdmin admin = EponaAdmin.connect(uri(0))) {
+            assertEquals(List.of((long) COUNT, 2L * COUNT + 1), counts(admin));
+        }
     }
 
     @Test
