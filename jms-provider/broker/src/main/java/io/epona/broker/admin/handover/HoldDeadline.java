@@ -76,6 +76,8 @@ public final class HoldDeadline {
 
         /** Each consumer's last delivery before keys were last held again. */
         private Map<QueueConsumer, Long> withdrawnAfter = Map.of();
+        /** Whether consumers may resume with messages that they were allowed to continue before a restart. */
+        private boolean isRecovered;
     }
 
     public HoldDeadline(
@@ -101,6 +103,11 @@ public final class HoldDeadline {
     public void begin() {
         deliveries.hold().onMoveStarted(() -> checkAfter(0));
         check();
+        for (Wait wait : waits.values()) {
+            // A restart must not prolong a hold. Asking early is safe, since sources time their rollbacks themselves.
+            wait.waitedMs = DEADLINE_MS;
+            wait.isRecovered = true;
+        }
     }
 
     private void checkAfter(long delayMs) {
@@ -179,15 +186,15 @@ public final class HoldDeadline {
      * then redelivers the earlier messages to another. The recall is repeated, since a resume can lose it.
      */
     private void recallWithdrawn(MessageQueue queue, Wait wait) {
-        List<QueueConsumer> consumers =
-                wait.receivers.stream().map(Receiver::consumer).toList();
-        if (deliveries.hold().takeWithdrawal(queue)) {
-            wait.withdrawnAfter =
-                    consumers.stream().collect(Collectors.toMap(each -> each, QueueConsumer::lastDeliveryId));
-        }
-        for (QueueConsumer consumer : consumers) {
-            deliveries.recallHeld(
-                    consumer, Math.min(consumer.lastDeliveryId(), wait.withdrawnAfter.getOrDefault(consumer, 0L)));
+        boolean isWithdrawn = deliveries.hold().takeWithdrawal(queue);
+        Map<QueueConsumer, Long> earlier = wait.withdrawnAfter;
+        wait.withdrawnAfter = new HashMap<>();
+        for (Receiver receiver : wait.receivers) {
+            QueueConsumer consumer = receiver.consumer();
+            boolean recallsAll = isWithdrawn || wait.isRecovered && !earlier.containsKey(consumer);
+            long lastId = recallsAll ? consumer.lastDeliveryId() : earlier.getOrDefault(consumer, 0L);
+            wait.withdrawnAfter.put(consumer, lastId);
+            deliveries.recallHeld(consumer, Math.min(consumer.lastDeliveryId(), lastId));
         }
     }
 

@@ -164,6 +164,7 @@ final class QueueHold {
     private void hold(RemainingKeys remaining, Map<Long, QueueConsumer> groups, long nowMs) {
         if (keys.isEmpty()) {
             waitingSinceMs = nowMs - lagMs(nowMs);
+            wasBusy = false;
         }
         waitingSinceMs = Math.min(waitingSinceMs, nowMs - remaining.lagMs());
         boolean releasesAny =

@@ -252,6 +252,51 @@ class HoldDeadlineSimulationTest extends MoveScenario {
     }
 
     @Test
+    void shouldNotBeginTheDeadlineAgainAfterARestartOfTheTarget() {
+        shards.run(admin -> {
+            MessageConsumer owner = shards.connect()
+                    .createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE)
+                    .createConsumer(ORDERS);
+            send(sender, ORDERS, "a:1");
+            owner.receive();
+            HandoverSteps.assign(admin, RULE, 1);
+            send(sender, ORDERS, "a:2");
+            assertNull(owner.receive(14_000));
+
+            shards.broker(1).stop(SimulatedBroker.Stop.POWER_LOSS);
+            pass(SOON_MS);
+            shards.broker(1).start();
+
+            assertEquals("a:2", owner.receive(3 * PAST_DEADLINE_MS).getBody(String.class));
+        });
+    }
+
+    @Test
+    void shouldRecallAContinuedGroupAfterARestartOfTheTarget() {
+        shards.run(admin -> {
+            Session second = shards.connect().createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE);
+            MessageConsumer owner = shards.connect()
+                    .createSession(EponaJms.INDIVIDUAL_ACKNOWLEDGE)
+                    .createConsumer(ORDERS);
+            send(sender, ORDERS, "a:1");
+            owner.receive();
+            HandoverSteps.assign(admin, RULE, 1);
+            send(sender, ORDERS, "a:2", "a:3");
+            owner.receive(OVERDUE_MS + PAST_DEADLINE_MS).acknowledge();
+            shards.broker(1).stop(SimulatedBroker.Stop.POWER_LOSS);
+            pass(SOON_MS);
+            shards.broker(1).start();
+            pass(PAST_DEADLINE_MS);
+
+            shards.cutNewestLink(0);
+
+            assertEquals(
+                    "a:1", second.createConsumer(ORDERS).receive(OVERDUE_MS).getBody(String.class));
+            assertNull(owner.receive(PAST_DEADLINE_MS));
+        });
+    }
+
+    @Test
     void shouldNotExpireWhatItHoldsAgain() {
         shards.run(admin -> {
             configure(admin, "ackTimeoutMs=600000");
