@@ -60,6 +60,8 @@ public final class ClientConsumer {
     private boolean isWorkingOnGroup;
     private boolean isClaimed;
     private long deferredRecallId;
+    private boolean isAwaited;
+    private long postponedRecallId;
     private boolean hasReportedDemand;
 
     /** Null until the broker first asks for a check on the current link. */
@@ -194,6 +196,24 @@ public final class ClientConsumer {
     /** See {@link SessionReceiver#setClaimed}. */
     boolean isClaimed() {
         return isClaimed;
+    }
+
+    /** Whether the application has found no message, and so may be about to take one that has arrived since. */
+    boolean isAwaited() {
+        return isAwaited;
+    }
+
+    void setAwaited(boolean isNowAwaited) {
+        isAwaited = isNowAwaited;
+    }
+
+    /** The delivery that an unanswered recall has named while it was {@linkplain #isAwaited awaited}; 0 for none. */
+    long postponedRecallId() {
+        return postponedRecallId;
+    }
+
+    void setPostponedRecallId(long deliveryId) {
+        postponedRecallId = deliveryId;
     }
 
     /** The delivery that a recall has named during a claim; 0 for none. */

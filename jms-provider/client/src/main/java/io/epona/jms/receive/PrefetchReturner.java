@@ -12,6 +12,8 @@ import io.epona.protocol.wire.Demand;
  * <em>suspended</em>: it has no credit until its application asks for a message again. Guarded by the session lock.
  */
 final class PrefetchReturner {
+    /** The time that a waiting application gets to wake up and take a delivery. */
+    private static final long WAKE_UP_MS = 10;
 
     private final FrameWriter writer;
     private final SessionLock lock;
@@ -43,8 +45,37 @@ final class PrefetchReturner {
         if (deliveryId == 0) {
             consumer.setUnreported(Demand.EMPTY);
             wake(consumer);
-            return;
-        } else if (consumer.isClaimed()) {
+        } else if (consumer.isAwaited()
+                && consumer.postponedRecallId() == 0
+                && consumer.deliveries().hasPrefetchedUpTo(deliveryId)) {
+            // A recall arrives right behind a delivery that was long in transit. If that were returned at once, two
+            // waiting consumers could take it from each other for ever.
+            consumer.setPostponedRecallId(deliveryId);
+            writer.schedule(() -> answerPostponed(consumer), WAKE_UP_MS);
+        } else {
+            answer(consumer, deliveryId);
+        }
+    }
+
+    /** Event loop, without the lock. */
+    private void answerPostponed(ClientConsumer consumer) {
+        lock.lock();
+        try {
+            long deliveryId = consumer.postponedRecallId();
+            consumer.setPostponedRecallId(0);
+            if (deliveryId != 0) {
+                answer(consumer, deliveryId);
+            }
+        } catch (Throwable e) {
+            lock.scope().failIfUnchecked(e);
+            throw e;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void answer(ClientConsumer consumer, long deliveryId) {
+        if (consumer.isClaimed()) {
             consumer.setDeferredRecallId(deliveryId);
         } else {
             returnIfPrefetched(consumer, deliveryId);
@@ -149,6 +180,7 @@ final class PrefetchReturner {
 
     /** A broker that has restarted does not know of a timeout, and may have given the consumer an exclusive queue. */
     void onReopened(ClientConsumer consumer) {
+        consumer.setPostponedRecallId(0);
         if (consumer.suspension() == ClientConsumer.Suspension.TIMED_OUT
                 && transport.protocolVersion() >= Protocol.ACK_TIMEOUT_VERSION) {
             suspend(consumer, consumer.suspension());

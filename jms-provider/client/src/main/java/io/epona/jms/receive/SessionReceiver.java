@@ -150,6 +150,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
                 return delivery;
             }
             consumer.prefetch().onEmpty();
+            consumer.setAwaited(true);
             // A later message would overtake one that is about to be returned.
             if (mayFetch && consumer.surplus() != ClientConsumer.Surplus.RETURNING) {
                 consumer.prefetch().requestOne(consumer.number(), writer);
@@ -224,6 +225,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         InboundDelivery delivery = consumers.deliverNext(consumer);
         consumer.prefetch().onTaken(delivery);
         consumer.setReportedDemand(false);
+        consumer.setAwaited(false);
         consumer.setWorkingOnGroup(delivery.isInGroup());
         return delivery;
     }

@@ -211,6 +211,10 @@ public final class DeliveryFixture implements AutoCloseable {
     }
 
     /** How often a consumer has returned what it had prefetched. */
+    public void slowDown(long bytesPerS) {
+        path.slowDown(bytesPerS, TimeUnit.HOURS.toNanos(1));
+    }
+
     public int recallCount() {
         return recallCount;
     }

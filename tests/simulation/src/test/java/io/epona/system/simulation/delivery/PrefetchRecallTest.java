@@ -15,6 +15,7 @@ import io.epona.system.simulation.world.SimulatedSocket;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
+import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.XASession;
@@ -22,6 +23,7 @@ import java.io.Serializable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -64,6 +66,38 @@ class PrefetchRecallTest {
             long utilization = 100 * workMs[0] / (10 * (world.scheduler().nowMs() - startMs));
             assertTrue(utilization >= 75, "utilization=" + utilization);
             assertEquals(Set.copyOf(Jobs.unflagged(0, 200)), Set.copyOf(done));
+        });
+    }
+
+    /** The transfer takes so long that a recall follows right behind it. */
+    @ParameterizedTest
+    @CsvSource({"false, '', 10000000", "true, '', 10000000", "false, &prefetchMessages=0, 300000"})
+    void shouldLeaveASlowDeliveryToTheApplicationThatWaitsForIt(boolean isListening, String options, long bytesPerS) {
+        world.run(() -> {
+            List<Message> received = new ArrayList<>();
+            for (int i = 0; i < 2; i++) {
+                MessageConsumer consumer = Jobs.open(world.session(Session.AUTO_ACKNOWLEDGE, options));
+                if (isListening) {
+                    consumer.setMessageListener(received::add);
+                } else {
+                    Coroutine.start(world.process(), "receiver", () -> {
+                        while (true) {
+                            Optional.ofNullable(consumer.receive(200)).ifPresent(received::add);
+                        }
+                    });
+                }
+            }
+            world.slowDown(bytesPerS);
+            Session sender = world.session(Session.AUTO_ACKNOWLEDGE, "");
+
+            for (int count = 1; count <= 5; count++) {
+                sender.createProducer(sender.createQueue(Jobs.NAME))
+                        .send(sender.createTextMessage("x".repeat(count * 60_000)));
+                pass(20_000);
+            }
+
+            assertEquals(5, received.size());
+            assertEquals(0, world.recallCount());
         });
     }
 
