@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Extended
 class EndedBranchRestartTest {
     private static final int ROUND_TRIP_MS = 100;
+    private static final int TIMEOUT_S = 60;
     private static final Xid XID = BranchXid.of(1, new byte[] {1}, new byte[] {1});
 
     private final IdiomWorld world = new IdiomWorld(ROUND_TRIP_MS, Users.none());
@@ -43,6 +44,7 @@ class EndedBranchRestartTest {
         XASession session = world.xaConnection().createXASession();
         resource = session.getXAResource();
         queue = world.queue("q", 2);
+        resource.setTransactionTimeout(TIMEOUT_S);
         resource.start(XID, XAResource.TMNOFLAGS);
         consumer = session.createConsumer(queue);
         consumer.receive();
@@ -96,7 +98,13 @@ class EndedBranchRestartTest {
             receiveAndEnd(closes);
             killForASecond();
             pass(ROUND_TRIP_MS);
-            other.rollback(XID);
+            try {
+                other.rollback(XID);
+            } catch (XAException e) {
+                // It has reconnected before the branch's own client, which then replays the branch.
+                assertEquals(XAException.XAER_NOTA, e.errorCode);
+                pass(TIMEOUT_S * 1_000L);
+            }
             assertRolledBack(closes);
         });
     }
