@@ -114,12 +114,17 @@ final class QuotaHolder {
     /**
      * A consumer whose shards all become unreachable during the call attaches when they are back, so none of them can
      * reject the call. The next call waits for a shard, unless the queue's shard is down and the other is silent.
+     * That lasts until the outage has ended and the silent link has timed out, for which the client must be running.
      */
     private void openAnotherConsumer(Session session) throws JMSException {
         MessageConsumer consumer = session.createConsumer(session.createQueue(OWN_QUEUE));
         if (workload.scenario.has(Feature.SHARDS) && !workload.scenario.isHealthy()) {
             consumer.close();
-            while (workload.outages.overlap(workload.scheduler.nowMs(), workload.scheduler.nowMs())) {
+            long timeoutNs = VirtualScheduler.ms(4L * workload.scenario.heartbeatMs());
+            for (long leftNs = timeoutNs; leftNs > 0; leftNs -= PAUSE_NS) {
+                if (workload.outages.overlap(workload.scheduler.nowMs(), workload.scheduler.nowMs())) {
+                    leftNs = timeoutNs;
+                }
                 session.createConsumer(session.createQueue(OWN_QUEUE)).close();
                 Coroutine.delay(PAUSE_NS);
             }

@@ -313,8 +313,9 @@ final class Simulation implements AutoCloseable {
     private void check() {
         assertEquals(Set.of(), workload.uncompleted.keySet(), "completion listeners were not called");
         awaitLostConnections();
-        if (quotaHolder.isEnabled()) {
-            operate("check quotas", QuotaHolder.LOGIN, connection -> QuotaHolder.check(connection.jms()));
+        // Until they are drained, the backlogs may leave a small heap no room for what the quotas allow.
+        if (!scenario.has(Feature.SMALL_HEAP)) {
+            checkQuotas();
         }
         if (scenario.has(Feature.STANDBY)) {
             drainAtOtherSite();
@@ -331,6 +332,9 @@ final class Simulation implements AutoCloseable {
             XaCoordinator.checkNoneInDoubt(xaResource(connection));
             drain(connection, undelivered);
         });
+        if (scenario.has(Feature.SMALL_HEAP)) {
+            checkQuotas();
+        }
         operate("check parked work", connection -> parked.check(connection.jms()));
         shardOperator.checkEmpty();
         if (ShardOutage.fits(scenario)) {
@@ -345,6 +349,12 @@ final class Simulation implements AutoCloseable {
         violations.addAll(undelivered);
         if (!violations.isEmpty()) {
             throw new AssertionError(violations.stream().limit(MAX_REPORTED).collect(Collectors.joining("\n")));
+        }
+    }
+
+    private void checkQuotas() {
+        if (quotaHolder.isEnabled()) {
+            operate("check quotas", QuotaHolder.LOGIN, connection -> QuotaHolder.check(connection.jms()));
         }
     }
 

@@ -90,6 +90,10 @@ public final class SimulatedClientPlatform implements ClientPlatform {
         }
 
         private void awaitDone() {
+            if (isDone()) {
+                // The wake-up would cut the caller's next delay short.
+                return;
+            }
             Coroutine own = Coroutine.current();
             whenComplete((result, failure) -> own.unpark());
             while (!isDone()) {
