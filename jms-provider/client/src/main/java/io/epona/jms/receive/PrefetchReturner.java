@@ -45,9 +45,11 @@ final class PrefetchReturner {
         if (deliveryId == 0) {
             consumer.setUnreported(Demand.EMPTY);
             wake(consumer);
-        } else if (consumer.isAwaited()
-                && consumer.postponedRecallId() == 0
-                && consumer.deliveries().hasPrefetchedUpTo(deliveryId)) {
+        } else if (consumer.postponedRecallId() != 0) {
+            // The postponed recall takes this one's deliveries along, and stays unanswered until then.
+            consumer.setPostponedRecallId(Math.max(consumer.postponedRecallId(), deliveryId));
+            write(consumer, Demand.NONE);
+        } else if (consumer.isAwaited() && consumer.deliveries().hasPrefetchedUpTo(deliveryId)) {
             // A recall arrives right behind a delivery that was long in transit. If that were returned at once, two
             // waiting consumers could take it from each other for ever.
             consumer.setPostponedRecallId(deliveryId);

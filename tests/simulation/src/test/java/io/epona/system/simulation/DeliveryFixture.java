@@ -210,11 +210,11 @@ public final class DeliveryFixture implements AutoCloseable {
         return network;
     }
 
-    /** How often a consumer has returned what it had prefetched. */
     public void slowDown(long bytesPerS) {
         path.slowDown(bytesPerS, TimeUnit.HOURS.toNanos(1));
     }
 
+    /** How often a consumer has returned what it had prefetched. */
     public int recallCount() {
         return recallCount;
     }
