@@ -105,7 +105,7 @@ public final class HoldDeadline {
         check();
         for (Wait wait : waits.values()) {
             // A restart must not prolong a hold. Asking early is safe, since sources time their rollbacks themselves.
-            wait.waitedMs = DEADLINE_MS;
+            wait.waitedMs = DEADLINE_MS + CHECK_MS;
             wait.isRecovered = true;
         }
     }

@@ -268,6 +268,15 @@ class HoldDeadlineSimulationTest extends MoveScenario {
             shards.broker(1).start();
 
             assertEquals("a:2", owner.receive(3 * PAST_DEADLINE_MS).getBody(String.class));
+
+            // The next restart recalls this message from the prefetch buffer.
+            send(sender, ORDERS, "a:3");
+            pass(SOON_MS);
+            shards.broker(1).stop(SimulatedBroker.Stop.POWER_LOSS);
+            pass(SOON_MS);
+            shards.broker(1).start();
+            pass(PAST_DEADLINE_MS);
+            assertEquals("a:3", owner.receive(2 * PAST_DEADLINE_MS).getBody(String.class));
         });
     }
 
