@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import org.agrona.concurrent.SystemEpochClock;
 
 /**
  * Appends to the journal of a restored shard, before a broker can use it. Methods block until the change is durable.
@@ -80,7 +81,7 @@ public final class RestoredShardAmender {
 
     /** The age of the backup would otherwise count as the delay of a move, and extend each time to live. */
     private static void countMovesFromNow(ShardMembership shards, JournalEffectWriter effects) {
-        long nowMs = System.currentTimeMillis();
+        long nowMs = SystemEpochClock.INSTANCE.time();
         List<SparedMove> moves = shards.incoming().sparedMoves().stream()
                 .map(move -> new SparedMove(nowMs, move.destinations()))
                 .toList();
