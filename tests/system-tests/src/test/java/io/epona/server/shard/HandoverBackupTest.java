@@ -36,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.agrona.concurrent.SystemEpochClock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -172,7 +173,7 @@ class HandoverBackupTest {
             expirationMs = message.getJMSExpiration();
         }
         backUp("backup");
-        await("the message has expired", () -> System.currentTimeMillis() > expirationMs);
+        await("the message has expired", () -> SystemEpochClock.INSTANCE.time() > expirationMs);
 
         if (isAlone) {
             restore("backup", "--alone", 1);
