@@ -249,11 +249,11 @@ final class ShardOperator {
                 shards.drain(THIRD, dying);
             }
         });
+        boolean mayFillDisk = scenario.faults().contains(Fault.FULL_DISK) || scenario.has(Feature.TINY_DISK);
         repeat("drain ended without its command", shards -> {
             long startNs = workload.scheduler.nowNs();
             while (shards.addresses().containsKey(THIRD)) {
-                if (scenario.faults().contains(Fault.FULL_DISK)
-                        && workload.scheduler.nowNs() - startNs > RESOLUTION_NS) {
+                if (mayFillDisk && workload.scheduler.nowNs() - startNs > RESOLUTION_NS) {
                     // The drain may have backed off from a target that could not take the duplicate ids.
                     shards.drain(THIRD, options());
                 } else if (!isSupervised) {
