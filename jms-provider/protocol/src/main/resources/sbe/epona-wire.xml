@@ -530,7 +530,6 @@
         <data name="destination" id="4" type="shortText" />
     </sbe:message>
 
-    <!-- With request = 0, on gateway links: a name that was resolved for sending may now have another kind -->
     <sbe:message name="DestinationChecked" id="43" sinceVersion="19">
         <field name="request" id="1" type="uint32" />
         <field name="destinationKind" id="2" type="DestinationKind" />

@@ -94,8 +94,6 @@ class AddressKindTest {
         assertWarning("address is ambiguous");
 
         admin.setTopicProperties("prices", false, Map.of("kind", "topic"));
-        // Its response follows the notification of the change.
-        client.drain(IN);
         assertInstanceOf(Accepted.class, publish());
         assertNotNull(client.receive(IN));
         assertEquals(1, admin.queue("prices").messages());

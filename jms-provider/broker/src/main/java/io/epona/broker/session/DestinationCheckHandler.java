@@ -6,6 +6,7 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.users.Permission;
@@ -16,18 +17,17 @@ import java.util.BitSet;
 
 /**
  * Finds the kind of a destination, and tells a client beforehand whether it may send there. Creates nothing. Gateways
- * cache the kinds, so they are notified when one may have changed. Event loop only.
+ * cache the kinds, so their caches are invalidated when one may have changed. Event loop only.
  */
 public final class DestinationCheckHandler implements DestinationListener {
     private static final int HASH_MASK = 0xFFFF;
-    private static final long NOTIFICATION = 0;
 
     private final DestinationRegistry destinations;
     private final AddressResolver addresses;
     private final ConnectionRegistry connections;
     private final ResponseSender responses;
 
-    /** The hashes of the names that gateways may have cached. A collision only costs a needless notification. */
+    /** The hashes of the names that gateways may have cached. A collision only costs a needless invalidation. */
     private final BitSet cachedNames = new BitSet();
 
     public DestinationCheckHandler(
@@ -85,7 +85,7 @@ public final class DestinationCheckHandler implements DestinationListener {
             cachedNames.clear();
             for (BrokerConnection connection : connections.from(0)) {
                 if (connection.isGateway()) {
-                    connection.write(socket -> responses.frames().destinationChecked(socket, NOTIFICATION, true));
+                    connection.write(ClientSocket::invalidateCachedKinds);
                 }
             }
         }

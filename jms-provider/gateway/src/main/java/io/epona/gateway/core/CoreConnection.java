@@ -96,7 +96,7 @@ public final class CoreConnection {
         this.frames = new CoreFrameWriter(owner::requestFlush);
         this.login = new CoreLogin(this, frames, host, passwordKeys);
         this.consumers = new CoreConsumers(new Context(), frames, requests);
-        this.destinations = new CoreDestinations(frames, requests, host.platform());
+        this.destinations = new CoreDestinations(frames, requests, host.platform(), () -> link.cachedKindsVersion());
     }
 
     /** The wall clock, for the times in messages. */

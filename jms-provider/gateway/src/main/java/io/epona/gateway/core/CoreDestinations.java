@@ -10,6 +10,7 @@ import io.epona.protocol.wire.DestinationKind;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 
 /** A connection's requests about destinations and durable subscriptions. */
 public final class CoreDestinations {
@@ -18,16 +19,22 @@ public final class CoreDestinations {
     private final CoreFrameWriter frames;
     private final PendingRequests requests;
     private final GatewayPlatform platform;
-    /** The destinations that the latest bare names resolve to, until the core revokes them. */
-    private final Map<String, DestinationKind> resolvedKinds = new HashMap<>();
+    private final LongSupplier kindsVersion;
+    /** The destinations that the latest bare names resolve to, until the core invalidates them. */
+    private final Map<String, ResolvedKind> resolvedKinds = new HashMap<>();
+
+    /** @param version from before the request, since an invalidation can overtake the response */
+    private record ResolvedKind(DestinationKind kind, long version) {}
 
     /** The rows of a report, as received. */
     record ReportPage(List<Map<String, Object>> rows) {}
 
-    CoreDestinations(CoreFrameWriter frames, PendingRequests requests, GatewayPlatform platform) {
+    CoreDestinations(
+            CoreFrameWriter frames, PendingRequests requests, GatewayPlatform platform, LongSupplier kindsVersion) {
         this.frames = frames;
         this.requests = requests;
         this.platform = platform;
+        this.kindsVersion = kindsVersion;
     }
 
     /** Asks the core for the kind of an address that has none. */
@@ -55,22 +62,20 @@ public final class CoreDestinations {
         frames.checkDestination(request, address, sends);
     }
 
-    /** Returns the kind that {@link #resolveForSends} has found; null if there is none. */
+    /** Returns the kind that {@link #resolveForSends} has found; null if there is none, or it may have changed. */
     DestinationKind resolvedKind(String name) {
-        return resolvedKinds.get(name);
-    }
-
-    void forgetResolvedKinds() {
-        resolvedKinds.clear();
+        ResolvedKind resolved = resolvedKinds.get(name);
+        return resolved != null && resolved.version() == kindsVersion.getAsLong() ? resolved.kind() : null;
     }
 
     void resolveForSends(String name, Result<Address> result) {
+        long version = kindsVersion.getAsLong();
         check(new Address(DestinationKind.NONE, name), true, (address, error) -> {
             if (error == null) {
                 if (resolvedKinds.size() == MAX_RESOLVED_NAMES) {
                     resolvedKinds.clear();
                 }
-                resolvedKinds.put(name, address.kind());
+                resolvedKinds.put(name, new ResolvedKind(address.kind(), version));
             }
             result.done(address, error);
         });

@@ -172,11 +172,7 @@ final class CoreFrameReader {
     }
 
     private void on(DestinationCheckedDecoder frame) {
-        if (frame.request() == 0) {
-            connection.destinations().forgetResolvedKinds();
-        } else {
-            requests.complete(frame.request(), frame.destinationKind(), null);
-        }
+        requests.complete(frame.request(), frame.destinationKind(), null);
     }
 
     private void on(BrowsedDecoder frame) {

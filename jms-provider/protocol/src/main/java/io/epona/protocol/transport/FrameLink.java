@@ -125,6 +125,17 @@ public interface FrameLink {
         return null;
     }
 
+    /**
+     * Tells a gateway that the destination kinds which it has cached may be wrong. Unlike a frame, this takes effect at
+     * once, so a client that has learnt of a change on another connection cannot overtake it. Event loop only.
+     */
+    default void invalidateCachedKinds() {}
+
+    /** A number that changes whenever the peer calls {@link #invalidateCachedKinds}. Any thread. */
+    default long cachedKindsVersion() {
+        return 0;
+    }
+
     /** The peer's address, for logs. */
     String remoteAddress();
 }

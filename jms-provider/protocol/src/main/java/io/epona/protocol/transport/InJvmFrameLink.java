@@ -32,6 +32,8 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     /** Bytes written by this end that the peer has not read yet. */
     private final AtomicLong unreadBytes = new AtomicLong();
 
+    private final AtomicLong cachedKindsVersion = new AtomicLong();
+
     /** Null for none. */
     private OutboundFrameMemoryBudget budget;
 
@@ -256,6 +258,16 @@ final class InJvmFrameLink implements FrameLink, OutboundFrameMemoryBudget.Backl
     @Override
     public GatewayClient gatewayClient() {
         return gatewayClient;
+    }
+
+    @Override
+    public void invalidateCachedKinds() {
+        peer.cachedKindsVersion.incrementAndGet();
+    }
+
+    @Override
+    public long cachedKindsVersion() {
+        return cachedKindsVersion.get();
     }
 
     @Override

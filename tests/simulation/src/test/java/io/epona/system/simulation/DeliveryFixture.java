@@ -111,6 +111,10 @@ public final class DeliveryFixture implements AutoCloseable {
         return brokers.get(0);
     }
 
+    SimulatedGateways gateways() {
+        return gateways;
+    }
+
     public EponaAdmin admin() {
         return admin;
     }

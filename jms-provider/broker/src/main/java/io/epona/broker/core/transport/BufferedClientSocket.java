@@ -248,6 +248,11 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     }
 
     @Override
+    public void invalidateCachedKinds() {
+        link.invalidateCachedKinds();
+    }
+
+    @Override
     public boolean detachesOnAckTimeout() {
         return link.gatewayClient() != null && link.gatewayClient().detachesOnAckTimeout();
     }

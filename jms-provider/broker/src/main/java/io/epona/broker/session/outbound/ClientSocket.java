@@ -145,6 +145,9 @@ public interface ClientSocket {
         return gatewayProtocol() != null;
     }
 
+    /** Makes the client's gateway resolve each bare name again before its next send. */
+    default void invalidateCachedKinds() {}
+
     /** Whether the client's gateway closes a single consumer at an acknowledgement timeout. */
     default boolean detachesOnAckTimeout() {
         return false;

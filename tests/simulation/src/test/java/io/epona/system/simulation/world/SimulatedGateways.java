@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import org.agrona.DirectBuffer;
 
@@ -41,6 +42,7 @@ public final class SimulatedGateways implements GatewayPlatform {
     private SimulatedGatewayHost host;
     private boolean isStopping;
     private boolean detachesOnAckTimeout;
+    private UnaryOperator<FrameLink> coreLinkWrapper = UnaryOperator.identity();
 
     /**
      * @param ports of the first node, by protocol; the second has the next
@@ -65,6 +67,11 @@ public final class SimulatedGateways implements GatewayPlatform {
         detachesOnAckTimeout = detaches;
     }
 
+    /** Replaces the core's end of each later link to a gateway. */
+    public void wrapCoreLinks(UnaryOperator<FrameLink> wrapper) {
+        coreLinkWrapper = wrapper;
+    }
+
     void start(SimulatedProcess started, int node, Transports.Endpoint core, Supplier<Users> users) {
         process = started;
         isStopping = false;
@@ -74,7 +81,7 @@ public final class SimulatedGateways implements GatewayPlatform {
                 core.loop(),
                 link -> {
                     links.add(link);
-                    return new WatchedLink(started, link, core.listeners().apply(link));
+                    return new WatchedLink(started, link, core.listeners().apply(coreLinkWrapper.apply(link)));
                 },
                 core.budgets());
         host = new SimulatedGatewayHost(this, watched, users, heapBudget, messageSize, ports.size());
