@@ -186,7 +186,10 @@ public final class RouteResolver {
     /** Like a dead-letter queue, a target is created even if auto-creation is disabled. */
     private SendDestination findOrCreate(QueueName target, HeapBudget heap) throws RequestRejectedException {
         String name = target.destination();
-        if ((target.isTopic() ? destinations.findTopic(name) : destinations.findQueue(name)) == null) {
+        Topic topic = target.isTopic() ? destinations.findTopic(name) : null;
+        if (topic != null) {
+            return destinations.sendDestinations().of(topic);
+        } else if (target.isTopic() || destinations.findQueue(name) == null) {
             heap.charge(HeapBudget.Use.STORAGE, ObjectSizeEstimates.ofDestination(name));
         }
         return target.isTopic()
