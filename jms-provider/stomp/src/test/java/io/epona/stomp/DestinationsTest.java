@@ -81,6 +81,21 @@ class DestinationsTest {
     }
 
     @Test
+    void shouldFollowANameThatBecomesADeadLetterQueueAndCeasesToBeOne() throws Exception {
+        String name = "prices." + BROKER.name();
+        BROKER.admin().createQueue(name);
+        RawClient publisher = BROKER.connect().send(name, "early");
+
+        BROKER.admin().setQueueProperties(BROKER.name(), true, Map.of("deadLetterQueue", name));
+        publisher.send(name, "to the queue");
+        assertEquals(1, BROKER.admin().queue(name).messages());
+
+        BROKER.admin().deleteQueue(BROKER.name(), false);
+        publisher.send(name, "to the topic");
+        assertEquals(1, BROKER.admin().queue(name).messages());
+    }
+
+    @Test
     void shouldRejectAKindThatIsNotTheDestinations() {
         JMSException e = assertThrows(
                 JMSException.class,

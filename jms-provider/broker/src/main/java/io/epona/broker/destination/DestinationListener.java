@@ -7,4 +7,7 @@ public interface DestinationListener {
 
     /** Something has happened that may change what this name means without a kind. */
     default void onKindInDoubt(String name) {}
+
+    /** The same for any name. A destination's properties decide the kind of its dead-letter and expiry queues too. */
+    default void onAllKindsInDoubt() {}
 }

@@ -370,7 +370,7 @@ public final class DestinationRegistry {
         duplicateIds.resize(
                 queue.number(), policies.duplicateDetection(queue.name(), false).window(), effects);
         listeners.forEach(listener -> listener.onDefined(queue.number()));
-        onKindInDoubt(queue.name());
+        listeners.forEach(DestinationListener::onAllKindsInDoubt);
     }
 
     public void setProperties(Topic topic, DestinationProperties properties) {
@@ -383,7 +383,7 @@ public final class DestinationRegistry {
         duplicateIds.resize(
                 topic.number(), policies.duplicateDetection(topic.name(), true).window(), effects);
         listeners.forEach(listener -> listener.onDefined(topic.number()));
-        onKindInDoubt(topic.name());
+        listeners.forEach(DestinationListener::onAllKindsInDoubt);
     }
 
     /**
@@ -486,17 +486,25 @@ public final class DestinationRegistry {
     /** Deletes a queue. It must have no consumers, and all references to its messages must have been released. */
     public void deleteQueue(MessageQueue queue) {
         assert queue.consumerCount() == 0 : "queue has consumers";
+        onDeleting(queue.name(), false);
         forgetQueue(queue);
         effects.destinationDeleted(queue.number());
-        onKindInDoubt(queue.name());
     }
 
     /** Deletes a topic, which must have no subscriptions. */
     public void deleteTopic(Topic topic) {
         assert topics.ownSubscriptions(topic).isEmpty() : "topic has subscriptions";
+        onDeleting(topic.name(), true);
         forgetTopic(topic);
         effects.destinationDeleted(topic.number());
-        onKindInDoubt(topic.name());
+    }
+
+    private void onDeleting(String name, boolean isTopic) {
+        if (policies.properties(name, isTopic).isEmpty()) {
+            onKindInDoubt(name);
+        } else {
+            listeners.forEach(DestinationListener::onAllKindsInDoubt);
+        }
     }
 
     private void forgetQueue(MessageQueue queue) {

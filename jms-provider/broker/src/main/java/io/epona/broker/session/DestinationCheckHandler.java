@@ -82,6 +82,13 @@ public final class DestinationCheckHandler implements DestinationListener {
     @Override
     public void onKindInDoubt(String name) {
         if (cachedNames.get(name.hashCode() & HASH_MASK)) {
+            onAllKindsInDoubt();
+        }
+    }
+
+    @Override
+    public void onAllKindsInDoubt() {
+        if (!cachedNames.isEmpty()) {
             cachedNames.clear();
             for (BrokerConnection connection : connections.from(0)) {
                 if (connection.isGateway()) {
