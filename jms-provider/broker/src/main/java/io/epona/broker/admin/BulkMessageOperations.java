@@ -407,7 +407,10 @@ public final class BulkMessageOperations {
         for (int i = 0; i < foundChunks.size(); i++) {
             length += foundChunks.get(i).length(foundIndexes.getInt(i));
         }
-        if (throttle.isDiskFull() || !throttle.hasRoomFor(length)) {
+        // Only the last message can exceed the limit, and its external body is not copied.
+        if (throttle.isDiskFull()
+                || !throttle.hasRoomFor(length)
+                || !throttle.hasRoomForGroup(Math.min(length, MAX_MOVED_BYTES))) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
         }
         DestinationAdminHandler.requireQueue(destinations, targetName);

@@ -145,7 +145,7 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         if (destinations.findQueue(parameters.target()) == null) {
             throw new RequestRejectedException(
                     ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + parameters.target());
-        } else if (throttle.isDiskFull() || !throttle.hasRoomFor(TASK_LENGTH)) {
+        } else if (throttle.isDiskFull() || !throttle.hasRoomForGroup(TASK_LENGTH)) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
         } else if (!throttle.heap().tryChargeBatch(HeapBudget.Use.STORAGE, TASK_LENGTH)) {
             throw throttle.heap().reject(ErrorCode.RESOURCES_EXHAUSTED, ObjectSizeEstimates.ENTRY);

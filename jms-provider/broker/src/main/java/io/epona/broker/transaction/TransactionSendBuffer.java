@@ -111,9 +111,7 @@ public final class TransactionSendBuffer {
         // A checkpoint repeats the in-memory sends of a prepared branch, and has no room for a very long one.
         boolean isTooLong = message.length() > Protocol.MAX_MESSAGE_LENGTH;
         if (failure == null && large == null && (length > memoryLimit || memory.isFull() || isTooLong)) {
-            if (canSpill && !throttle.hasRoomFor(length)) {
-                fail(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
-            } else if (canSpill) {
+            if (canSpill) {
                 spill();
             } else {
                 checkMemory();
@@ -162,8 +160,12 @@ public final class TransactionSendBuffer {
         }
     }
 
-    /** Moves the in-memory sends to the journal. */
+    /** Moves the in-memory sends to the journal. The transaction fails if the disk has no room for them. */
     public void spill() {
+        if (!throttle.hasRoomForGroup(length)) {
+            fail(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            return;
+        }
         large = largeStore.begin(router.numbers().take());
         for (int i = 0; i < slots.size(); i++) {
             storeLarge(targets.get(i), stored(i));

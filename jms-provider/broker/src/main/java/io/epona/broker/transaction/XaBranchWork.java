@@ -163,6 +163,13 @@ public final class XaBranchWork {
         return count;
     }
 
+    /** The total size of the journaled sends. */
+    public long spilledLength() {
+        return spilledSends.stream()
+                .mapToLong(spilled -> spilled.transaction().length())
+                .sum();
+    }
+
     /** The total size of the in-memory sends. */
     public long memoryLength() {
         return memoryLength;

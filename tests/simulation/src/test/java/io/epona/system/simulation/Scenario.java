@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -283,6 +284,10 @@ record Scenario(
     }
 
     CoreSettings drawCoreSettings(Random random) {
+        return drawCoreSettings(random, UnaryOperator.identity());
+    }
+
+    CoreSettings drawCoreSettings(Random random, UnaryOperator<Limits> adjustment) {
         DeliveryPolicy endless = new DeliveryPolicy(0, 0, 1, 0, 0, "", "");
         DestinationSettings destinations = drawConsumerLimits(endless, random)
                 .with(Source.REFUSING.label(), endless, limit(DestinationLimits.AtLimit.REFUSE))
@@ -296,7 +301,7 @@ record Scenario(
                 1_000,
                 MESSAGE_SIZE_LIMIT);
         return new CoreSettings(
-                limits,
+                adjustment.apply(limits),
                 graceMs,
                 true,
                 durability,

@@ -1,10 +1,17 @@
 package io.epona.system.simulation;
 
+import io.epona.broker.settings.Limits;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.SimulatedAdmins;
+import io.epona.jms.link.BrokerUriAndCredentials;
+import io.epona.jms.link.SharedClientResources;
+import io.epona.jms.shard.ShardedConnection;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.Durability;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.wire.BranchVerb;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.NetworkPath;
 import io.epona.system.simulation.world.SimulatedBroker;
@@ -21,6 +28,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import javax.transaction.xa.XAException;
 
 /** Three shards without faults and a client's machine, for scripted tests that need simulated time or disks. */
 public final class SimulatedShards implements AutoCloseable {
@@ -41,15 +50,21 @@ public final class SimulatedShards implements AutoCloseable {
     }
 
     public SimulatedShards(boolean hasSupervisors) {
-        this(hasSupervisors, Set.of(Feature.SHARDS, Feature.NO_LOGINS));
+        this(hasSupervisors, Set.of(Feature.SHARDS, Feature.NO_LOGINS), UnaryOperator.identity());
     }
 
     /** Returns shards that are clusters, without supervisors. */
     public static SimulatedShards ofClusters() {
-        return new SimulatedShards(false, Set.of(Feature.SHARDS, Feature.NO_LOGINS, Feature.CLUSTER));
+        return new SimulatedShards(
+                false, Set.of(Feature.SHARDS, Feature.NO_LOGINS, Feature.CLUSTER), UnaryOperator.identity());
     }
 
-    private SimulatedShards(boolean hasSupervisors, Set<Feature> features) {
+    /** Returns shards without supervisors that keep as much of a transaction in memory as a real broker does. */
+    public static SimulatedShards withDefaultLimits() {
+        return new SimulatedShards(false, Set.of(Feature.SHARDS, Feature.NO_LOGINS), drawn -> Limits.defaults());
+    }
+
+    private SimulatedShards(boolean hasSupervisors, Set<Feature> features, UnaryOperator<Limits> limits) {
         scenario = new Scenario(features, Set.of(), Durability.FSYNC, 1_000, 500, 120_000);
         Observer observer = new Observer(scheduler, scenario, line -> {}, new HashSet<>());
         ShardSupervisors supervisors = new ShardSupervisors(new Workload(scenario, scheduler, observer), network);
@@ -58,7 +73,7 @@ public final class SimulatedShards implements AutoCloseable {
                     scheduler,
                     network,
                     Scenario.port(shard),
-                    scenario.drawCoreSettings(random),
+                    scenario.drawCoreSettings(random, limits),
                     scenario.drawJournalConfig(random),
                     400_000,
                     scenario.has(Feature.CLUSTER)));
@@ -129,6 +144,16 @@ public final class SimulatedShards implements AutoCloseable {
         return new EponaConnectionFactory(scenario.uri(0, ""))
                 .with(machine.runtime())
                 .createContext(mode);
+    }
+
+    /** Gives up on a prepared branch, as a checker does that cannot find its outcome. Call it in a script. */
+    public void deadLetter(BranchXid xid) throws JMSException, XAException {
+        BrokerUriAndCredentials target = new BrokerUriAndCredentials(
+                EponaUri.parse(scenario.uri(0, "")), scenario.accounts().credentials(Login.APPLICATION));
+        ShardedConnection link =
+                new ShardedConnection(target, new SharedClientResources(machine.newPlatform()), failure -> {});
+        link.handshake("");
+        link.openSession(false).branches().complete(BranchVerb.DEAD_LETTER, xid);
     }
 
     public long nowNs() {

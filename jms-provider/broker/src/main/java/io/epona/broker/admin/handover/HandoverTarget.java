@@ -147,7 +147,7 @@ public final class HandoverTarget {
         // A transfer is checked before its external body takes disk space, and again when it is complete.
         boolean hasJustHead = assembler.received() == fragment.headLength();
         boolean mayUseReserve = assembler.content().scope() == HandoverScope.DUPLICATE_IDS;
-        if (!mayUseReserve && (throttle.isDiskFull() || hasJustHead && !throttle.hasRoomFor(assembler.length()))) {
+        if (!mayUseReserve && (throttle.isDiskFull() || hasJustHead && !hasRoomFor(assembler))) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, DISK_FULL);
         } else if (!hasJustHead && !assembler.isComplete()) {
             return false;
@@ -173,6 +173,11 @@ public final class HandoverTarget {
             }
         }
         return assembler.isComplete();
+    }
+
+    /** An external body is checked again with each chunk. */
+    private boolean hasRoomFor(TransferAssembler assembler) {
+        return throttle.hasRoomForGroup(assembler.received()) && throttle.hasRoomFor(assembler.length());
     }
 
     private void forget(int source) {

@@ -4,7 +4,6 @@ import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.RequestRejectedException;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.reserve.DiskReserve;
@@ -150,7 +149,15 @@ public final class ProducerThrottle {
         return journal.isFull();
     }
 
-    /** Whether this many bytes of messages can be written in one group, whatever the segment size. */
+    /**
+     * Whether this many bytes of messages can be written at once. A record that does not fit into the rest of a segment
+     * wastes that rest, which is less than its own size. The reserve allows for the waste of a small group.
+     */
+    public boolean hasRoomForGroup(long length) {
+        return journal.hasRoomFor(length > journal.segmentLength() / 2 ? 2 * length : length);
+    }
+
+    /** Whether the log can grow by this many bytes. */
     public boolean hasRoomFor(long length) {
         return journal.hasRoomFor(length);
     }
@@ -165,15 +172,10 @@ public final class ProducerThrottle {
                 + count * (RECORD_OVERHEAD + (long) QUEUE_OVERHEAD * queueCount);
     }
 
-    /** Rejects a message that needs a segment of its own if the disk has no room for one. */
-    public void checkRoomFor(StoredMessage message, int queueCount) throws RequestRejectedException {
-        checkRoomFor(1, message.length(), queueCount);
-    }
-
     /** Rejects a batch of this many messages and this total size if the disk has no room for it. */
     public void checkRoomFor(int count, int messagesLength, int queueCount) throws RequestRejectedException {
         long length = recordLength(count, messagesLength, queueCount);
-        if (!hasRoomFor(length)) {
+        if (!(count == 1 ? hasRoomFor(length) : hasRoomForGroup(length))) {
             throw noRoomFor(length);
         }
     }

@@ -124,7 +124,7 @@ public final class LargeTransaction {
         return (int) Math.min(Integer.MAX_VALUE, count);
     }
 
-    long length() {
+    public long length() {
         long length = 0;
         for (DestinationSends sends : parts) {
             length += sends.messages().byteCount();

@@ -341,6 +341,14 @@ public final class XaBranchAssociations {
         }
         TransactionSendBuffer sends = session.transaction();
         sends.chargeFanOut(branch.work().consumedCount() > 0);
+        long length = branch.work().memoryLength() + sends.memoryLength();
+        long memoryLimit = settings.limits().transactionMemory(settings.isDurable());
+        boolean mustSpill = sends.isInMemory()
+                && settings.isDurable()
+                && (length > memoryLimit || branch.work().hasLarge());
+        if (mustSpill && !end.isRollbackOnly()) {
+            sends.spill();
+        }
         try {
             sends.checkCommittable(end.sendCount());
         } catch (RequestRejectedException e) {
@@ -351,14 +359,7 @@ public final class XaBranchAssociations {
                     branch,
                     ErrorCode.TRANSACTION_ROLLED_BACK,
                     "a consumed message was redelivered to another consumer");
-        }
-        long length = branch.work().memoryLength() + sends.memoryLength();
-        long memoryLimit = settings.limits().transactionMemory(settings.isDurable());
-        if (sends.isInMemory()
-                && settings.isDurable()
-                && (length > memoryLimit || branch.work().hasLarge())) {
-            sends.spill();
-        } else if (length > memoryLimit) {
+        } else if (!mustSpill && length > memoryLimit) {
             String lengths = "length=" + length + " limit=" + memoryLimit;
             return reject(branch, ErrorCode.TRANSACTION_TOO_LARGE, "transaction too large: " + lengths);
         }

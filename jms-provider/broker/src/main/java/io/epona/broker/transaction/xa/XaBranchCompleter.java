@@ -91,7 +91,9 @@ public final class XaBranchCompleter {
     /** Whether the branch's in-memory sends can be journaled now, however small the segments are. */
     boolean hasRoom(XaBranch branch) {
         long length = branch.work().memoryLength();
-        return branch.isPrepared() ? effects.reserve().hasRoomForPreparedSends(length) : throttle.hasRoomFor(length);
+        return branch.isPrepared()
+                ? effects.reserve().hasRoomForPreparedSends(length)
+                : throttle.hasRoomForGroup(length);
     }
 
     /** The response if the branch cannot be prepared or committed now, otherwise null. */
@@ -293,7 +295,8 @@ public final class XaBranchCompleter {
     XaBranchResult deadLetter(XaBranch branch) {
         if (!branch.work().consumed().isEmpty()) {
             return XaVerb.DEAD_LETTER.rejection(branch.xid());
-        } else if (!hasRoom(branch)) {
+        } else if (!hasRoom(branch) || !throttle.hasRoomForGroup(branch.work().spilledLength())) {
+            // Unlike a commit, this copies the journaled sends too.
             return retryOnFullDisk();
         }
         Runnable sending = deadLetters.prepare(branch);
