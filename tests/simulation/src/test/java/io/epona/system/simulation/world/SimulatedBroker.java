@@ -33,6 +33,12 @@ import java.util.function.BiConsumer;
  */
 public final class SimulatedBroker {
 
+    /**
+     * One step of the journal's writer stops all other threads and the network for at most so long. The rest of its
+     * disk time delays only its next step, or a burst of large messages would make every heartbeat time out.
+     */
+    private static final long MAX_WRITER_STEP_NS = VirtualScheduler.ms(50);
+
     private static final long MAX_PIPELINE_DELAY_NS = VirtualScheduler.ms(20);
 
     private final VirtualScheduler scheduler;
@@ -67,6 +73,7 @@ public final class SimulatedBroker {
     private boolean isWriterDue;
     private boolean isPipelineDue;
     private long diskStalledUntilNs;
+    private long writerStepEndNs = Long.MAX_VALUE;
     private long diskOperationCount;
     private int operationsUntilCrash;
     /** Null unless a crash waits for a disk operation. */
@@ -319,7 +326,11 @@ public final class SimulatedBroker {
 
     private void onDiskOperation() {
         diskOperationCount++;
-        scheduler.pass(diskLatencyNs);
+        if (scheduler.nowNs() < writerStepEndNs) {
+            scheduler.pass(diskLatencyNs);
+        } else {
+            diskStalledUntilNs = Math.max(diskStalledUntilNs, scheduler.nowNs()) + diskLatencyNs;
+        }
         if (crash != null && operationsUntilCrash-- == 0) {
             crash.run();
         }
@@ -334,12 +345,21 @@ public final class SimulatedBroker {
             long stallNs = Math.max(0, diskStalledUntilNs - scheduler.nowNs());
             process.after(stallNs + scheduler.wakeUpNs() + scheduler.random().nextLong(4 * diskLatencyNs + 1), () -> {
                 isWriterDue = false;
-                boolean hasWritten = store().pollWriter();
+                boolean hasWritten = pollWriter();
                 if (cluster != null && cluster.commitNext() || hasWritten) {
                     wakeWriter();
                 }
                 wakePipeline();
             });
+        }
+    }
+
+    private boolean pollWriter() {
+        writerStepEndNs = scheduler.nowNs() + MAX_WRITER_STEP_NS;
+        try {
+            return store().pollWriter();
+        } finally {
+            writerStepEndNs = Long.MAX_VALUE;
         }
     }
 
