@@ -60,7 +60,8 @@ public final class DeliveryFixture implements AutoCloseable {
     private Session sending;
     private int recallCount;
 
-    record GatewayClient(ProtocolClient client, ClientWire wire) {}
+    /** An AMQP or STOMP connection to the first broker. */
+    public record GatewayClient(ProtocolClient client, ClientWire wire) {}
 
     public DeliveryFixture() {
         this(Seeds.any());
@@ -111,7 +112,7 @@ public final class DeliveryFixture implements AutoCloseable {
         return brokers.get(0);
     }
 
-    SimulatedGateways gateways() {
+    public SimulatedGateways gateways() {
         return gateways;
     }
 
@@ -242,7 +243,7 @@ public final class DeliveryFixture implements AutoCloseable {
         return connection.createXASession();
     }
 
-    GatewayClient connect(GatewayProtocol protocol) throws IOException {
+    public GatewayClient connect(GatewayProtocol protocol) throws IOException {
         ClientWire wire =
                 new ClientWire(network.connect(path, process, protocol.port(0)), scheduler, ClientWire.FOREVER_NS);
         ProtocolClient client = protocol.newClient(wire, random, false);

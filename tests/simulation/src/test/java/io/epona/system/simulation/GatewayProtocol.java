@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Random;
 
 /** The protocols that gateways serve. */
-enum GatewayProtocol {
+public enum GatewayProtocol {
     STOMP(Feature.STOMP, 61_613),
     AMQP(Feature.AMQP, 5_672);
 

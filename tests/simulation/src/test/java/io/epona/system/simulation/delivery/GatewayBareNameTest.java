@@ -1,4 +1,4 @@
-package io.epona.system.simulation;
+package io.epona.system.simulation.delivery;
 
 import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.transport.FrameLink;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.system.simulation.DeliveryFixture;
 import io.epona.system.simulation.DeliveryFixture.GatewayClient;
+import io.epona.system.simulation.GatewayProtocol;
 import io.epona.system.simulation.gateway.ProtocolClient;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
