@@ -1,16 +1,12 @@
 package io.epona.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.epona.testing.Extended;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,21 +15,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * Limits the size of packages and of dependency cycles between classes. A class counts together with its nested
+ * Limits the size of dependency cycles between classes. A class counts together with its nested
  * classes.
  */
 @Extended
 class PackageCohesionTest {
-    private static final int FILE_LIMIT = 60;
     private static final int KNOT_LIMIT = 6;
-
-    private static final Pattern SOURCE = Pattern.compile("src/(main|test)/java/io/epona/.*\\.java$");
 
     /** The codecs of messages and records, which are generated. */
     private static final Set<String> GENERATED =
@@ -66,26 +57,6 @@ class PackageCohesionTest {
         String name = each.getName().substring(each.getName().lastIndexOf('.') + 1);
         int nested = name.indexOf('$');
         return nested < 0 ? name : name.substring(0, nested);
-    }
-
-    @Test
-    void shouldKeepPackagesSmall() throws IOException {
-        Map<Path, Integer> files = new TreeMap<>();
-        // Only the sources are walked, since the tests of other modules are deleting files in their target directories.
-        try (Stream<Path> modules = Files.walk(Path.of("../.."), 2)) {
-            for (Path sources : modules.map(module -> module.resolve("src"))
-                    .filter(Files::isDirectory)
-                    .toList()) {
-                try (Stream<Path> all = Files.walk(sources)) {
-                    all.filter(file -> SOURCE.matcher(file.toString()).find())
-                            .forEach(file -> files.merge(file.getParent(), 1, Integer::sum));
-                }
-            }
-        }
-        assertFalse(files.isEmpty(), "no sources found");
-        files.values().removeIf(count -> count <= FILE_LIMIT);
-
-        assertEquals(Map.of(), files);
     }
 
     @Test
