@@ -42,9 +42,9 @@ class OlderProtocolsTest {
         broker.close();
     }
 
-    /** The releases have 7 (315fe54), 12 (7c3f67c2), 15 (6b6f2173), 20 (ca7401f4) and 27 (a9438020). */
+    /** The releases have 7 (315fe54), 12 (7c3f67c2), 15 (6b6f2173), 20 (ca7401f4), 27 (a9438020) and 28 (454e9b0d). */
     static IntStream versions() {
-        return IntStream.of(7, 8, 9, 10, 11, 12, 15, 20, 27);
+        return IntStream.of(7, 8, 9, 10, 11, 12, 15, 20, 27, 28);
     }
 
     private static WireClient connect(int version, long id) throws IOException {

@@ -5,14 +5,17 @@ import static io.epona.server.site.ConfiguredSite.await;
 
 import io.epona.system.release.ReleasedData;
 import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The data directories of a past release's primary and standby keep their roles and their content. */
 class ReleasedSitesTest {
-    @Test
-    void shouldResumeReplicationAndServeEverythingFromTheStandby(@TempDir Path directory) throws Exception {
-        ReleasedData.unpack("a9438020-sites", directory);
+    @ParameterizedTest
+    @ValueSource(strings = {"a9438020-sites", "454e9b0d-sites"})
+    void shouldResumeReplicationAndServeEverythingFromTheStandby(String release, @TempDir Path directory)
+            throws Exception {
+        ReleasedData.unpack(release, directory);
         try (ConfiguredSite east = new ConfiguredSite(directory, "east");
                 ConfiguredSite west = new ConfiguredSite(directory, "west")) {
             east.set("site.partner", west.address()).start();

@@ -25,6 +25,7 @@ class ReleasedDataTest {
     private static final String SECOND = "7c3f67c2-single";
     private static final String FOURTH = "ca7401f4-single";
     private static final String FIFTH = "a9438020-single";
+    private static final String SIXTH = "454e9b0d-single";
 
     @TempDir
     private Path directory;
@@ -43,7 +44,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH})
     void shouldOpenFromTheCheckpoint(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         assertSucceeds("journal", "verify", directory.toString());
@@ -56,7 +57,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH})
     void shouldOpenFromTheLogAlone(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Files.delete(directory.resolve("journal/checkpoint.epc"));
@@ -67,7 +68,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {SECOND, FOURTH, FIFTH})
+    @ValueSource(strings = {SECOND, FOURTH, FIFTH, SIXTH})
     void shouldKeepSchedulesIndexesAndHistory(String release) throws Exception {
         ReleasedData.unpack(release, directory);
 
@@ -87,7 +88,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH})
     void shouldExportEverythingFromTheDirectory(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Path imported = directory.resolve("imported");
@@ -103,7 +104,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH})
     void shouldImportTheExport(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Path imported = directory.resolve("imported");
