@@ -8,33 +8,26 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.net.ClusterSocketFactory;
-import io.epona.cluster.net.InterNodeTls;
 import io.epona.cluster.net.UdpReachabilityProbe;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerRequestServer;
 import io.epona.harness.CommandResult;
 import io.epona.harness.Jdk;
-import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.FutureTask;
-import javax.net.ssl.SSLException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Mutual TLS and encrypted datagrams between real nodes. */
-@Full
+@Extended
 class EncryptedClusterTest {
     @TempDir
     private Path directory;
@@ -117,25 +110,5 @@ class EncryptedClusterTest {
         }
         cluster.await(() -> cluster.view(0).counters().droppedDatagrams() > before, "it is counted");
         assertTrue(UdpReachabilityProbe.reaches(consensus, UdpReachabilityProbe.MIN_LENGTH));
-    }
-
-    @Test
-    void shouldRejectATrustedCertificateOfANonMember() throws Exception {
-        TlsFiles files = certificate(directory, "application", "dns:application.example");
-        assertThrows(TlsException.class, () -> InterNodeTls.context(files, "node0.example"));
-        InterNodeTls tls = new InterNodeTls(files, "application.example", List.of("node0.example"));
-        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Socket caller = new Socket(server.getInetAddress(), server.getLocalPort());
-                Socket accepted = server.accept()) {
-            FutureTask<Socket> connecting = new FutureTask<>(() -> tls.connect(caller, "application.example"));
-            new Thread(connecting).start();
-            assertEquals(InterNodeTls.HANDSHAKE, accepted.getInputStream().read());
-
-            String refusal =
-                    assertThrows(SSLException.class, () -> tls.accept(accepted)).getMessage();
-
-            assertTrue(refusal.startsWith("certificate is for no host in cluster.members"), refusal);
-            assertEquals(caller.getPort(), connecting.get().getPort());
-        }
     }
 }

@@ -8,7 +8,7 @@ import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Certificates and keys in the common formats, and the errors for invalid ones. */
-@Full
+@Extended
 class TlsFilesTest {
     private static final String KEY = "-----BEGIN PRIVATE KEY-----";
     private static final char[] PASSWORD = KeytoolRunner.PASSWORD.toCharArray();

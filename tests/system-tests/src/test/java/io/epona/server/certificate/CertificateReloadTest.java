@@ -10,11 +10,12 @@ import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.KeyStore;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Files that are well-formed, but that peers would reject, do not replace those in force. */
-@Full
+@Extended
 class CertificateReloadTest {
     private static final String HOST = "node0.example";
 
@@ -136,5 +137,39 @@ class CertificateReloadTest {
 
         replace(files.certificate(), ofNextAuthority);
         assertEquals("", broker.reloadError());
+    }
+
+    @Test
+    void shouldKeepACertificateIfTheNewOneLacksItsIntermediateCertificate() throws Exception {
+        Path store = Files.copy(issued.resolve("authority.p12"), directory.resolve("chain.p12"));
+        for (String alias : List.of("intermediate", "rekeyed")) {
+            KeytoolRunner.generateKeyPair(
+                    store, alias, "CN=intermediate", 3, "-signer", "authority", "-ext", "bc:c=ca:true");
+        }
+        KeytoolRunner.generateKeyPair(store, "broker", "CN=broker", 2, "-signer", "intermediate");
+        replace(files.certificate(), chain(store, "broker", "intermediate"));
+        ReloadingSslContext broker =
+                new ReloadingSslContext(new ServerTls(files, ServerTls.ClientCertificates.OPTIONAL));
+
+        assertRejected(broker, files.certificate(), chain(store, "broker"), "intermediate certificate is missing");
+        assertRejected(
+                broker,
+                files.certificate(),
+                chain(store, "broker", "rekeyed"),
+                "intermediate certificate does not fit");
+    }
+
+    /** Writes a PEM file with these certificates of a key store, and the key of the first. */
+    private Path chain(Path store, String... aliases) throws Exception {
+        char[] password = KeytoolRunner.PASSWORD.toCharArray();
+        KeyStore keys = KeyStore.getInstance(store.toFile(), password);
+        StringBuilder text = new StringBuilder();
+        for (String alias : aliases) {
+            text.append(LocalCertificateAuthority.pem(
+                    "CERTIFICATE", keys.getCertificate(alias).getEncoded()));
+        }
+        text.append(LocalCertificateAuthority.pem(
+                "PRIVATE KEY", keys.getKey(aliases[0], password).getEncoded()));
+        return Files.writeString(directory.resolve("chain.pem"), text);
     }
 }

@@ -12,7 +12,7 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates of clients, alone and as users. */
-@Full
+@Extended
 class ClientCertificateTest {
     private static final String PASSWORD = "correct horse";
 

@@ -17,7 +17,7 @@ import io.epona.server.config.ServerConfiguration;
 import io.epona.server.console.ConsoleRoutes;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.server.http.ManagementHttpServer;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Client certificates on the HTTP port. */
-@Full
+@Extended
 class HttpsClientCertificateTest {
     @TempDir
     private static Path directory;

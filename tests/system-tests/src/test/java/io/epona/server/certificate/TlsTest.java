@@ -15,7 +15,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import io.epona.system.proxy.DroppingBalancer;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSRuntimeException;
@@ -30,12 +30,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Set;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Brokers that speak TLS with clients that do, and with others. */
-@Full
+@Extended
 class TlsTest {
     private static final long TIMEOUT_MS = 10_000;
 
@@ -157,6 +159,16 @@ class TlsTest {
             }
             assertThrows(IOException.class, () -> certificates.shownAt(broker.port(), "TLSv1.1"));
         }
+    }
+
+    /** A handshake cannot show this, since the JDK's default security properties disable older versions too. */
+    @Test
+    void shouldEnableNoOlderTlsVersion() throws Exception {
+        SSLContext server =
+                certificates.tls(certificates.broker, ClientCertificates.NONE).context();
+
+        assertEquals(
+                Set.of("TLSv1.2", "TLSv1.3"), Set.of(server.createSSLEngine().getEnabledProtocols()));
     }
 
     @Test

@@ -22,7 +22,7 @@ import io.epona.server.certificate.HostCertificates;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.system.proxy.DroppingBalancer;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSSecurityRuntimeException;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What client and broker do for any directory. The broker caches no login, so that each needs the directory. */
-@Full
+@Extended
 class DirectoryLoginTest {
     private static final String LDAP = "&authentication=ldap";
     private static final String SECRET = "alice's secret";

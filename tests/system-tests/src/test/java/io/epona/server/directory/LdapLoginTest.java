@@ -18,7 +18,7 @@ import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.http.HttpBrokerFixture;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSSecurityRuntimeException;
 import java.io.IOException;
@@ -44,7 +44,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins against OpenLDAP. */
-@Full
+@Extended
 class LdapLoginTest {
     private static final String LDAP = "&authentication=ldap";
 

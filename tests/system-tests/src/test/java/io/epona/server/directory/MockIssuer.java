@@ -1,6 +1,7 @@
 package io.epona.server.directory;
 
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.crypto.ECDSASigner;
@@ -94,8 +95,17 @@ final class MockIssuer implements AutoCloseable {
     }
 
     String sign(JWTClaimsSet.Builder claims) throws JOSEException {
+        return sign(null, claims);
+    }
+
+    /** @param type for the header; null for none */
+    String sign(JOSEObjectType type, JWTClaimsSet.Builder claims) throws JOSEException {
         SignedJWT token = new SignedJWT(
-                new JWSHeader.Builder(JWSAlgorithm.ES256).keyID(key.getKeyID()).build(), claims.build());
+                new JWSHeader.Builder(JWSAlgorithm.ES256)
+                        .type(type)
+                        .keyID(key.getKeyID())
+                        .build(),
+                claims.build());
         token.sign(new ECDSASigner(key));
         return token.serialize();
     }

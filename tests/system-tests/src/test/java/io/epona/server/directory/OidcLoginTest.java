@@ -22,7 +22,7 @@ import io.epona.server.certificate.HostCertificates;
 import io.epona.server.cli.CliResult;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import jakarta.jms.JMSContext;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logins with the tokens of an OpenID Connect issuer. */
-@Full
+@Extended
 class OidcLoginTest {
     private static final String OIDC = "&authentication=oidc";
     private static final Date PAST = new Date(1_000_000);
@@ -146,6 +146,7 @@ class OidcLoginTest {
                 issuer.sign(issuer.claims().claim("groups", null).claim("hasgroups", true)));
         tokens.put("groups in an object", issuer.sign(issuer.claims().claim("groups", Map.of("roles", List.of("a")))));
         tokens.put("objects as groups", issuer.sign(issuer.claims().claim("groups", List.of(Map.of("name", "a")))));
+        tokens.put("logout token", issuer.sign(new JOSEObjectType("logout+jwt"), issuer.claims()));
         tokens.put("refresh token", issuer.sign(issuer.claims().claim("typ", "Refresh")));
 
         tokens.forEach((flaw, token) ->

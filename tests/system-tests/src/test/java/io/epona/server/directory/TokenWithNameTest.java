@@ -15,7 +15,7 @@ import io.epona.directory.OidcDirectory;
 import io.epona.server.certificate.HostCertificates;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.system.clients.ScriptProcess;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSSecurityRuntimeException;
 import java.io.BufferedReader;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A token in the place of a password, on a broker that also has LDAP. Each token is of alice, who is no administrator.
  */
-@Full
+@Extended
 class TokenWithNameTest {
     /** A stranger, and the administrator of the users file. */
     private static final List<String> NAMES = List.of("bob", "ops");

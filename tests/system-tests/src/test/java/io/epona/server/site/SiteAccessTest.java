@@ -12,7 +12,7 @@ import io.epona.broker.users.UsersFile;
 import io.epona.harness.Ports;
 import io.epona.server.certificate.HostCertificates;
 import io.epona.server.http.HttpBrokerFixture;
-import io.epona.testing.Full;
+import io.epona.testing.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** TLS, logins and permissions on the site port. Each user has the role of its name. */
 @Timeout(240)
-@Full
+@Extended
 class SiteAccessTest {
     private static final String RULES = """
             deny partial browse queue://payroll

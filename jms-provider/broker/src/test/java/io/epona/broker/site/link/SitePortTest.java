@@ -13,6 +13,10 @@ import io.epona.broker.site.SiteRequest;
 import io.epona.broker.users.Users;
 import io.epona.harness.Ports;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.LoginMechanism;
+import io.epona.protocol.scram.ScramServer;
+import io.epona.protocol.scram.ScramVerifier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -22,10 +26,13 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -199,5 +206,38 @@ class SitePortTest {
             assertEquals(Optional.empty(), search.await(Deadline.in(60_000), failure -> true));
             return search.failureKind();
         }
+    }
+
+    @Test
+    void shouldRejectASiteThatAcceptsALoginWithoutKnowingThePassword() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            EponaUri.Host address = new EponaUri.Host("127.0.0.1", server.getLocalPort());
+            SiteEndpoint site = new SiteEndpoint(List.of(address), null, LoginMechanism.SCRAM, "site", () -> "secret");
+            FutureTask<RequestRejectedException> login = new FutureTask<>(() -> assertThrows(
+                    RequestRejectedException.class, () -> new SiteConnection(threads).open(site, address)));
+            threads.start("login", login);
+
+            acceptAnyProof(threads.watch(server.accept(), 60_000));
+
+            assertEquals(
+                    ErrorCode.AUTHENTICATION_FAILED,
+                    login.get(1, TimeUnit.MINUTES).code());
+        }
+    }
+
+    private static void acceptAnyProof(LinkSocket socket) throws Exception {
+        socket.accept(null);
+        BlockReader login = LinkFrame.read(socket, LinkFrame.MAX_LOGIN_LENGTH).body();
+        assertEquals(LoginMechanism.SCRAM.label(), login.text());
+        ScramVerifier other = ScramVerifier.of("other".toCharArray(), ScramVerifier.MIN_ITERATIONS);
+        LinkFrame.write(
+                socket,
+                FrameType.OK,
+                new BlockWriter().text(ScramServer.begin(login.text()).challenge(other)));
+        LinkFrame.read(socket, LinkFrame.MAX_LOGIN_LENGTH);
+        LinkFrame.write(
+                socket,
+                FrameType.OK,
+                new BlockWriter().text("v=" + Base64.getEncoder().encodeToString(new byte[32])));
     }
 }
