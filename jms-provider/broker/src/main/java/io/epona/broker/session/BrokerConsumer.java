@@ -59,6 +59,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     /** The limit of the prefetch window as of the last delivery or opening; 0 unless the queue has a delivery rate. */
     private int prefetchLimit;
 
+    /** Ends the pause of the queue in which a successor waits for this consumer; usually null. */
+    private Runnable releaseSuccessor;
+
     private int generation;
     private boolean isClosed;
 
@@ -242,10 +245,33 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     }
 
     /**
+     * Pauses the queue if this new consumer replaces its only one, which has lost its socket and still has messages
+     * reserved. A restarted application would otherwise get the later messages first.
+     */
+    void awaitPredecessor() {
+        if (queue().consumerCount() == 2
+                && queue().oldestConsumer().sender() instanceof BrokerConsumer lost
+                && lost.connection.clientSocket() == null
+                && lost.unacknowledgedCount() > 0
+                && lost.selector.equals(selector)
+                && lost.releaseSuccessor == null) {
+            lost.releaseSuccessor = queue().pause();
+        }
+    }
+
+    private void releaseSuccessor() {
+        if (releaseSuccessor != null) {
+            releaseSuccessor.run();
+            releaseSuccessor = null;
+        }
+    }
+
+    /**
      * Resets the consumer for a new socket. Deliveries made on the previous socket stay in flight until the client has
      * listed those that it still holds.
      */
     void reopen(long nextDeliveryId) {
+        releaseSuccessor();
         consumer.clearCredit();
         consumer.deactivate();
         consumer.resumeAt(nextDeliveryId);
@@ -380,7 +406,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         deliveries
                 .redelivery()
                 .requeueLost(
-                        consumer, from, to, progress, !connection.consumers().hadSeveralWithSuspects());
+                        consumer, from, to, progress, !connection.consumers().hadSeveralInWork());
     }
 
     /**
@@ -459,6 +485,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             return;
         }
         isClosed = true;
+        releaseSuccessor();
         consumer.queue().detach(consumer);
         if (deliveredTo != Long.MAX_VALUE) {
             requeue(deliveredTo + 1, Long.MAX_VALUE, RedeliveryCause.UNSEEN);

@@ -37,7 +37,7 @@ public final class ConsumerRegistry {
     private final Set<MessageQueue> sharedNonDurable = new LinkedHashSet<>();
 
     private long rolledBackMs;
-    private boolean hadSeveralWithSuspects;
+    private boolean hadSeveralInWork;
 
     ConsumerRegistry(BrokerConnection connection, AllConnectionsTotals totals, ConsumedQueueRecorder consumedQueues) {
         this.connection = connection;
@@ -59,16 +59,16 @@ public final class ConsumerRegistry {
 
     /** Called when the connection ends, before its consumers are closed one by one. */
     void onEnding() {
-        hadSeveralWithSuspects = consumers.values().stream()
+        hadSeveralInWork = consumers.values().stream()
                         .map(BrokerConsumer::queueConsumer)
-                        .filter(each -> each.hasAnyInFlight(0, each.lastSingleId()))
+                        .filter(each -> each.inFlightCount() > 0 && !each.isLoading())
                         .count()
                 > 1;
     }
 
     /** Whether a crash of the client cannot be put down to one consumer. */
-    boolean hadSeveralWithSuspects() {
-        return hadSeveralWithSuspects;
+    boolean hadSeveralInWork() {
+        return hadSeveralInWork;
     }
 
     /** Notes that a gateway's client has failed a delivery, as it does in a rollback. */

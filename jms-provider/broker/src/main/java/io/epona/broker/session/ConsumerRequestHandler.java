@@ -136,6 +136,9 @@ public final class ConsumerRequestHandler {
                 && request.isResumed()
                 && consumer.isSharing()
                 && !consumer.queue().awaitedHolders().contains(connection.id());
+        if (known == null && request.isInUse()) {
+            consumer.queue().suspects().counts().onLostClientResumed();
+        }
         // Only a rollback takes from a known consumer what its client still claims.
         long settledTo = request.settledTo() < 0 && known != null ? nextDeliveryId : request.settledTo();
         consumer.claims()
@@ -313,6 +316,7 @@ public final class ConsumerRequestHandler {
                 responses.frames(),
                 backpressure);
         connection.consumers().add(consumer, request.isResumed());
+        consumer.awaitPredecessor();
         return consumer;
     }
 

@@ -242,18 +242,23 @@ final class JmsSessionState {
         starvation.onMessage();
         int current = acknowledgeMode();
         if (current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE) {
-            consumer.acknowledge(delivery, current == Session.DUPS_OK_ACKNOWLEDGE);
+            consumer.acknowledge(delivery, isLazy(current, delivery));
         }
+    }
+
+    /** A redelivery is acknowledged at once, so that the broker does not blame it if a later message causes a crash. */
+    private static boolean isLazy(int mode, InboundDelivery delivery) {
+        return mode == Session.DUPS_OK_ACKNOWLEDGE && delivery.deliveryCount() == 1;
     }
 
     /**
      * How many calls of {@link #settle} can wait for the next holder of the lock without a delay on the wire. Lock
      * held.
      */
-    int deferrableSettlements(ShardConsumer consumer) {
+    int deferrableSettlements(ShardConsumer consumer, InboundDelivery first) {
         int current = acknowledgeMode();
         return current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE
-                ? consumer.session().receiving().deferrableAcknowledgements(current == Session.DUPS_OK_ACKNOWLEDGE)
+                ? consumer.session().receiving().deferrableAcknowledgements(isLazy(current, first))
                 : Integer.MAX_VALUE;
     }
 

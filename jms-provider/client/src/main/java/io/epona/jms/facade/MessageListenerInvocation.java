@@ -68,7 +68,8 @@ final class MessageListenerInvocation implements ListenerInvocation {
         this.decoder = session.listenerDecoder();
         this.first = first;
         this.taken = first;
-        this.rest = consumer.beginRun(session.dispatcher().hasReady() ? 0 : session.deferrableSettlements(source));
+        this.rest =
+                consumer.beginRun(session.dispatcher().hasReady() ? 0 : session.deferrableSettlements(source, first));
     }
 
     @Override

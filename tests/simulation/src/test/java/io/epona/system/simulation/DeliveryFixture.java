@@ -215,6 +215,18 @@ public final class DeliveryFixture implements AutoCloseable {
         return network;
     }
 
+    /** Cuts a process off from the first broker, which notices that at once. Returns without waiting. */
+    public void cutOff(SimulatedProcess client, long durationMs) {
+        network.setSilent(Scenario.port(0), true);
+        scheduler.after(VirtualScheduler.ms(durationMs), () -> network.setSilent(Scenario.port(0), false));
+        for (SimulatedSocket socket : network.socketsOf(client)) {
+            socket.toClient().breakOff();
+            scheduler.after(
+                    VirtualScheduler.ms(durationMs), () -> socket.toClient().reset(0));
+            socket.toBroker().reset(0);
+        }
+    }
+
     public void slowDown(long bytesPerS) {
         path.slowDown(bytesPerS, TimeUnit.HOURS.toNanos(1));
     }

@@ -353,7 +353,7 @@ public final class BrokerReferenceModel {
     /** Whether the broker has had a choice since the last call that the model does not observe. */
     public boolean takeRace() {
         // A violation may have cut the step short.
-        boolean wasRace = lifecycle.endStep() || hasRaced;
+        boolean wasRace = lifecycle.endStep() || hasRaced || consumers.mayAwaitIsolation();
         hasRaced = false;
         return wasRace;
     }

@@ -189,11 +189,21 @@ public final class ConsumersModel {
 
     private void requeueLost(List<ModelMessageCopy> copies, boolean isGateway) {
         for (ModelMessageCopy copy : copies) {
-            boolean isOldest = copy == copies.get(0);
-            copy.source.hasLostConsumer = true;
-            lifecycle.requeue(
-                    copy, isOldest ? returnOfOldest(copy, isGateway) : MessageLifecycleModel.Return.PREFETCHED);
+            MessageLifecycleModel.Return reason =
+                    copy == copies.get(0) ? returnOfOldest(copy, isGateway) : MessageLifecycleModel.Return.PREFETCHED;
+            copy.crashCount += reason == MessageLifecycleModel.Return.SEEN ? 1 : 0;
+            lifecycle.requeue(copy, reason);
         }
+    }
+
+    /** Whether one client consumes two messages that need isolation. The broker chooses which of them it delays. */
+    boolean mayAwaitIsolation() {
+        Map<Integer, ModelMessageCopy> byClient = new HashMap<>();
+        return all().stream()
+                .anyMatch(consumer -> consumer.source.copies.stream()
+                        .filter(ModelMessageCopy::mayNeedIsolation)
+                        .anyMatch(copy ->
+                                byClient.computeIfAbsent(consumer.session().client(), client -> copy) != copy));
     }
 
     /** How the oldest of the deliveries that a consumer abandons returns. */

@@ -29,6 +29,9 @@ public final class ModelMessageCopy {
     long readyStep;
     int deliveryCount;
     int failureCount;
+    /** The failures that were exits of its consumer. */
+    int crashCount;
+
     boolean wasBlocked;
     /** A client that did not outlive a restart had it, so it must arrive as redelivered. */
     boolean isFlagged;
@@ -140,6 +143,11 @@ public final class ModelMessageCopy {
     void remove() {
         release(State.GONE);
         source.copies.remove(this);
+    }
+
+    /** A restart makes the broker forget the crashes. */
+    boolean mayNeedIsolation() {
+        return crashCount >= 2;
     }
 
     @Override

@@ -35,7 +35,6 @@ public final class ModelQueue {
     long resumedStep = -1;
 
     boolean hasHadConsumer;
-    boolean hasLostConsumer;
     /** The step of the last restart that may have marked its messages as redelivered. */
     long flaggedStep = -1;
 
@@ -64,7 +63,7 @@ public final class ModelQueue {
 
     /** Whether a message that may have crashed its consumers is being delivered in isolation. */
     boolean mayIsolate() {
-        return hasLostConsumer && copies.stream().anyMatch(copy -> copy.holder != null && copy.deliveryCount >= 2);
+        return copies.stream().anyMatch(copy -> copy.holder != null && copy.mayNeedIsolation());
     }
 
     /** The queue, or the topic or pattern that is subscribed to. */

@@ -10,14 +10,11 @@ import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.message.queue.QueueEntryVisitor;
-import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.message.recall.CrashSuspects;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
-import io.epona.protocol.shard.ShardMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.EpochClock;
 
@@ -30,7 +27,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private static final long RETRY_MS = 1_000;
 
     private final DeadLetterMover deadLetters;
-    private final DestinationPolicyResolver policies;
+    private final CrashBlame blame;
     private final ExpiredMessageHandler expiry;
     private final MessageRemover removal;
     private final RedeliveryFlags flags;
@@ -43,7 +40,6 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private RedeliveryCause cause;
     private DeliveryPolicy policy;
     private boolean mayDeadLetter;
-    private boolean hasReachedLimit;
     private long nowMs;
     private int batchCount;
 
@@ -58,7 +54,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             BrokerEventLoop loop) {
         this.delays = new RedeliveryDelays(loop);
         this.deadLetters = deadLetters;
-        this.policies = policies;
+        this.blame = new CrashBlame(policies, deadLetters);
         this.expiry = expiry;
         this.removal = removal;
         this.flags = flags;
@@ -70,75 +66,15 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
      * Requeues the deliveries in this inclusive range of ids, which a consumer has left without saying which of them it
      * has processed.
      *
-     * @param isAlone whether no other consumer of the connection had a suspect
+     * @param isAlone whether no other consumer of the connection had deliveries
      */
     public void requeueLost(QueueConsumer consumer, long from, long to, ConsumerProgress progress, boolean isAlone) {
         if (!consumer.hasAnyInFlight(from, to)) {
             return;
         }
-        if (consumer.demand().isRecallable()) {
-            consumer.forEachInFlight(
-                    (chunk, index) -> consumer.queue().suspects().add(chunk.number(index)));
-            consumer.queue().suspects().setMaxAsideMs(maxAsideMs(consumer.queue()));
-            requeueSuspects(consumer, from, Math.min(to, consumer.lastSingleId()), isAlone);
-        } else {
-            long oldest = consumer.firstInFlight(from);
-            RedeliveryCause ofOldest = progress.judgeOldest(oldest);
-            if (ofOldest == RedeliveryCause.FAILED) {
-                consumer.queue().suspects().add(consumer.oldestMessageNumber());
-            }
-            requeue(consumer, oldest, oldest, ofOldest);
-        }
+        blame.judge(consumer, consumer.firstInFlight(from), progress, isAlone)
+                .forEach((id, blamed) -> requeue(consumer, id, id, blamed));
         requeue(consumer, from, to, RedeliveryCause.INTERRUPTED);
-    }
-
-    /** A batch that waits for the suspects that are set aside must not run into its acknowledgement timeout. */
-    private long maxAsideMs(MessageQueue source) {
-        if (source.isExclusive() || !deadLetters.routes().limitsDeliveries(source.fullName())) {
-            return 0;
-        }
-        long timeoutMs = policies.consumerLimits(source.fullName()).ackTimeoutMs();
-        return timeoutMs == 0 ? Long.MAX_VALUE : timeoutMs / 2;
-    }
-
-    /**
-     * Requeues the {@link CrashSuspects} that the application had received. It was working on the last one, unless it
-     * had asked for more or processes its batch as a whole. The others count too if that gives them new companions.
-     * They also count whenever the last is dead-lettered, or a batch in a fixed order would keep its poison message for
-     * ever.
-     */
-    private void requeueSuspects(QueueConsumer consumer, long from, long last, boolean isAlone) {
-        // A shard does not know which uncounted messages of the other shards were in work.
-        boolean isCertain =
-                isAlone && consumer.queue().suspects().isolated().isAloneWith(consumer) && !isPartitioned(consumer);
-        boolean wasAtLast =
-                last == consumer.lastDeliveryId() && !consumer.demand().hasDemand();
-        if (consumer.hasAnyInFlight(last, last) && (wasAtLast || consumer.inFlightCount() == 1)) {
-            boolean isVaried = varyNextBatch(consumer);
-            requeue(consumer, last, last, isCertain ? RedeliveryCause.FAILED : RedeliveryCause.SUSPECTED);
-            if (!hasReachedLimit && !isVaried) {
-                return;
-            }
-        }
-        requeue(consumer, from, last, RedeliveryCause.SUSPECTED);
-    }
-
-    /** Returns whether the consumer's batch had a counted suspect, and will be delivered in another order. */
-    private static boolean varyNextBatch(QueueConsumer consumer) {
-        CrashSuspects suspects = consumer.queue().suspects();
-        boolean[] hasCounted = {false};
-        long[] lastNumber = {0};
-        consumer.forEachInFlight((chunk, index) -> {
-            hasCounted[0] |= suspects.needsIsolation(chunk.number(index), chunk.deliveryCount(index));
-            lastNumber[0] = chunk.number(index);
-        });
-        return hasCounted[0] && suspects.leadNextBatchWith(lastNumber[0]);
-    }
-
-    private boolean isPartitioned(QueueConsumer consumer) {
-        ShardMap map = policies.shards().map();
-        QueueName name = consumer.queue().fullName();
-        return map != null && Integer.bitCount(map.shardsOf(name.destination(), !name.isTopic())) > 1;
     }
 
     /** Requeues a consumer's deliveries in this inclusive range of ids. For lost ones, see {@link #requeueLost}. */
@@ -165,7 +101,6 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         mayDeadLetter = cause == RedeliveryCause.REJECTED
                 ? deadLetters.routes().deadLettersFailures(queue.fullName())
                 : deadLetters.routes().limitsDeliveries(queue.fullName());
-        hasReachedLimit = false;
         delays.begin(queue, policy, mayDeadLetter);
         nowMs = clock.time();
         beginBatch();
@@ -271,7 +206,6 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
             // Without a delay, a consumer that rejects everything in a dead-letter queue would spin.
             dueMs = nowMs + Math.max(delayMs, RETRY_MS);
         } else if (mayDeadLetter && cause.reachesLimit(DeliveryHistory.failures(history), policy.maxDeliveries())) {
-            hasReachedLimit = true;
             dueMs = deadLetter(
                     chunk, index, isRejected ? DeadLetterCause.REJECTED : DeadLetterCause.MAX_DELIVERIES, delayMs);
             if (dueMs == 0) {

@@ -1,7 +1,6 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.collections.RoundRobinLine;
-import io.epona.broker.message.recall.CrashSuspects;
 import io.epona.protocol.MessageBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -490,12 +489,7 @@ final class ConsumerDispatcher {
             MessageQueue.of(chunk).delay(chunk, index, turn.nowMs() + DAMAGED_DELAY_MS);
             return true;
         }
-        CrashSuspects suspects = consumer.queue().suspects;
-        int limit = suspects != null
-                        && suspects.beforeDelivery(
-                                consumer, chunk.number(index), chunk.deliveryCount(index), turn.nowMs())
-                ? 1
-                : turn.left();
+        int limit = SuspectDispatch.beginRun(consumer, chunk.number(index), turn);
         // The owner of a group may receive its messages out of turn.
         boolean isInTurn = hasSeveralWaiting() && consumer == first();
         int share = isInTurn ? Math.max(1, turnLength(turn, consumer) - turnCount) : Integer.MAX_VALUE;
@@ -548,6 +542,7 @@ final class ConsumerDispatcher {
         if (consumer.isSelective()
                 || turn.isExhausted()
                 || chunk.isExpired(index, turn.nowMs())
+                || SuspectDispatch.isSuspect(consumer.queue(), chunk, index)
                 || !chunk.lane().isNext(chunk, index, turn.visibility())) {
             return false;
         }

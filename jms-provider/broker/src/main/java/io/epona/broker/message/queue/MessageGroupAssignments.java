@@ -270,7 +270,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         boolean isIts = (int) table.get(row, COUNTS) == 0
                 && owner(row) == consumer.groupOwner()
                 && owner(row) != NOBODY
-                && !consumer.takesGroupsSingly();
+                && !consumer.isLoading();
         boolean isCurrent =
                 isSticky() || assignedGeneration(row) == CLOSED || Math.abs(assignedGeneration(row)) == generation;
         return isIts && (isCurrent || !consumer.maySettleFirst() || !dispatcher.hasCompetingConsumers());

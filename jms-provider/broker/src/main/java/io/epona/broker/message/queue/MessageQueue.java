@@ -43,7 +43,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     long addedCount;
     QueueEntryObserver observer;
 
-    /** Null until a consumer is lost. */
+    /** Null unless a message has lost its consumer. */
     CrashSuspects suspects;
 
     /** Whether its consumers get rations, after a recall. */
@@ -250,6 +250,11 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         return consumerCount;
     }
 
+    /** The consumer that has been attached for the longest time. There must be one. */
+    public QueueConsumer oldestConsumer() {
+        return dispatcher.attached().get(0);
+    }
+
     /** Whether several consumers share the messages. */
     public boolean hasCompetingConsumers() {
         return dispatcher.hasCompetingConsumers();
@@ -394,9 +399,6 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         consumer.deactivate();
         consumer.keptGroup().release();
         consumerCount--;
-        if (suspects != null) {
-            suspects.onDetached(consumer);
-        }
         dispatcher.detach(consumer);
         shrinkIfIdle();
     }
@@ -451,6 +453,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         if (!awaitedHolders.isEmpty() || pauseCount > 0) {
             return DispatchStopReason.DONE;
         }
+        SuspectDispatch.beginTurn(this);
         turn.withhold(releaseWithheld(turn.durablePosition()));
         DispatchStopReason result = dispatcher.dispatch(turn);
         isCaughtUp = result != DispatchStopReason.LIMIT && !dispatcher.isEmpty();
@@ -550,6 +553,9 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
             onReleased();
         } else if (chunk.state(index) == QueueEntryState.DELAYED) {
             delayedCount--;
+        }
+        if (suspects != null) {
+            suspects.counts().remove(chunk.number(index));
         }
         byteCount -= chunk.length(index);
         chunk.lane().remove(chunk, index);

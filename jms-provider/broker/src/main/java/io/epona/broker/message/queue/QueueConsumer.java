@@ -13,6 +13,8 @@ import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /** A consumer attached to a queue: its flow-control credit and its in-flight messages. */
 public final class QueueConsumer extends RoundRobinLine.Member implements TrackedConsumer {
@@ -64,7 +66,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     /** Numbers of the next skipped messages of the groups that it owns; null until the first one. */
     private LongHeap offers;
 
-    private boolean takesGroupsSingly;
+    private boolean isLoading;
     private boolean reportsStarvation;
     private boolean isStarved;
     /** Whether its session has resumed an XA branch that consumed messages of its groups. */
@@ -73,7 +75,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     /** Whether the isolation of {@link CrashSuspects} holds it up. */
     private boolean isDeferred;
 
-    private long lastSingleId;
+    private long lastWatchedId;
 
     /** Creates a consumer without a selector. */
     public QueueConsumer(MessageQueue queue, ConsumerDeliverySender sender) {
@@ -132,7 +134,6 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     public void onOpened(boolean isRecallable) {
         demand.onOpened(isRecallable);
         prefetched.onOpened();
-        lastSingleId = Math.min(lastSingleId, lastDeliveryId());
         if (queue.isRationing && isRecallable) {
             demand.beginRationing(1);
         }
@@ -265,25 +266,21 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     }
 
     @Override
-    public void deliverNextSingly() {
-        // The application receives a connection consumer's deliveries only after they have moved to another consumer.
-        lastSingleId = takesGroupsSingly ? 0 : nextDeliveryId;
-        demand.allow(1);
+    public void watchBatchUpTo(long deliveryId) {
+        lastWatchedId = deliveryId;
     }
 
-    /**
-     * The id of the latest delivery of a {@linkplain CrashSuspects suspect}, or 0. The application has received all
-     * before it.
-     */
-    public long lastSingleId() {
-        return lastSingleId;
+    @Override
+    public boolean isBatchWatched() {
+        return inFlight.hasAny(0, lastWatchedId);
     }
 
-    /** Continues the isolation of a delivery that has moved here from another consumer of the connection. */
+    /** Notes that a delivery has moved here from a consumer that {@linkplain #isLoading loads} sessions. */
     public void onLoaded(QueueConsumer from, long id, long ownId) {
-        if (queue.suspects != null) {
-            queue.suspects.isolated().onMoved(from, id, this, ownId);
-            isolationTurn().delivery().onMoved(from, id, this, ownId);
+        demand.onOpened(from.demand.isRecallable());
+        if (id <= from.lastWatchedId) {
+            lastWatchedId = ownId;
+            isolationTurn().onMoved(from, id, this, ownId);
         }
     }
 
@@ -375,7 +372,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         boolean wasFull = inFlight.count() >= inFlightLimit;
         isStarved = false;
         // The queue drops its suspects with its last message, but the connection's turn must still end.
-        CrashSuspects suspects = queue.suspects;
+        CrashSuspects suspects = queue.suspects != null && isBatchWatched() ? queue.suspects : null;
         inFlight.take(from, to, visitor);
         if (inFlight.count() == 0 && isActive && !demand.isRecallable() && queue.needsSweep()) {
             demand.renewRation();
@@ -437,15 +434,8 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     /** Whether a message that was found for this consumer may be sent now. If not, it will be found again. */
     boolean admits(QueueEntryChunk chunk, int index, long nowMs) {
-        CrashSuspects.Admission admission = queue.suspects == null
-                ? CrashSuspects.Admission.DELIVER
-                : queue.suspects.admit(this, chunk.number(index), chunk.deliveryCount(index), nowMs);
-        if (admission == CrashSuspects.Admission.SET_ASIDE) {
-            queue.delay(chunk, index, queue.suspects.setAsideUntilMs(nowMs));
-            return false;
-        }
-        boolean isAdmitted = admission == CrashSuspects.Admission.DELIVER && sender.admits(chunk, index);
-        if (!isAdmitted) {
+        boolean isAdmitted = SuspectDispatch.admits(this, chunk, index, nowMs) && sender.admits(chunk, index);
+        if (!isAdmitted && chunk.state(index) != QueueEntryState.DELAYED) {
             putBack(chunk, index);
         }
         return isAdmitted;
@@ -500,7 +490,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
      * @param canReportStarvation whether its client reports starvation through {@link #onStarved}
      */
     public void configureGroups(boolean singly, boolean canReportStarvation) {
-        takesGroupsSingly = singly;
+        isLoading = singly;
         reportsStarvation = canReportStarvation;
     }
 
@@ -512,8 +502,9 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         }
     }
 
-    boolean takesGroupsSingly() {
-        return takesGroupsSingly;
+    /** Whether it feeds several sessions. The application receives its deliveries only after they have moved there. */
+    public boolean isLoading() {
+        return isLoading;
     }
 
     /** Whether the consumer will settle its messages of a group without receiving more of them. */
@@ -551,6 +542,10 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         offers.removeFirst();
     }
 
+    public ConsumerDeliverySender sender() {
+        return sender;
+    }
+
     Object session() {
         return sender.session();
     }
@@ -563,6 +558,16 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     /** Visits the in-flight entries. */
     public void forEachInFlight(QueueEntryVisitor visitor) {
         inFlight.forEach(visitor);
+    }
+
+    /** The message numbers of at most so many deliveries, by their ids and from this id on. */
+    public NavigableMap<Long, Long> numbersInFlight(long from, int limit) {
+        NavigableMap<Long, Long> numbers = new TreeMap<>();
+        inFlight.scan(from, Long.MAX_VALUE, (deliveryId, chunk, index) -> {
+            numbers.put(deliveryId, chunk.number(index));
+            return numbers.size() < limit;
+        });
+        return numbers;
     }
 
     void scanInFlight(long from, long to, InFlightDeliveries.Visitor visitor) {

@@ -25,6 +25,9 @@ public final class QueueHeapEstimator {
         if (queue.dispatcher().cursors() != null) {
             bytes.accept(queue.dispatcher().cursors().heapBytes());
         }
+        if (queue.suspects != null) {
+            bytes.accept(queue.suspects.counts().heapBytes());
+        }
         for (QueuePriorityLane lane : queue.lanes) {
             if (lane != null && queue.isPaged()) {
                 bytes.accept(LANE + (long) CHUNK * lane.chunks().size() + uncachedBytes(lane.last()));

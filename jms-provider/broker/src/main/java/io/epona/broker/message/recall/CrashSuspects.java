@@ -1,169 +1,105 @@
 package io.epona.broker.message.recall;
 
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.function.LongConsumer;
 
 /**
- * Finds out which message of a queue crashes its consumers. The <em>suspects</em> are those that a client had in flight
- * when it was lost. A recallable consumer receives them singly, each when its application asks, so the next crash shows
- * which one it was at.
+ * Delivers the messages of a queue that have met {@linkplain CrashCounts several crashes} in such a way that the next
+ * crash shows the culprit. Event loop only.
  *
- * <p>That crash also hits the rest of a batch, and the process's other threads. So a suspect that has been counted is
- * <em>isolated</em>: its consumer gets no other message meanwhile, and its queue and connection no other suspect. The
- * {@link IsolationTurn} extends that to the counted suspects of the client's other shards and connections.
- *
- * <p>An application that settles only complete batches would wait for ever, so after a timeout it gets further
- * messages. The other counted suspects are <em>set aside</em> meanwhile, so the isolated one has new companions each
- * time. If those do not suffice, the counted ones follow too, the lower counts sooner.
- *
- * <p>Nothing of this is journaled. After a restart, the next crash names the suspects again.
+ * <ol>
+ *   <li>A consumer gets a <em>suspect</em> only when its application asks for a message, and likewise the rest of that
+ *       batch. The broker thus knows which messages the application has received.
+ *   <li>An <em>isolated</em> message also begins a batch, and needs the {@link IsolationTurn} of the client's process.
+ *       Until both are possible it is <em>set aside</em>, and later messages pass it.
+ * </ol>
  */
 public final class CrashSuspects {
-    /** The first crash leaves all suspects with a count of 1. */
-    private static final int ISOLATED_COUNT = 2;
+    /** An application that settles only complete batches gets further messages this long after an isolated one. */
+    private static final long ALONE_MS = 5_000;
+    /** A message waits this long for its isolation, and twice as long after each further crash. */
+    private static final long FIRST_WAIT_MS = 10_000;
 
-    /** The longest time for which an isolation holds up a consumer. */
-    private static final long TIMEOUT_MS = 5_000;
+    private static final int MAX_DOUBLINGS = 5;
+    /** The messages that are set aside return after this time at the latest, since a new consumer may take them. */
+    private static final long ASIDE_MS = 1_000;
 
-    /** A counted suspect waits for its own isolation twice as long with each count, up to so many times. */
-    private static final int MAX_DOUBLINGS = 6;
-
-    /** The messages that are set aside return together at this interval. */
-    private static final long ASIDE_MS = 200;
-
-    /** Earlier suspects wait so long for the {@link #leadNumber}, which may have left the queue. */
-    private static final long LEAD_MS = 1_000;
-
-    private final IsolatedDelivery isolated = new IsolatedDelivery();
+    private final CrashCounts counts = new CrashCounts();
     private final List<TrackedConsumer> deferred = new ArrayList<>();
-
-    /** Since when each consumer has been waiting for a message that it gets once it has settled its others. */
-    private final Map<TrackedConsumer, Long> unsettledSinceMs = new IdentityHashMap<>();
-
-    /** The consumers that have let the timeout pass once, and are not kept waiting again. */
-    private final Set<TrackedConsumer> batching = new HashSet<>();
-
-    /** The suspects are the redeliveries up to this number. */
-    private long lastNumber;
-
-    /**
-     * The suspect that begins the next batch. If it alone crashes the application, that clears the messages before it.
-     */
-    private long leadNumber;
-
-    private boolean isLeadAwaited;
-    private boolean isLeadRepeated;
-    private long leadSinceMs;
-    private long maxAsideMs;
+    private final LongArrayList aside = new LongArrayList();
     private long asideUntilMs;
+    private boolean isReturnDue;
+    /** Since when messages have been waiting for the next isolation; 0 if none has. */
+    private long waitingSinceMs;
 
-    /** After an isolation, the next suspect should get the uncounted companions, so they wait for its return. */
-    private long pausedUntilMs;
+    private long maxWaitMs;
 
     /** The decision about a consumer's next message. */
     public enum Admission {
         DELIVER,
         /** The consumer accepts no message until that may have changed. */
         WAIT,
-        /** The caller delays the message until {@link #setAsideUntilMs}, and later ones pass it. */
+        /** The caller delays the message until {@link #asideUntilMs}. */
         SET_ASIDE
     }
 
-    /** Limits for how long later messages may pass a suspect. With 0, the queue keeps its order. */
-    public void setMaxAsideMs(long limitMs) {
-        maxAsideMs = limitMs;
+    public CrashCounts counts() {
+        return counts;
     }
 
-    /**
-     * Notes a crash with a counted suspect in work, and lets the last message of that batch begin the next one.
-     *
-     * @return false if the order of the batch cannot be varied, or this message has ended the previous one too
-     */
-    public boolean leadNextBatchWith(long messageNumber) {
-        isLeadRepeated = messageNumber == leadNumber;
-        leadNumber = messageNumber;
-        isLeadAwaited = true;
-        leadSinceMs = 0;
-        return maxAsideMs > 0 && !isLeadRepeated;
+    /** @param newMaxWaitMs the longest time for which a message may wait for its isolation */
+    public void onCrash(long newMaxWaitMs) {
+        maxWaitMs = newMaxWaitMs;
+        waitingSinceMs = 0;
     }
 
-    /** Adds a message that a lost consumer had in flight. */
-    public void add(long messageNumber) {
-        lastNumber = Math.max(lastNumber, messageNumber);
-    }
-
-    private boolean isSuspect(long number, int deliveryCount) {
-        return number <= lastNumber && deliveryCount > 0;
-    }
-
-    public boolean needsIsolation(long number, int deliveryCount) {
-        return isSuspect(number, deliveryCount) && deliveryCount >= ISOLATED_COUNT;
-    }
-
-    public Admission admit(TrackedConsumer consumer, long number, int deliveryCount, long nowMs) {
-        if (!consumer.demand().isRecallable()) {
-            boolean mustWait = mustSettleFirst(consumer, false, nowMs)
-                    || isSuspect(number, deliveryCount) && holdsUp(isolated, consumer, nowMs);
-            return mustWait ? defer(consumer) : Admission.DELIVER;
-        } else if (!isSuspect(number, deliveryCount)) {
-            return mustSettleFirst(consumer, false, nowMs) || isPaused(nowMs) ? defer(consumer) : Admission.DELIVER;
+    /** @param mayReorder whether later messages may pass this one */
+    public Admission admit(TrackedConsumer consumer, long number, boolean mayReorder, long nowMs) {
+        IsolationTurn turn = consumer.isolationTurn();
+        if (turn.holder() == consumer && turn.isYoungerThan(ALONE_MS, nowMs)) {
+            return defer(consumer);
+        }
+        boolean mayWait = counts.needsIsolation(number) && mayWait(number, nowMs);
+        if (mayWait && turn.isTaken(nowMs)) {
+            return postpone(consumer, number, mayReorder, nowMs);
+        } else if (!isSingle(consumer, number)) {
+            return Admission.DELIVER;
         } else if (!consumer.demand().hasDemand()) {
             consumer.demand().allow(0);
             return Admission.WAIT;
-        } else if (yieldsToLead(number, nowMs)) {
-            return Admission.SET_ASIDE;
-        } else if (mustSettleFirst(consumer, needsIsolation(number, deliveryCount), nowMs)
-                || holdsUp(isolated, consumer, nowMs)
-                || holdsUp(consumer.isolationTurn().delivery(), consumer, nowMs)) {
-            return defer(consumer);
-        } else if (needsIsolation(number, deliveryCount)) {
-            return admitCounted(consumer, number, deliveryCount, nowMs);
-        }
-        return isPaused(nowMs) ? defer(consumer) : Admission.DELIVER;
-    }
-
-    /** The pause allows for a late timer, and ends early when the next isolation begins. */
-    private boolean isPaused(long nowMs) {
-        return Math.abs(nowMs - pausedUntilMs) <= ASIDE_MS;
-    }
-
-    private Admission admitCounted(TrackedConsumer consumer, long number, int deliveryCount, long nowMs) {
-        IsolationTurn turn = consumer.isolationTurn();
-        // The order of its group keeps such a lead from beginning the batch, and it has waited in vain before.
-        long asideMs = isLeadRepeated && number == leadNumber && isolated.holder() == consumer
-                ? 0
-                : Math.min(maxAsideMs, TIMEOUT_MS << Math.min(deliveryCount - 1, MAX_DOUBLINGS));
-        if (isolated.lasts(nowMs, asideMs) || turn.delivery().lasts(nowMs, asideMs)) {
-            return Admission.SET_ASIDE;
-        }
-        turn.request(nowMs, this::retryDeferred);
-        if (turn.isAwaited(nowMs, TIMEOUT_MS)) {
+        } else if (mayWait && consumer.inFlightCount() > 0) {
+            consumer.watchBatchUpTo(consumer.lastDeliveryId());
+            return postpone(consumer, number, mayReorder, nowMs);
+        } else if (mayWait && !turn.isGranted()) {
+            turn.request(nowMs, this::retryDeferred);
             return defer(consumer);
         }
-        return turn.isAwaited(nowMs, asideMs) ? Admission.SET_ASIDE : Admission.DELIVER;
+        return Admission.DELIVER;
     }
 
-    private boolean yieldsToLead(long number, long nowMs) {
-        if (!isLeadAwaited || number >= leadNumber) {
-            return false;
+    private boolean isSingle(TrackedConsumer consumer, long number) {
+        return consumer.demand().isRecallable() && (counts.isSuspect(number) || consumer.isBatchWatched());
+    }
+
+    /** The wait is limited, since a batch may need this very message to become complete. */
+    private boolean mayWait(long number, long nowMs) {
+        long limitMs = Math.min(maxWaitMs, FIRST_WAIT_MS << Math.min(counts.sinceIsolation(number), MAX_DOUBLINGS));
+        return (waitingSinceMs == 0 ? 0 : Math.abs(nowMs - waitingSinceMs)) < limitMs;
+    }
+
+    private Admission postpone(TrackedConsumer consumer, long number, boolean mayReorder, long nowMs) {
+        waitingSinceMs = waitingSinceMs == 0 ? nowMs : waitingSinceMs;
+        if (!mayReorder) {
+            return defer(consumer);
         }
-        leadSinceMs = leadSinceMs == 0 ? nowMs : leadSinceMs;
-        return Math.abs(nowMs - leadSinceMs) < Math.min(LEAD_MS, maxAsideMs);
-    }
-
-    public long setAsideUntilMs(long nowMs) {
         if (asideUntilMs <= nowMs || asideUntilMs > nowMs + ASIDE_MS) {
             asideUntilMs = nowMs + ASIDE_MS;
+            aside.clear();
         }
-        return asideUntilMs;
-    }
-
-    private static boolean holdsUp(IsolatedDelivery delivery, TrackedConsumer consumer, long nowMs) {
-        return delivery.lasts(nowMs, TIMEOUT_MS) && delivery.holder() != consumer;
+        aside.addLong(number);
+        return Admission.SET_ASIDE;
     }
 
     private Admission defer(TrackedConsumer consumer) {
@@ -172,48 +108,43 @@ public final class CrashSuspects {
         return Admission.WAIT;
     }
 
-    private boolean mustSettleFirst(TrackedConsumer consumer, boolean needsIsolation, long nowMs) {
-        if (needsIsolation ? consumer.inFlightCount() == 0 : isolated.holder() != consumer) {
-            return false;
-        } else if (Math.abs(nowMs - unsettledSinceMs.computeIfAbsent(consumer, any -> nowMs)) >= TIMEOUT_MS) {
-            batching.add(consumer);
-        }
-        return !batching.contains(consumer);
-    }
-
-    public void onSettled(TrackedConsumer consumer) {
-        if (consumer.inFlightCount() == 0) {
-            unsettledSinceMs.remove(consumer);
-        }
-        if (isolated.endIfSettled()) {
-            pausedUntilMs = asideUntilMs;
-        }
-        if (consumer.isolationTurn().delivery().endIfSettled()) {
-            consumer.isolationTurn().endIfUnused();
-        }
-        retryDeferred();
+    public long asideUntilMs() {
+        return asideUntilMs;
     }
 
     /** Called just before a run that begins with this message. Returns whether the run must have no other. */
-    public boolean beforeDelivery(TrackedConsumer consumer, long number, int deliveryCount, long nowMs) {
-        if (consumer.demand().isRecallable() && isSuspect(number, deliveryCount)) {
-            consumer.deliverNextSingly();
-        } else if (consumer.demand().isRecallable() && isolated.holder() == consumer) {
-            // A prefetch would take the companions of the next suspects.
+    public boolean beforeDelivery(TrackedConsumer consumer, long number, long nowMs) {
+        boolean isSingle = isSingle(consumer, number);
+        if (isSingle) {
             consumer.demand().allow(1);
-            return true;
         }
-        if (needsIsolation(number, deliveryCount)) {
-            isolated.begin(consumer, nowMs);
-            consumer.isolationTurn().delivery().begin(consumer, nowMs);
-            isLeadAwaited &= number != leadNumber;
-            pausedUntilMs = 0;
+        if (counts.isSuspect(number)) {
+            consumer.watchBatchUpTo(consumer.lastDeliveryId() + 1);
+        } else if (!consumer.isBatchWatched()) {
+            // A resumed consumer uses the ids of lost deliveries again.
+            consumer.watchBatchUpTo(0);
         }
-        return isSuspect(number, deliveryCount);
+        if (counts.needsIsolation(number) && consumer.isolationTurn().holder() == null) {
+            consumer.isolationTurn().begin(consumer, nowMs);
+            waitingSinceMs = 0;
+        }
+        return isSingle || counts.isSuspect(number);
     }
 
-    public IsolatedDelivery isolated() {
-        return isolated;
+    /** Called when deliveries of a watched batch have been settled or requeued. */
+    public void onSettled(TrackedConsumer consumer) {
+        consumer.isolationTurn().onSettled();
+        isReturnDue |= !consumer.isBatchWatched() && consumer.isolationTurn().holder() == null;
+        retryDeferred();
+    }
+
+    /** Names the messages that are set aside if a batch has ended, so that one of them can begin the next. */
+    public void takeReturning(LongConsumer onMessage) {
+        if (isReturnDue) {
+            isReturnDue = false;
+            aside.forEachLong(onMessage);
+            aside.clear();
+        }
     }
 
     public boolean hasDeferred() {
@@ -228,10 +159,5 @@ public final class CrashSuspects {
             consumer.enqueue();
         }
         deferred.clear();
-    }
-
-    public void onDetached(TrackedConsumer consumer) {
-        batching.remove(consumer);
-        unsettledSinceMs.remove(consumer);
     }
 }

@@ -1,18 +1,22 @@
 package io.epona.broker.message.recall;
 
 /**
- * A connection's permission to deliver an isolated {@linkplain CrashSuspects suspect}. A client process grants it to
- * one of its connections and shards at a time, and it ends with the socket. Event loop only.
+ * A connection's one {@linkplain CrashSuspects isolated} delivery, and the permission for it. A recallable client
+ * grants that to one of its process's connections and shards at a time, until the socket ends. Event loop only.
  */
 public final class IsolationTurn {
     /** A client that has not responded by then has given the turn to another connection. */
     private static final long RESPONSE_MS = 1_000;
 
-    private final IsolatedDelivery delivery = new IsolatedDelivery();
     private final Client client;
     private State state = State.NONE;
     private long requestedMs;
     private Runnable onGrant;
+    /** Null unless an isolated delivery is in flight. */
+    private TrackedConsumer holder;
+
+    private long deliveryId;
+    private long deliveredMs;
 
     private enum State {
         NONE,
@@ -30,9 +34,44 @@ public final class IsolationTurn {
         this.client = client;
     }
 
-    /** The latest isolated delivery to the connection. */
-    public IsolatedDelivery delivery() {
-        return delivery;
+    /** Called just before the isolated delivery. */
+    void begin(TrackedConsumer receiver, long nowMs) {
+        holder = receiver;
+        deliveryId = receiver.lastDeliveryId() + 1;
+        deliveredMs = nowMs;
+    }
+
+    public void onMoved(TrackedConsumer from, long id, TrackedConsumer to, long newId) {
+        if (holder == from && deliveryId == id) {
+            holder = to;
+            deliveryId = newId;
+        }
+    }
+
+    /** Ends the turn if the isolated delivery has been settled or requeued. */
+    void onSettled() {
+        if (holder != null && !holder.hasAnyInFlight(deliveryId, deliveryId)) {
+            holder = null;
+            endIfUnused();
+        }
+    }
+
+    TrackedConsumer holder() {
+        return holder;
+    }
+
+    boolean isYoungerThan(long ageMs, long nowMs) {
+        return Math.abs(nowMs - deliveredMs) < ageMs;
+    }
+
+    /** Whether a consumer has no delivery but the isolated one, and its process no other isolated one. */
+    public boolean isAloneWith(TrackedConsumer consumer) {
+        return holder == consumer && isGranted() && consumer.inFlightCount() == 1;
+    }
+
+    /** Whether the client works on an isolated message, of this connection or another. */
+    boolean isTaken(long nowMs) {
+        return holder != null || state == State.REQUESTED && !isExpected(nowMs);
     }
 
     boolean isGranted() {
@@ -49,14 +88,9 @@ public final class IsolationTurn {
         }
     }
 
-    /** Whether a request is open, and younger than the timeout. */
-    boolean isAwaited(long nowMs, long timeoutMs) {
-        return state == State.REQUESTED && Math.abs(nowMs - requestedMs) < timeoutMs;
-    }
-
     /** Whether the grant may be on its way. */
     public boolean isExpected(long nowMs) {
-        return isAwaited(nowMs, RESPONSE_MS);
+        return state == State.REQUESTED && Math.abs(nowMs - requestedMs) < RESPONSE_MS;
     }
 
     /** Returns false for a grant that was not requested. */
@@ -72,7 +106,7 @@ public final class IsolationTurn {
 
     /** Gives the turn back, unless its delivery is in flight. */
     public void endIfUnused() {
-        if (isGranted() && delivery.holder() == null) {
+        if (isGranted() && holder == null) {
             state = State.NONE;
             client.requestIsolation(true);
         }

@@ -30,8 +30,11 @@ public interface TrackedConsumer {
     /** Sends a {@code Recall} to its client. */
     void sendRecall(long deliveryId);
 
-    /** Makes the next delivery the only one until the application asks again. */
-    void deliverNextSingly();
+    /** Has the consumer get its messages singly, until it has settled all deliveries up to this id. */
+    void watchBatchUpTo(long deliveryId);
+
+    /** Whether a delivery of {@link #watchBatchUpTo} is in flight. */
+    boolean isBatchWatched();
 
     /** The instance that all consumers of its connection share. */
     IsolationTurn isolationTurn();

@@ -68,7 +68,7 @@ class CrashIsolationTest {
 
     @Extended
     @ParameterizedTest
-    @CsvSource({"0, 5", "1, 10"})
+    @CsvSource({"0, 7", "1, 12"})
     void shouldNeedNoCompanionsForABatchThatIsProcessedAsItArrives(int groupCount, int expectedCrashes) {
         world.run(() -> {
             send(false, BATCH + 1, groupCount);
@@ -113,12 +113,73 @@ class CrashIsolationTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {Session.AUTO_ACKNOWLEDGE, Session.DUPS_OK_ACKNOWLEDGE})
+    void shouldRaiseOnlyTheDeliveryCountOfTheCulpritWithEachCrash(int mode) {
+        world.run(() -> {
+            send(false, 20, 0);
+            List<Integer> counts = new ArrayList<>();
+
+            restartUntil(this::isEmpty, () -> {
+                Jobs.open(world.connection(worker, "").createSession(mode))
+                        .setMessageListener(Jobs.listener((number, job) -> {
+                            if (number == POISON) {
+                                counts.add(job.getIntProperty("JMSXDeliveryCount"));
+                            }
+                            process(job);
+                        }));
+            });
+
+            assertEquals(List.of(1, 2, 3, 4, 5), counts);
+            assertEquals(2, highestHealthyCount);
+            assertEquals(List.of(POISON), Jobs.takeAll(world, Jobs.DEAD));
+        });
+    }
+
+    @Test
+    void shouldKeepAllThreadsBusyHoweverOftenTheirWorkerWasKilled() {
+        world.run(() -> {
+            Jobs.send(world, 100, 0);
+            for (int kills = 0; kills < 7; kills++) {
+                List<Integer> inWork = new ArrayList<>();
+                worker = new SimulatedProcess(world.scheduler());
+                Coroutine.start(worker, "main", () -> {
+                    Connection connection = world.connection(worker, "");
+                    for (int i = 0; i < 10; i++) {
+                        Jobs.open(connection.createSession()).setMessageListener(Jobs.listener((number, job) -> {
+                            inWork.add(number);
+                            pass(60_000);
+                        }));
+                    }
+                });
+                pass(1_000);
+
+                assertEquals(10, inWork.size(), "kills=" + kills);
+                world.network().kill(worker, false);
+                pass(7_000);
+            }
+        });
+    }
+
+    @Extended
+    @Test
+    void shouldKeepTheOrderOfAnExclusiveQueue() {
+        world.run(() -> {
+            world.set(Jobs.NAME, "exclusive", true);
+            send(false, 3 * BATCH + 1, 1);
+
+            restartUntil(this::isEmpty, () -> runBatches(false));
+
+            assertEquals(List.of(POISON), Jobs.takeAll(world, Jobs.DEAD));
+        });
+    }
+
     @Test
     void shouldDeliverAnIsolatedMessageToTheFirstPoll() {
         world.run(() -> {
-            crashTwice();
+            crashUntilIsolated();
 
-            assertEquals("1#3", DeliveryFixture.describe(Jobs.open(world, "").receiveNoWait()));
+            assertEquals("1#5", DeliveryFixture.describe(Jobs.open(world, "").receiveNoWait()));
         });
     }
 
@@ -128,7 +189,7 @@ class CrashIsolationTest {
         world.run(() -> {
             ConnectionFactory survivor = world.factory();
             for (int i = 0; i < 2; i++) {
-                crashTwice();
+                crashUntilIsolated();
                 Connection connection = survivor.createConnection();
                 connection.start();
                 Session session = connection.createSession(Session.SESSION_TRANSACTED);
@@ -141,10 +202,10 @@ class CrashIsolationTest {
         });
     }
 
-    private void crashTwice() throws Exception {
+    private void crashUntilIsolated() throws Exception {
         crashCount = 0;
         send(false, POISON + 1, 0);
-        restartUntil(() -> crashCount == 2, () -> {
+        restartUntil(() -> crashCount == 4, () -> {
             MessageConsumer consumer = Jobs.open(world.connection(worker, "").createSession());
             consumer.setMessageListener(Jobs.listener((number, job) -> process(job)));
         });

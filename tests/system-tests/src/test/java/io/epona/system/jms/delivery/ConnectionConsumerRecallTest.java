@@ -71,7 +71,8 @@ class ConnectionConsumerRecallTest extends JmsTest {
             session.createProducer(queue).send(session.createTextMessage("poison"));
             session.createProducer(queue).send(session.createTextMessage("healthy"));
 
-            for (int i = 0; i < 3; i++) {
+            // If several sessions were in work, the first three crashes count against none of them.
+            for (int i = 0; i < (sessionCount == 1 ? 3 : 5); i++) {
                 crash(queue, sessionCount);
             }
 
