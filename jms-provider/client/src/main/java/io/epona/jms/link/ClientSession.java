@@ -81,7 +81,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         requests = new RequestsAwaitingResponse(writer, link, () -> transport.addRequest(sessionNumber));
         consumers = new SessionConsumerSet(writer);
         acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, link, consumers);
-        flow = new ConsumerFlowControl(writer, transport, consumers.orderGuard());
+        flow = new ConsumerFlowControl(writer, lock, transport, consumers.orderGuard());
         ConsumerOpener consumerOpening =
                 new ConsumerOpener(sessionNumber, uri, writer, lock, consumers, flow, requests, transport);
         transaction = new LocalTransactionState(sends, consumers, consumerOpening);
@@ -115,7 +115,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         sender = new SessionSender(uri, writer, link, this, transport, sends, branches, transactions);
         browsing = new BrowseRequestSender(sessionNumber, uri, link, requests);
         administration = new AdminRequestSender(lock, requests, transport);
-        loader = new ServerSessionLoader(writer, link, transport, requests, receiving, flow);
+        loader = new ServerSessionLoader(link, transport, requests, receiving, flow);
         openRequest = requests.addFrameless(() -> {});
         events = new SessionEventHandler(
                 sessionNumber, uri, link, openRequest.number(), producerId, sends, requests, opener, transport::report);

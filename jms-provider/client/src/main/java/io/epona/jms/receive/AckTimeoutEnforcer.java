@@ -20,7 +20,8 @@ import java.util.Map;
  * session lock.
  *
  * <p>A consumer whose application has kept a message for too long loses all its deliveries. One whose application has
- * stopped receiving only returns those that it has prefetched. Either is then {@linkplain PrefetchReturner suspended}.
+ * stopped receiving only returns those that it has prefetched. Either is then {@linkplain FetchState#TIMED_OUT
+ * suspended}.
  */
 final class AckTimeoutEnforcer {
     private static final AsyncLogger LOG = AsyncLogger.of(AckTimeoutEnforcer.class);
@@ -57,7 +58,11 @@ final class AckTimeoutEnforcer {
 
     /** Whether deliveries may be taken back now. A rollback or a close that is under way returns them all anyway. */
     boolean mayCheck(ClientConsumer consumer) {
-        return link.allows(LinkCall.POLL) && consumer.isOpenOnLink() && !flow.isRecovering() && !requests.isSealed();
+        return link.allows(LinkCall.POLL)
+                && consumer.isOpenOnLink()
+                && !flow.isRecovering()
+                && !consumer.fetchState().isReturning()
+                && !requests.isSealed();
     }
 
     /**
@@ -86,7 +91,7 @@ final class AckTimeoutEnforcer {
     }
 
     private void giveUp(ClientConsumer consumer, String reason, boolean isRecalled) {
-        returner.returnAll(consumer, ClientConsumer.Suspension.TIMED_OUT);
+        returner.returnAll(consumer, ReturnCause.TIMEOUT);
         if (consumer.hasUnacknowledged()) {
             timeOut(consumer, reason, isRecalled);
         }

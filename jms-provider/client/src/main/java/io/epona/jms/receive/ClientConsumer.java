@@ -27,22 +27,15 @@ public final class ClientConsumer {
         }
     }
 
-    /** The state of a message that was fetched on demand when another shard was faster; see {@code SurplusReturner}. */
-    enum Surplus {
+    /** How far the application's search for its next message has got, in ascending order. */
+    enum Search {
         NONE,
-        RETURNING,
-        RETURNED,
-        FETCHING
-    }
-
-    /** The state of a consumer after it has returned its prefetched deliveries; see {@code PrefetchReturner}. */
-    enum Suspension {
-        NONE,
-        RECALLED,
-        /** It has also given up an exclusive queue. */
-        TIMED_OUT,
-        /** It has credit again, but an empty prefetch buffer does not yet show that the broker has no messages. */
-        REFETCHING
+        /** It has found no message, and so may be about to take one that has arrived since. */
+        BEGUN,
+        /** The broker has been told that it wants a message. */
+        REPORTED,
+        /** The broker has also been told that it has nothing else to do. */
+        WAITING
     }
 
     private final int number;
@@ -54,15 +47,12 @@ public final class ClientConsumer {
     private RequestsAwaitingResponse.Request openRequest;
     private RequestsAwaitingResponse.Request closeRequest;
     private State state = State.OPENING;
-    private Surplus surplus = Surplus.NONE;
-    private Suspension suspension = Suspension.NONE;
+    private FetchState fetchState = FetchState.STOPPED;
+    private Search search = Search.NONE;
     private Demand unreported = Demand.NONE;
     private boolean isWorkingOnGroup;
     private boolean isClaimed;
     private long deferredRecallId;
-    private boolean isAwaited;
-    private long postponedRecallId;
-    private boolean hasReportedDemand;
 
     /** Null until the broker first asks for a check on the current link. */
     private ConsumerStallTimer stallTimer;
@@ -152,20 +142,22 @@ public final class ClientConsumer {
         collectorIndex = index;
     }
 
-    Surplus surplus() {
-        return surplus;
+    FetchState fetchState() {
+        return fetchState;
     }
 
-    void setSurplus(Surplus next) {
-        surplus = next;
-    }
-
-    Suspension suspension() {
-        return suspension;
-    }
-
-    boolean isSuspended() {
-        return suspension == Suspension.RECALLED || suspension == Suspension.TIMED_OUT;
+    /** Makes the transition of the fetch state. */
+    void on(FetchEvent event) {
+        FetchState next = event.nextState(fetchState);
+        if (next == null) {
+            throw new IllegalStateException(
+                    "illegal fetch state transition: consumer=" + number + " from=" + fetchState + " event=" + event);
+        } else if (next != fetchState) {
+            fetchState = next;
+            if (!next.hasCredit()) {
+                prefetch.onRevoked();
+            }
+        }
     }
 
     /** The next demand that the broker wants to hear of. */
@@ -198,24 +190,6 @@ public final class ClientConsumer {
         return isClaimed;
     }
 
-    /** Whether the application has found no message, and so may be about to take one that has arrived since. */
-    boolean isAwaited() {
-        return isAwaited;
-    }
-
-    void setAwaited(boolean isNowAwaited) {
-        isAwaited = isNowAwaited;
-    }
-
-    /** The delivery that an unanswered recall has named while it was {@linkplain #isAwaited awaited}; 0 for none. */
-    long postponedRecallId() {
-        return postponedRecallId;
-    }
-
-    void setPostponedRecallId(long deliveryId) {
-        postponedRecallId = deliveryId;
-    }
-
     /** The delivery that a recall has named during a claim; 0 for none. */
     long deferredRecallId() {
         return deferredRecallId;
@@ -229,42 +203,20 @@ public final class ClientConsumer {
         isClaimed = isNowClaimed;
     }
 
-    /**
-     * Whether the broker has been told that the application wants a message, and the application has taken none since.
-     */
-    boolean hasReportedDemand() {
-        return hasReportedDemand;
+    boolean hasReached(Search stage) {
+        return search.compareTo(stage) >= 0;
     }
 
-    void setReportedDemand(boolean hasReported) {
-        hasReportedDemand = hasReported;
-    }
-
-    void setSuspension(Suspension next) {
-        suspension = next;
-    }
-
-    /** Notes that the broker has sent what it had when the suspension ended, or some of it. */
-    void onRefetched() {
-        if (suspension == Suspension.REFETCHING) {
-            suspension = Suspension.NONE;
+    void reach(Search stage) {
+        if (!hasReached(stage)) {
+            search = stage;
         }
     }
 
-    /**
-     * Whether the broker sends messages only on demand just now, so that a short timeout may pass while it has some.
-     */
-    boolean mayLackReadyMessages() {
-        return prefetch.isNone()
-                || suspension == Suspension.REFETCHING
-                || hasReportedDemand && prefetch.slowStart().mayWithhold();
-    }
-
-    /** Notes that the broker has sent what it had when it was polled. */
-    void onPolled() {
-        onRefetched();
-        if (!deliveries.hasPrefetched()) {
-            prefetch.slowStart().onBacklogEnded();
+    /** Notes that the application has got a message. */
+    void endSearch() {
+        if (search != Search.NONE) {
+            search = Search.NONE;
         }
     }
 

@@ -2,8 +2,8 @@ package io.epona.jms.receive;
 
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.jms.session.SessionLock;
 import io.epona.protocol.Protocol;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -11,11 +11,12 @@ import java.util.List;
  * session lock.
  */
 public final class ConsumerFlowControl {
-    private final FrameWriter writer;
-    private final SessionTransport transport;
-    /** Consumers that get no credit until the connection starts, since nobody would consume what they prefetch. */
-    private final List<ClientConsumer> waiting = new ArrayList<>();
+    /** Above this many unconfirmed acknowledgements no credit is granted, since a resume must list them all. */
+    private static final int UNCONFIRMED_LIMIT = Protocol.MAX_IN_FLIGHT / 2;
 
+    private final FrameWriter writer;
+    private final SessionLock lock;
+    private final SessionTransport transport;
     private final XaMessageGroupOrderGuard orderGuard;
 
     private boolean isStarted;
@@ -24,18 +25,16 @@ public final class ConsumerFlowControl {
     /** The request of the latest recovery, or of an earlier one that is in doubt; null before the first. */
     private RequestsAwaitingResponse.Request recovery;
 
-    public ConsumerFlowControl(FrameWriter writer, SessionTransport transport, XaMessageGroupOrderGuard orderGuard) {
+    public ConsumerFlowControl(
+            FrameWriter writer, SessionLock lock, SessionTransport transport, XaMessageGroupOrderGuard orderGuard) {
         this.orderGuard = orderGuard;
         this.writer = writer;
+        this.lock = lock;
         this.transport = transport;
     }
 
     void setStarted(boolean started) {
         isStarted = started;
-        if (started) {
-            waiting.forEach(this::grant);
-            waiting.clear();
-        }
     }
 
     boolean isStarted() {
@@ -60,7 +59,7 @@ public final class ConsumerFlowControl {
     }
 
     public boolean mayDeliver(ClientConsumer consumer) {
-        return isFlowing(consumer) && !orderGuard.isUp();
+        return isFlowing(consumer) && !orderGuard.isUp() && consumer.fetchState() != FetchState.WITHHOLDING;
     }
 
     /** Like {@link #mayDeliver}, but ignores the group guard. */
@@ -78,23 +77,63 @@ public final class ConsumerFlowControl {
                 && !isRecovering
                 && !orderGuard.isUp()
                 && !consumer.prefetch().isNone()) {
+            consumer.on(FetchEvent.GRANT);
             consumer.prefetch().grantSingle(consumer.number(), writer);
         }
     }
 
-    /** Grants full credit to a consumer that has none. */
+    /** Grants full credit to a {@linkplain FetchState#STOPPED stopped} consumer, if nothing stops it any longer. */
     void grant(ClientConsumer consumer) {
-        if (!isStarted) {
-            waiting.removeIf(other -> other == consumer || other.isClosing());
-            waiting.add(consumer);
-        } else if (isFlowing(consumer) && !orderGuard.isDraining() && !consumer.isSuspended()) {
+        if (consumer.fetchState() == FetchState.STOPPED && isFlowing(consumer)) {
+            grantAll(consumer, false);
+        }
+    }
+
+    /** Gives a consumer that prefetches its whole window, because the application is ready for a message. */
+    void onDemand(ClientConsumer consumer) {
+        consumer.setWorkingOnGroup(false);
+        if (!mayDeliver(consumer)) {
+            return;
+        }
+        if (consumer.fetchState().isSuspended() && !consumer.prefetch().isOnDemand()) {
+            grantAll(consumer, false);
+        } else if (consumer.prefetch().endSingle()) {
             startFetch(consumer);
-            consumer.prefetch().grantAll(consumer, writer);
+            replenish(consumer);
+        }
+    }
+
+    /** Makes sure that the broker may send a message, unless that would overtake one that is being returned. */
+    void request(ClientConsumer consumer) {
+        if (consumer.fetchState().hasCredit()) {
+            consumer.prefetch().requestOne(consumer.number(), writer);
+        } else if (!consumer.fetchState().isReturning()) {
+            grantAll(consumer, consumer.prefetch().isOnDemand());
+        }
+    }
+
+    private void grantAll(ClientConsumer consumer, boolean isRequest) {
+        consumer.on(FetchEvent.GRANT);
+        startFetch(consumer);
+        consumer.prefetch().grantAll(consumer, writer, isRequest);
+    }
+
+    /** See {@link PrefetchCredit#replenish}. */
+    void replenish(ClientConsumer consumer) {
+        if (consumer.fetchState().hasCredit() && consumer.deliveries().unconfirmedCount() <= UNCONFIRMED_LIMIT) {
+            consumer.prefetch().replenish(consumer.number(), writer, lock);
+        }
+    }
+
+    /** See {@link PrefetchCredit#reportStarved}. */
+    void reportStarved(ClientConsumer consumer) {
+        if (consumer.fetchState().hasCredit()) {
+            consumer.prefetch().reportStarved(consumer, writer);
         }
     }
 
     /** Asks for a slow start and lists the cached messages, if either is due. Call this before a window is granted. */
-    void startFetch(ClientConsumer consumer) {
+    private void startFetch(ClientConsumer consumer) {
         if (transport.protocolVersion() < Protocol.START_FETCH_VERSION) {
             return;
         }
@@ -108,12 +147,7 @@ public final class ConsumerFlowControl {
         }
     }
 
-    /** Caches the prefetched messages, which are about to be returned and then fetched again by {@link #grant}. */
-    void cachePrefetched(ClientConsumer consumer) {
-        cache(consumer, consumer.deliveries().firstPrefetched(Protocol.MAX_CACHED_COUNT));
-    }
-
-    /** Like {@link #cachePrefetched}, for any deliveries that the application has not received. */
+    /** Caches deliveries that the application has not received, and that are returned and then fetched again. */
     void cache(ClientConsumer consumer, List<InboundDelivery> returned) {
         if (consumer.isOpenOnLink()
                 && !consumer.isClosing()

@@ -22,6 +22,7 @@ public final class ConsumerLifecycle {
     private final ConsumerFrameHandler handler;
     private final SessionConsumerSet consumers;
     private final ConsumerOpener opener;
+    private final PrefetchReturner returner;
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
 
@@ -32,6 +33,7 @@ public final class ConsumerLifecycle {
             ConsumerFrameHandler handler,
             SessionConsumerSet consumers,
             ConsumerOpener opener,
+            PrefetchReturner returner,
             AcknowledgementBatcher acknowledgements,
             RequestsAwaitingResponse requests) {
         this.uri = uri;
@@ -41,6 +43,7 @@ public final class ConsumerLifecycle {
         this.handler = handler;
         this.consumers = consumers;
         this.opener = opener;
+        this.returner = returner;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
     }
@@ -173,16 +176,13 @@ public final class ConsumerLifecycle {
     }
 
     private void beginClose(ClientConsumer consumer) {
-        if (consumer.deliveries().isReordered()) {
-            consumers.returnPrefetched(consumer);
-        }
-        consumer.deliveries().dropPrefetched();
+        boolean isEarly = consumer.mayCloseEarly();
+        returner.returnAll(consumer, ReturnCause.CLOSE);
         long deliveredTo = consumer.deliveries().deliveredTo();
         IntFunction<OutgoingFrame> frame =
                 number -> SessionRequestEncoder.closeConsumer(number, consumer.number(), deliveredTo);
         Runnable onResponse = () -> onClosed(consumer);
-        consumer.closeWith(
-                consumer.mayCloseEarly() ? requests.beginEarly(frame, onResponse) : requests.begin(frame, onResponse));
+        consumer.closeWith(isEarly ? requests.beginEarly(frame, onResponse) : requests.begin(frame, onResponse));
     }
 
     private void onClosed(ClientConsumer consumer) {

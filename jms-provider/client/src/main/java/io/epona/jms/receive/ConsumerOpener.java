@@ -61,7 +61,7 @@ public final class ConsumerOpener {
         pending.clear();
         for (ClientConsumer consumer : consumers.all()) {
             consumer.setOpenOnLink(false);
-            consumer.prefetch().revoke();
+            consumer.on(FetchEvent.STOP);
             // The broker repeats a limit that still applies.
             consumer.prefetch().limit(0);
             // A listener may have waited for this shard before it asks the others.
@@ -222,9 +222,7 @@ public final class ConsumerOpener {
             requests.begin(
                     number -> SessionRequestEncoder.closeConsumer(number, consumer.number(), deliveredTo), () -> {});
         }
-        if (!consumer.prefetch().isSingle()) {
-            flow.grant(consumer);
-        }
+        flow.grant(consumer);
         consumer.arrived();
         lock.signalArrival();
     }

@@ -13,6 +13,7 @@ public final class ConsumerRollbackHandler {
     private final SessionLock lock;
     private final SessionConsumerSet consumers;
     private final ConsumerFlowControl flow;
+    private final PrefetchReturner returner;
     private final AcknowledgementBatcher acknowledgements;
     private final ConsumerLifecycle lifecycle;
 
@@ -21,12 +22,14 @@ public final class ConsumerRollbackHandler {
             SessionLock lock,
             SessionConsumerSet consumers,
             ConsumerFlowControl flow,
+            PrefetchReturner returner,
             AcknowledgementBatcher acknowledgements,
             ConsumerLifecycle lifecycle) {
         this.sessionNumber = sessionNumber;
         this.lock = lock;
         this.consumers = consumers;
         this.flow = flow;
+        this.returner = returner;
         this.acknowledgements = acknowledgements;
         this.lifecycle = lifecycle;
     }
@@ -35,12 +38,9 @@ public final class ConsumerRollbackHandler {
     public void beginRecovery() {
         assert lock.isHeld();
         acknowledgements.write();
-        consumers.all().forEach(flow::cachePrefetched);
-        consumers.returnOvertaken();
         flow.setRecovering(true);
         for (ClientConsumer consumer : consumers.all()) {
-            consumer.deliveries().dropPrefetched();
-            consumer.prefetch().revoke();
+            returner.returnAll(consumer, ReturnCause.ROLLBACK);
             consumer.prefetch().slowStart().onRolledBack();
         }
     }

@@ -7,8 +7,8 @@ import io.epona.protocol.UriOption;
 
 /**
  * The prefetch credit of a consumer, which is replenished whenever half of it is used. With a prefetch of 0 or 1,
- * credit is granted on demand, so that no message waits here while another is being processed. Guarded by the session
- * lock.
+ * credit is granted on demand, so that no message waits here while another is being processed. This class only counts;
+ * {@link ConsumerFlowControl} decides when to grant. Guarded by the session lock.
  */
 final class PrefetchCredit {
     /** A wait is reported with this many grants: a fast application that was descheduled finds a full buffer. */
@@ -28,7 +28,6 @@ final class PrefetchCredit {
     private int usedMessages;
 
     private long usedBytes;
-    private boolean isGranted;
     private boolean isSingle;
 
     /** How many more grants report that the application has waited. */
@@ -48,31 +47,29 @@ final class PrefetchCredit {
         slowStart = new SlowStartRequest(!isOnDemand() && maxMessages > messages);
     }
 
-    /** Grants full credit, minus what is already prefetched. The credit must be zero. */
-    void grantAll(ClientConsumer consumer, FrameWriter writer) {
+    /**
+     * Grants full credit, minus what is already prefetched. The credit must be zero.
+     *
+     * @param isRequest whether it also requests a message on demand
+     */
+    void grantAll(ClientConsumer consumer, FrameWriter writer, boolean isRequest) {
         boolean isIdle = consumer.deliveries().deliveredTo() == 0;
-        int limit = isOnDemand() && !isIdle ? 0 : messages;
+        int limit = isRequest ? 1 : isOnDemand() && !isIdle ? 0 : messages;
         int room = limit - consumer.deliveries().prefetchedCount();
         usedMessages = isOnDemand() ? 1 - limit : Math.min(0, room);
         usedBytes = 0;
-        isGranted = true;
         int grantedMessages = Math.max(0, room);
         long grantedBytes = Math.max(0, bytes - consumer.deliveries().prefetchedBytes());
         if (grantedMessages > 0 || grantedBytes > 0) {
-            writer.consumerCredit(consumer.number(), grantedMessages, grantedBytes, false, 0);
+            writer.consumerCredit(consumer.number(), grantedMessages, grantedBytes, isRequest, 0);
         }
     }
 
     /** Grants one message. The rest of the window counts as used, and is withheld until {@link #endSingle}. */
     void grantSingle(int consumer, FrameWriter writer) {
-        isGranted = true;
         isSingle = true;
         usedMessages = messages - 1;
         writer.consumerCredit(consumer, 1, bytes, false, 0);
-    }
-
-    boolean isSingle() {
-        return isSingle;
     }
 
     /** Whether the application has taken the only message that the broker was allowed to send. */
@@ -102,7 +99,7 @@ final class PrefetchCredit {
 
     /** Whether a message has been requested on demand, and not been taken. */
     boolean isRequested() {
-        return isGranted && usedMessages == 0;
+        return isOnDemand() && usedMessages == 0;
     }
 
     boolean isOnDemand() {
@@ -115,8 +112,7 @@ final class PrefetchCredit {
     }
 
     /** The credit is zero until the next {@link #grantAll}. */
-    void revoke() {
-        isGranted = false;
+    void onRevoked() {
         isSingle = false;
         starvedAt = 0;
     }
@@ -150,17 +146,10 @@ final class PrefetchCredit {
      */
     void reportStarved(ClientConsumer consumer, FrameWriter writer) {
         ConsumerDeliveryTracker deliveries = consumer.deliveries();
-        if (hasGroups && isGranted && deliveries.hasUnacknowledged() && deliveries.deliveredTo() != starvedAt) {
+        if (hasGroups && deliveries.hasUnacknowledged() && deliveries.deliveredTo() != starvedAt) {
             starvedAt = deliveries.deliveredTo();
             writer.consumerCredit(consumer.number(), 0, 0, false, 0);
         }
-    }
-
-    /** The broker has revoked the remaining credit, for both messages and bytes. */
-    void onEnded() {
-        isSingle = false;
-        usedMessages = 1;
-        usedBytes = bytes;
     }
 
     /** Notes that the application wants a message and none is prefetched. */
@@ -185,14 +174,14 @@ final class PrefetchCredit {
 
     /** Requests one message on demand, because the application wants one and none is prefetched. */
     void requestOne(int consumer, FrameWriter writer) {
-        if (isOnDemand() && isGranted && usedMessages > 0) {
+        if (isOnDemand() && usedMessages > 0) {
             grant(consumer, 1, 0, writer);
         }
     }
 
     /** Grants the used credit again once half of it is used. */
     void replenish(int consumer, FrameWriter writer, SessionLock lock) {
-        if (!isOnDemand() && isGranted && !isSingle && (messagesBeforeGrant() < 0 || bytesBeforeGrant() < 0)) {
+        if (!isOnDemand() && !isSingle && (messagesBeforeGrant() < 0 || bytesBeforeGrant() < 0)) {
             int overdraftMessages =
                     usedMessages < 0 || messages < configuredMessages ? 0 : overdraft.measure(lock.nowNs());
             grant(consumer, Math.max(0, usedMessages), overdraftMessages, writer);

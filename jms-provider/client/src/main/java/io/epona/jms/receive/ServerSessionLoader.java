@@ -1,6 +1,5 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
@@ -17,7 +16,6 @@ import java.util.function.Consumer;
  * <p>Lock order: this session's monitor first and then, on the event loop, the target's.
  */
 public final class ServerSessionLoader {
-    private final FrameWriter writer;
     private final SessionLink link;
     private final SessionLock lock;
     private final SessionTransport transport;
@@ -26,13 +24,11 @@ public final class ServerSessionLoader {
     private final ConsumerFlowControl flow;
 
     public ServerSessionLoader(
-            FrameWriter writer,
             SessionLink link,
             SessionTransport transport,
             RequestsAwaitingResponse requests,
             SessionReceiver receiving,
             ConsumerFlowControl flow) {
-        this.writer = writer;
         this.link = link;
         this.lock = link.lock();
         this.transport = transport;
@@ -48,7 +44,7 @@ public final class ServerSessionLoader {
         if (!link.allows(LinkCall.POLL) || !flow.mayDeliver(source)) {
             return false;
         } else if (!source.deliveries().hasPrefetched()) {
-            source.prefetch().requestOne(source.number(), writer);
+            flow.request(source);
             receiving.onWaiting(source);
             return false;
         }

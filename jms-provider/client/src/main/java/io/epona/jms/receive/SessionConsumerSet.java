@@ -140,7 +140,7 @@ public final class SessionConsumerSet {
             deliveries.setListedAsActive(false);
             if (deliveries.hasUnacknowledged()) {
                 if (isTooMuch && deliveries.isReordered()) {
-                    returnPrefetched(consumer);
+                    releasePrefetched(consumer);
                 }
                 boolean isMarked = deliveries.hasUnsentAcknowledgement();
                 deliveries.acknowledgeDelivered();
@@ -153,26 +153,14 @@ public final class SessionConsumerSet {
         active.clear();
     }
 
-    /** Returns a consumer's prefetched deliveries to the broker, which may give them to other consumers. */
-    void returnPrefetched(ClientConsumer consumer) {
+    /** Writes {@code Release} for a consumer's prefetched deliveries. {@link PrefetchReturner} also ends its credit. */
+    void releasePrefetched(ClientConsumer consumer) {
         ConsumerDeliveryTracker deliveries = consumer.deliveries();
         DeliveryIdRanges ranges = deliveries.prefetchedRanges();
         if (!ranges.isEmpty()) {
             writer.write(SessionRequestEncoder.release(consumer.number(), ranges));
             deliveries.firstPrefetched(deliveries.prefetchedCount()).forEach(consumer.prefetch()::use);
             deliveries.dropPrefetched();
-        }
-    }
-
-    /**
-     * Returns the prefetched deliveries of consumers that have delivered out of id order, because the broker is told
-     * next only the highest id that the application has received.
-     */
-    void returnOvertaken() {
-        for (ClientConsumer consumer : list) {
-            if (consumer.deliveries().isReordered()) {
-                returnPrefetched(consumer);
-            }
         }
     }
 

@@ -1,16 +1,11 @@
 package io.epona.jms.receive;
 
-import io.epona.jms.errors.JmsExceptionFactory;
-import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.session.FrameWriter;
-import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.wire.Demand;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -24,8 +19,6 @@ import java.util.function.Consumer;
 public final class SessionReceiver implements ConsumerFrameHandler {
     /** The batch size of DUPS_OK acknowledgements. */
     private static final int LAZY_BATCH_COUNT = 64;
-    /** Above this many unconfirmed acknowledgements no credit is granted, since a resume must list them all. */
-    private static final int UNCONFIRMED_LIMIT = Protocol.MAX_IN_FLIGHT / 2;
 
     private final int sessionNumber;
     private final EponaUri uri;
@@ -38,8 +31,8 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     private final ConsumerOpener opener;
     private final AcknowledgementBatcher acknowledgements;
     private final RequestsAwaitingResponse requests;
-    private final MessageGroupRefetcher refetch;
-    private final SurplusReturner surplus;
+    private final RecallResponder recalls;
+    private final BrokerPoller poller;
     private final ConsumerLifecycle lifecycle;
     private final ConsumerRollbackHandler rollbackHandler;
     private final PrefetchReturner returner;
@@ -68,13 +61,13 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         this.opener = opener;
         this.acknowledgements = acknowledgements;
         this.requests = requests;
-        this.refetch = new MessageGroupRefetcher(link, consumers, flow, requests);
-        this.surplus = new SurplusReturner(writer, link, consumers, flow, requests);
-        this.lifecycle =
-                new ConsumerLifecycle(uri, link, transport, this, consumers, opener, acknowledgements, requests);
-        this.rollbackHandler =
-                new ConsumerRollbackHandler(sessionNumber, lock, consumers, flow, acknowledgements, lifecycle);
         this.returner = new PrefetchReturner(writer, lock, transport, consumers, flow, requests, acknowledgements);
+        this.recalls = new RecallResponder(writer, lock, transport, returner, flow, requests, acknowledgements);
+        this.poller = new BrokerPoller(link, transport, flow, requests, returner, recalls);
+        this.lifecycle = new ConsumerLifecycle(
+                uri, link, transport, this, consumers, opener, returner, acknowledgements, requests);
+        this.rollbackHandler = new ConsumerRollbackHandler(
+                sessionNumber, lock, consumers, flow, returner, acknowledgements, lifecycle);
         this.ackTimeouts = new AckTimeoutEnforcer(writer, link, transport, consumers, flow, requests, returner);
         opener.beforeReopen(ackTimeouts::beforeReopen);
     }
@@ -83,8 +76,8 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         return lifecycle;
     }
 
-    public SurplusReturner surplus() {
-        return surplus;
+    public BrokerPoller poller() {
+        return poller;
     }
 
     /** Whether a rollback has yet to be answered. Lock held. */
@@ -107,6 +100,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         try {
             flow.setStarted(isStarted);
             if (isStarted) {
+                consumers.all().forEach(flow::grant);
                 wakeConsumers();
             }
             lock.signalArrival();
@@ -141,22 +135,21 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             throw consumer.failure().toException();
         }
         onDemand(consumer);
-        refetch.beginIfGuarded(consumer);
+        returner.returnIfGuarded(consumer);
         if (flow.mayDeliver(consumer)) {
             if (consumer.deliveries().hasPrefetched()) {
                 onReceiving(consumer);
                 InboundDelivery delivery = take(consumer);
-                replenish(consumer);
+                flow.replenish(consumer);
                 return delivery;
             }
             consumer.prefetch().onEmpty();
-            consumer.setAwaited(true);
-            // A later message would overtake one that is about to be returned.
-            if (mayFetch && consumer.surplus() != ClientConsumer.Surplus.RETURNING) {
-                consumer.prefetch().requestOne(consumer.number(), writer);
+            consumer.reach(ClientConsumer.Search.BEGUN);
+            if (mayFetch) {
+                flow.request(consumer);
             }
-            consumer.prefetch().reportStarved(consumer, writer);
-            returner.report(consumer, Demand.EMPTY);
+            flow.reportStarved(consumer);
+            recalls.report(consumer, Demand.EMPTY);
         }
         endBatch();
         return null;
@@ -164,17 +157,12 @@ public final class SessionReceiver implements ConsumerFrameHandler {
 
     /** Notes that the application is ready for a message. Lock held. */
     public void onDemand(ClientConsumer consumer) {
-        returner.onDemand(consumer);
-        if (flow.mayDeliver(consumer) && consumer.prefetch().endSingle()) {
-            consumer.setSuspension(ClientConsumer.Suspension.REFETCHING);
-            flow.startFetch(consumer);
-            replenish(consumer);
-        }
+        flow.onDemand(consumer);
     }
 
     /** Notes that the application has found no message, and has nothing else to do. Lock held. */
     public void onWaiting(ClientConsumer consumer) {
-        returner.report(consumer, Demand.WAITING);
+        recalls.report(consumer, Demand.WAITING);
     }
 
     /**
@@ -182,7 +170,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
      * it, this shard would otherwise count the suspect that it has sent meanwhile. Lock held.
      */
     public void withdrawDemand(ClientConsumer consumer) {
-        returner.withdrawDemand(consumer);
+        recalls.withdrawDemand(consumer);
     }
 
     /**
@@ -192,7 +180,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     public void setClaimed(ClientConsumer consumer, boolean isClaimed) {
         lock.lock();
         try {
-            returner.setClaimed(consumer, isClaimed);
+            recalls.setClaimed(consumer, isClaimed);
         } catch (Throwable e) {
             lock.scope().failIfUnchecked(e);
             throw e;
@@ -224,52 +212,9 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         assert lock.isHeld();
         InboundDelivery delivery = consumers.deliverNext(consumer);
         consumer.prefetch().onTaken(delivery);
-        consumer.setReportedDemand(false);
-        consumer.setAwaited(false);
+        consumer.endSearch();
         consumer.setWorkingOnGroup(delivery.isInGroup());
         return delivery;
-    }
-
-    /**
-     * Before a receive returns null, polls the broker for messages that may not have arrived yet. Call {@link #next}
-     * afterwards. Blocks for a round trip, as long as the broker is connected and responsive. Lock held.
-     *
-     * @param hasNotWaited whether the receive had no timeout to wait for, as in {@code receiveNoWait}
-     */
-    public void pollBroker(ClientConsumer consumer, boolean hasNotWaited) throws JMSException {
-        assert lock.isHeld();
-        if (refetch.await() && flow.mayDeliver(consumer)) {
-            consumer.prefetch().requestOne(consumer.number(), writer);
-        }
-        if (!hasNotWaited && !consumer.mayLackReadyMessages()
-                || !flow.mayDeliver(consumer)
-                || !link.allows(LinkCall.POLL)
-                || transport.protocolVersion() < Protocol.HOLD_VERSION) {
-            return;
-        }
-        consumer.prefetch().reportStarved(consumer, writer);
-        returner.report(consumer, Demand.POLLING);
-        boolean endsCredit = consumer.prefetch().isNone();
-        RequestsAwaitingResponse.Request request =
-                requests.begin(number -> SessionRequestEncoder.look(number, consumer.number(), endsCredit), () -> {
-                    consumer.onPolled();
-                    if (endsCredit) {
-                        consumer.prefetch().onEnded();
-                        // If the response is late, another receive may be waiting, and needs new credit.
-                        lock.signalArrival();
-                    }
-                });
-        CloseDeadline deadline = transport.closeDeadline();
-        if (link.awaitResponse(LinkCall.POLL, request::isComplete, deadline)) {
-            return;
-        } else if (deadline.hasRequestTimedOut()) {
-            // The broker is connected but does not respond, like a deposed leader. Returning null would wrongly say
-            // that the queue is empty.
-            throw JmsExceptionFactory.of(
-                    ErrorCode.OUTCOME_UNKNOWN,
-                    "no response in time: poll for messages waitedMs=" + deadline.elapsedMs());
-        }
-        WaitTimeouts.warn("lookForMessages", deadline.elapsedMs());
     }
 
     /** Removes deliveries that have moved to another session. Lock held. */
@@ -277,9 +222,8 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         assert lock.isHeld();
         source.deliveries().moveAway(moved);
         moved.forEach(source.prefetch()::use);
-        if (!source.isClosing()) {
-            replenish(source);
-        }
+        source.endSearch();
+        flow.replenish(source);
     }
 
     /** Adopts deliveries from another session; does nothing if this one was closed meanwhile. Takes the lock. */
@@ -341,12 +285,6 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     public boolean hasFailed(ClientConsumer consumer) {
         assert lock.isHeld();
         return consumer.failure() != null || link.hasFailed();
-    }
-
-    private void replenish(ClientConsumer consumer) {
-        if (consumer.deliveries().unconfirmedCount() <= UNCONFIRMED_LIMIT) {
-            consumer.prefetch().replenish(consumer.number(), writer, lock);
-        }
     }
 
     /**
@@ -460,7 +398,10 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             batch.ignorePriority();
         }
         consumer.deliveries().add(batch);
-        consumer.onRefetched();
+        if (consumer.fetchState() == FetchState.POLLING) {
+            lock.signalResponse();
+        }
+        consumer.on(FetchEvent.DELIVERY);
         if (batch.hasGroups()) {
             consumer.prefetch().expectGroups();
         }
@@ -474,8 +415,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         try {
             opener.onRefused(consumer, refused);
             if (hasHoldEnded) {
-                // Another consumer may have seen the prefetched messages, so they must be redelivered and flagged.
-                consumers.returnPrefetched(consumer);
+                returner.returnAll(consumer, ReturnCause.HOLD_ENDED);
                 opener.onHoldEnded(consumer);
             }
             returner.onReopened(consumer);
@@ -502,9 +442,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         lock.lock();
         try {
             consumer.prefetch().limit(messages);
-            if (!consumer.isClosing()) {
-                replenish(consumer);
-            }
+            flow.replenish(consumer);
         } finally {
             lock.unlock();
         }
@@ -529,7 +467,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     public void onRecall(ClientConsumer consumer, long deliveryId) {
         lock.lock();
         try {
-            returner.onRecall(consumer, deliveryId);
+            recalls.onRecall(consumer, deliveryId);
         } finally {
             lock.unlock();
         }
@@ -560,7 +498,7 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     }
 
     private void onConfirmed(ClientConsumer consumer) {
-        replenish(consumer);
+        flow.replenish(consumer);
         lifecycle.forgetIfSettled(consumer);
     }
 }

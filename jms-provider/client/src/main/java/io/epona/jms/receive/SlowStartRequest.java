@@ -13,7 +13,6 @@ final class SlowStartRequest {
 
     private final boolean isEnabled;
     private boolean isDue = true;
-    private boolean isStarting;
     private int ration;
     private long takenCount;
 
@@ -43,16 +42,6 @@ final class SlowStartRequest {
         ration = (int) Math.min(MAX_COUNT, Math.max(MARGIN * takenCount, ration / 2 + 1));
         takenCount = 0;
         isDue = false;
-        isStarting = true;
         return ration;
-    }
-
-    /** Whether the broker may be withholding a backlog until the application has emptied the buffer. */
-    boolean mayWithhold() {
-        return isStarting && takenCount < MAX_COUNT;
-    }
-
-    void onBacklogEnded() {
-        isStarting = false;
     }
 }

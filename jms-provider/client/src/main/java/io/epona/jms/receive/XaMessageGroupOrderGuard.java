@@ -16,9 +16,6 @@ public final class XaMessageGroupOrderGuard {
     /** Branches that may have consumed the predecessor of a message that is prefetched or on its way. */
     private final Set<BranchXid> undecided = new HashSet<>();
 
-    /** How many consumers have yet to return what they have prefetched. */
-    private int drainingCount;
-
     /** Called when the session leaves a branch that has consumed these deliveries. */
     public void raise(BranchXid xid, List<AckRange> consumed) {
         for (AckRange range : consumed) {
@@ -36,24 +33,11 @@ public final class XaMessageGroupOrderGuard {
 
     /** Whether prefetched messages must not be delivered to the application. */
     boolean isUp() {
-        return drainingCount > 0 || !undecided.isEmpty();
-    }
-
-    /** Whether consumers are returning what they have prefetched, and must get no credit. */
-    boolean isDraining() {
-        return drainingCount > 0;
+        return !undecided.isEmpty();
     }
 
     /** Called when everything prefetched so far is being returned to the broker. */
     void lower() {
         undecided.clear();
-    }
-
-    void beginDrain() {
-        drainingCount++;
-    }
-
-    void endDrain() {
-        drainingCount--;
     }
 }

@@ -1,6 +1,7 @@
 package io.epona.jms.shard;
 
 import io.epona.jms.link.ClientSession;
+import io.epona.jms.receive.BrokerPoller;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.DeliveryRun;
@@ -100,7 +101,7 @@ public final class ShardedConsumer {
         ShardConsumer first = firstTurn;
         firstTurn = null;
         if (first != null && attached.contains(first) && first.peek() == null) {
-            poll(first, true, true);
+            poll(first, true);
         }
     }
 
@@ -128,7 +129,7 @@ public final class ShardedConsumer {
         if (delivery != null
                 || !mayFetch
                 || attached.stream()
-                        .anyMatch(each -> each.session().receiving().surplus().fetchReturned(each.consumer()))) {
+                        .anyMatch(each -> each.session().receiving().poller().fetchReturned(each.consumer()))) {
             return delivery;
         }
         return take(true);
@@ -190,7 +191,7 @@ public final class ShardedConsumer {
                 if (delivery.deliveryCount() > 1) {
                     other.session().receiving().withdrawDemand(other.consumer());
                 }
-                other.session().receiving().surplus().returnSurplus(other.consumer());
+                other.session().receiving().poller().returnSurplus(other.consumer());
             }
         }
     }
@@ -216,24 +217,21 @@ public final class ShardedConsumer {
         return delivery;
     }
 
-    /** Like {@link SessionReceiver#pollBroker}, for the reachable shards until one has a message. Blocks. */
+    /** Like {@link BrokerPoller#poll}, for the reachable shards until one has a message. Blocks. */
     public void poll(boolean hasNotWaited) throws JMSException {
         List<ShardConsumer> polled = attached;
         for (int i = 0; i < polled.size(); i++) {
             ShardConsumer each = polled.get((turn + i) % polled.size());
-            poll(each, polled.size() > 1, hasNotWaited);
+            poll(each, hasNotWaited);
             if (polled.size() > 1 && attached.contains(each) && each.peek() != null) {
                 return;
             }
         }
     }
 
-    private void poll(ShardConsumer polled, boolean hasOthers, boolean hasNotWaited) throws JMSException {
+    private void poll(ShardConsumer polled, boolean hasNotWaited) throws JMSException {
         try {
-            if (hasOthers) {
-                polled.session().receiving().surplus().fetchNow(polled.consumer());
-            }
-            polled.session().receiving().pollBroker(polled.consumer(), hasNotWaited);
+            polled.session().receiving().poller().poll(polled.consumer(), hasNotWaited);
         } catch (JMSException e) {
             // A shard that was removed meanwhile has no messages, and its closed link is no failure of the consumer.
             if (attached.contains(polled)) {
