@@ -274,6 +274,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         releaseSuccessor();
         consumer.clearCredit();
         consumer.deactivate();
+        connection.consumers().dropDeferredPoll(this);
         consumer.resumeAt(nextDeliveryId);
         order.rewind(nextDeliveryId);
         consumer.limitInFlight(Protocol.MAX_IN_FLIGHT);
@@ -337,7 +338,13 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     /** Delivers the messages available now, then runs the task. */
     void poll(Runnable onDone) {
-        deliveries.poll(consumer, onDone);
+        int polledGeneration = generation;
+        requestDispatch();
+        deliveries.poll(
+                consumer,
+                () -> polledGeneration == connection.generation()
+                        && connection.consumers().deferPoll(this, onDone),
+                onDone);
     }
 
     void revokeCredit() {

@@ -11,7 +11,9 @@ import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -35,6 +37,9 @@ public final class ConsumerRegistry {
     private final IsolationTurn isolationTurn = new IsolationTurn(this::requestIsolation);
     /** A subscription stays here after its consumer has closed, since an XA branch may still hold its messages. */
     private final Set<MessageQueue> sharedNonDurable = new LinkedHashSet<>();
+
+    /** The responses to the polls that wait for room in the socket. */
+    private final Map<BrokerConsumer, Runnable> deferredPolls = new LinkedHashMap<>();
 
     private long rolledBackMs;
     private boolean hadSeveralInWork;
@@ -238,8 +243,27 @@ public final class ConsumerRegistry {
         }
     }
 
+    /**
+     * Defers a poll while the socket is full, since a response would say that there is no message. Returns whether it
+     * has. A gateway also polls to end credit, which must not wait.
+     */
+    boolean deferPoll(BrokerConsumer consumer, Runnable respond) {
+        return !connection.isGateway()
+                && !consumer.isClosed()
+                && !consumer.isWritable()
+                && deferredPolls.putIfAbsent(consumer, respond) == null;
+    }
+
+    /** A resuming client repeats its poll. */
+    void dropDeferredPoll(BrokerConsumer consumer) {
+        deferredPolls.remove(consumer);
+    }
+
     /** Makes the consumers eligible for dispatch again, now that the socket is writable. */
     public void onWritable() {
+        // Polls go first, or busy consumers could fill the socket each time.
+        deferredPolls.forEach(BrokerConsumer::poll);
+        deferredPolls.clear();
         for (BrokerConsumer consumer : consumers.values()) {
             consumer.requestDispatch();
         }

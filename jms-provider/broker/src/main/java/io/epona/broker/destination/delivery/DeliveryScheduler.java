@@ -32,6 +32,7 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -179,11 +180,22 @@ public final class DeliveryScheduler {
         schedule(queue);
     }
 
-    /** Like {@link #afterTurn}, but also waits for the messages that a recall finds for an application that polls. */
-    public void poll(QueueConsumer consumer, Runnable task) {
+    /**
+     * Like {@link #afterTurn}, but also waits for the messages that a recall finds for an application that polls.
+     *
+     * @param defer asked if the consumer has received nothing, although the queue has messages. Returns whether it will
+     *     poll again later, in which case the task does not run now
+     */
+    public void poll(QueueConsumer consumer, BooleanSupplier defer, Runnable task) {
+        long lastId = consumer.lastDeliveryId();
         Runnable end = () -> {
-            consumer.demand().onPollEnded();
-            task.run();
+            boolean isUnserved = consumer.lastDeliveryId() == lastId
+                    && consumer.hasCreditAndRation()
+                    && consumer.queue().messageCount() > consumer.inFlightCount();
+            if (!isUnserved || !defer.getAsBoolean()) {
+                consumer.demand().onPollEnded();
+                task.run();
+            }
         };
         afterTurn(consumer, () -> {
             if (!recalls.recallFor(consumer, () -> afterTurn(consumer, end))) {
