@@ -409,6 +409,11 @@ final class BrokerSimulation implements FaultDriver {
     }
 
     @Override
+    public boolean hasOmittedDeliveryCounts() {
+        return broker.core().diskReserve().hasOmittedDeliveryCounts();
+    }
+
+    @Override
     public void checkLogIsBounded(long retainedLength) {
         standby.ifPresent(ModelStandby::catchUp);
         broker.drainPipeline();

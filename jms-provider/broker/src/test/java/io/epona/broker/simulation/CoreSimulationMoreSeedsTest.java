@@ -83,6 +83,8 @@ class CoreSimulationMoreSeedsTest {
     @TestFactory
     Stream<DynamicTest> shouldDoWhatTheModelPredicts() {
         LongStream seeds = LongStream.rangeClosed(1, SEED_COUNT).map(seed -> CoreSimulationTest.SEED_COUNT + seed);
-        return SeedTests.of(Seeds.soakOr(Seeds.each(seeds)), check::run);
+        return SeedTests.of(
+                Seeds.soakOr(Seeds.each(seeds)),
+                seed -> check.run(seed, seed > CoreSimulationTest.SEED_COUNT + SEED_COUNT));
     }
 }

@@ -22,7 +22,7 @@ class CoreSimulationStandbyTest {
             setup -> new SimulationDriver(BrokerSimulation.withStandby(setup, coverage)),
             EnumSet.allOf(ModelTestFeature.class),
             CoreSimulationTest.OPERATIONS,
-            Integer.getInteger("epona.shrinkRuns", CoreSimulationTest.SHRINK_TRIALS));
+            Integer.getInteger("epona.shrinkTrials", CoreSimulationTest.SHRINK_TRIALS));
 
     /**
      * This trial bootstraps a compacted log, promotes it, restores its backup, and replays from before the bootstrap.

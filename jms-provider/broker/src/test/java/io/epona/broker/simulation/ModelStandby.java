@@ -138,7 +138,6 @@ final class ModelStandby {
         if (broker.isDiskFull() || !broker.site().hasAgent() || broker.random().nextBoolean()) {
             return false;
         }
-        broker.requireDeliveryCounts();
         if (!isBootstrapped || !standby().isUp()) {
             awaitFollowing();
         }

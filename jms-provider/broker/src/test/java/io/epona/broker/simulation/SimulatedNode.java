@@ -10,8 +10,6 @@ import io.epona.protocol.Durability;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.RestartKind;
-import io.epona.testing.model.InconclusiveModelTestException;
-import io.epona.testing.model.ModelViolation;
 import io.epona.testing.production.Login;
 import io.epona.tools.backup.BackupReader;
 import java.io.IOException;
@@ -76,12 +74,10 @@ final class SimulatedNode {
     private boolean isPipelineHeld;
     private long longestWriteNs;
     private boolean isDiskFull;
-    private final boolean isModelled;
     private int eventsUntilCrash = UNARMED;
 
     SimulatedNode(BrokerSetup setup, Function<EpochClock, SimulatedSettings> choice) {
         random = new Random(setup.seed());
-        isModelled = setup.has(ModelTestFeature.FULL_DISK);
         settings = choice.apply(this::nowMs);
         hasPasswordLogins = setup.has(ModelTestFeature.USERS);
         select(new SimulatedSite(settings, this::nowMs, setup.has(ModelTestFeature.REPLICATION), setup.seed()));
@@ -126,19 +122,9 @@ final class SimulatedNode {
 
     /** Stops the process and starts a new one; in a cluster, usually on the other node. */
     void restart(RestartKind how) {
-        requireDeliveryCounts();
         eventsUntilCrash = UNARMED;
         site.stop(how, random, !isDiskFull);
         startAgain();
-    }
-
-    /** Called before the core stops. */
-    void requireDeliveryCounts() {
-        if (isModelled && core.diskReserve().hasOmittedDeliveryCounts()) {
-            // The manual leaves open which counts are lost.
-            throw new InconclusiveModelTestException(
-                    new ModelViolation("delivery counts are omitted", "disk was full"));
-        }
     }
 
     /** Discards the broker and its disks, and starts one from a backup; a cluster starts anew. */

@@ -4,6 +4,7 @@ import io.epona.system.model.ProcessDriver;
 import io.epona.testing.driver.BrokerDriver;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelTestFeature;
+import io.epona.testing.model.InconclusiveModelTestException;
 import io.epona.testing.model.ModelViolation;
 import io.epona.testing.scenario.ModelTestRunner;
 import java.util.EnumSet;
@@ -51,9 +52,11 @@ final class FaultModelTrial {
         int operations = Math.max(MIN_OPERATIONS, Math.min(MAX_OPERATIONS, OPERATIONS_PER_FAULT * faultCount));
         try {
             new ModelTestRunner(setup -> new ProcessDriver(injector, setup.isCompressing()), FEATURES, operations, 0)
-                    .run(seed);
+                    .run(seed, FaultSettings.ofSystem().minutes() > 0);
         } catch (AssertionError e) {
-            if (!(e.getCause() instanceof ModelViolation) || !injector.hadUnplannedFailover()) {
+            boolean isDifference =
+                    e.getCause() instanceof ModelViolation || e.getCause() instanceof InconclusiveModelTestException;
+            if (!isDifference || !injector.hadUnplannedFailover()) {
                 throw e;
             }
             FaultLogClock.print("model is inconclusive after a failover without a fault: " + e.getCause());

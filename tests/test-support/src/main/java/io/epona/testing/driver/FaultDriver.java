@@ -40,6 +40,11 @@ public interface FaultDriver {
     /** Fills or frees the broker's disk, and returns whether the broker considers it full. */
     boolean setDiskFull(boolean isFull);
 
+    /** Whether a full disk has kept delivery counts out of the journal, so that a restart may lower them. */
+    default boolean hasOmittedDeliveryCounts() {
+        return false;
+    }
+
     /**
      * Fails unless the log shrinks to the documented bound. Nothing is queued any more, and at most so many bytes are
      * retained.

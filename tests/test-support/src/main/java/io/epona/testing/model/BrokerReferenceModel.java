@@ -212,6 +212,13 @@ public final class BrokerReferenceModel {
         restart(IntStream.range(0, ModelSessionId.CLIENTS).boxed().collect(Collectors.toSet()));
     }
 
+    /** Whether a message that survives a restart has been requeued with a delivery count. */
+    public boolean hasDeliveryCounts() {
+        return topology.sources().stream()
+                .flatMap(source -> source.copies.stream())
+                .anyMatch(copy -> !copy.isVolatile() && copy.deliveryCount > 0);
+    }
+
     /** Whether any message has had to wait. */
     public boolean hasDueTimes() {
         return topology.sources().stream()

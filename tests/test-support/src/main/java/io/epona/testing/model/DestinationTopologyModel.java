@@ -141,6 +141,11 @@ public final class DestinationTopologyModel {
                 || policy(modelDestinationName).hasLastValueKey();
     }
 
+    public boolean deadLettersAtLimit(ModelDestinationName modelDestinationName) {
+        ModelDestinationPolicy policy = policy(modelDestinationName);
+        return policy.hasLimit() && "deadLetter".equals(policy.text("atLimit"));
+    }
+
     /** Whether the destination is paused, or has a limit that keeps messages out. */
     public boolean mayReject(ModelDestinationName modelDestinationName) {
         ModelDestinationPolicy policy = policy(modelDestinationName);

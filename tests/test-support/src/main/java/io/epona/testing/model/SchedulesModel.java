@@ -47,6 +47,18 @@ public final class SchedulesModel {
         return nextDueMs.values().stream().anyMatch(dueMs -> dueMs <= topology.nowMs);
     }
 
+    /**
+     * Whether a postponed schedule reaches a non-durable subscription. After a restart, its message may be sent before
+     * or after the client has subscribed again.
+     */
+    public boolean racesWithResume() {
+        return nextDueMs.entrySet().stream()
+                .filter(entry -> entry.getValue() <= topology.nowMs)
+                .flatMap(entry -> topology.routes().reachable(entry.getKey().destination()).stream())
+                .anyMatch(target ->
+                        topology.sources().stream().anyMatch(source -> !source.isDurable() && source.covers(target)));
+    }
+
     /** Sends one message for each schedule that is due, unless its destination keeps it out; whether there was any. */
     boolean fire() {
         boolean hasFired = false;

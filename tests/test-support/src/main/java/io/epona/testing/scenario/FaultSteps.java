@@ -5,9 +5,7 @@ import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.RestartKind;
-import io.epona.testing.model.InconclusiveModelTestException;
 import io.epona.testing.model.ModelMessageCopy;
-import io.epona.testing.model.ModelViolation;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -99,7 +97,7 @@ final class FaultSteps {
         // A broker that starts with this clock would have messages wait again that were due.
         boolean isRestarted = trial.has(ModelTestFeature.RESTARTS)
                 && trial.oneIn(2)
-                && trial.mayDrift()
+                && trial.mayRestart()
                 && !trial.model.hasDueTimes();
         if (isRestarted) {
             trial.note("restart");
@@ -132,7 +130,7 @@ final class FaultSteps {
     }
 
     static void restartOrPromote(TrialContext trial, RestartKind how, Set<Integer> lostClients) {
-        if (trial.mayDrift() && trial.faults.tryPromotion(how)) {
+        if (trial.mayRestart() && trial.faults.tryPromotion(how)) {
             trial.note("promote the standby after " + how);
             trial.model.promote();
         } else {
@@ -141,7 +139,7 @@ final class FaultSteps {
     }
 
     static void restart(TrialContext trial, RestartKind how, Set<Integer> lostClients) {
-        if (trial.mayDrift()) {
+        if (trial.mayRestart()) {
             trial.note("restart " + how + (lostClients.isEmpty() ? "" : " without clients " + lostClients));
             trial.faults.restart(how, lostClients);
             trial.onRestart(lostClients);
@@ -196,9 +194,14 @@ final class FaultSteps {
         }
     }
 
+    /**
+     * The send is accepted if compaction has freed a segment. A limit might then dead-letter, which the model does not
+     * expect on a full disk.
+     */
     private static void sendOnFullDisk(TrialContext trial) {
         ModelDestinationName queue = trial.existing(destination -> !destination.isTopic()
                 && !trial.topology.isClosed(destination)
+                && !trial.topology.deadLettersAtLimit(destination)
                 && !trial.topology.routes().hasRoutes(destination));
         if (queue != null) {
             ModelSessionId session = ProducerSteps.plainSession(trial);
@@ -207,11 +210,6 @@ final class FaultSteps {
                     .asPersistent();
             trial.note("send " + session + " " + message);
             if (trial.clients.send(session, List.of(message)).get(0).isAccepted()) {
-                if (trial.topology.isRestricted(queue)) {
-                    // Compaction has freed a segment, so the broker may dead-letter at a limit, which the model does
-                    // not expect on a full disk.
-                    throw new InconclusiveModelTestException(new ModelViolation("disk has room", queue.toString()));
-                }
                 trial.model.publish(session, message);
             }
         }

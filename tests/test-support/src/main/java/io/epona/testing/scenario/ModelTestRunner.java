@@ -23,10 +23,16 @@ import org.slf4j.LoggerFactory;
 public final class ModelTestRunner {
     private static final Logger LOGGER = LoggerFactory.getLogger(ModelTestRunner.class);
 
+    /** One fresh seed in so many may be inconclusive, which is several times the usual share. */
+    private static final int INCONCLUSIVE_ONE_IN = 50;
+    /** So many more are tolerated, so that a short series does not fail by chance. */
+    private static final int INCONCLUSIVE_ALLOWANCE = 2;
+
     private final Function<BrokerSetup, BrokerDriver> drivers;
     private final Set<ModelTestFeature> supported;
     private final int operationCount;
     private final int shrinkTrials;
+    private int freshCount;
     private int inconclusiveCount;
 
     /**
@@ -57,22 +63,42 @@ public final class ModelTestRunner {
 
     /** A test for each seed of a {@linkplain Seeds#series series}, unless a soak is asked for. */
     public Stream<DynamicTest> seedTests(int few, int count) {
-        return SeedTests.of(Seeds.soakOr(Seeds.series(few, count)), this::run)
-                .onClose(() -> LOGGER.warn("seeds have run: inconclusive={}", inconclusiveCount));
+        return SeedTests.of(Seeds.soakOr(Seeds.series(few, count)), seed -> run(seed, seed > count));
     }
 
-    /** @throws AssertionError if the broker departs from the model */
+    /**
+     * Runs a fixed seed. It must be conclusive, or the rest of its trial would be left unchecked in every build.
+     *
+     * @throws AssertionError if the broker departs from the model
+     */
     public void run(long seed) {
+        run(seed, false);
+    }
+
+    /** Like {@link #run(long)}, but a small share of the fresh seeds may be inconclusive, except in a replay. */
+    public void run(long seed, boolean isFresh) {
         SplittableRandom random = new SplittableRandom(seed);
         FeatureSelection features = new FeatureSelection(seed, supported, random);
         List<ModelTestOperation> operations = ModelTestOperation.draw(features.setup(), random, operationCount);
         Outcome outcome = run(features, operations);
-        if (outcome.cause() != null) {
+        freshCount += isFresh ? 1 : 0;
+        if (isFresh && !Seeds.isReplay() && outcome.cause() instanceof InconclusiveModelTestException inconclusive) {
+            countInconclusive(seed, inconclusive);
+        } else if (outcome.cause() != null) {
             Outcome shortest = shrink(features, operations, outcome);
             throw new AssertionError(
                     "rerun with -Depona.seed=" + seed + "\n" + features.setup() + "\n"
                             + String.join("\n", shortest.trace()) + "\n" + shortest.cause(),
                     shortest.cause());
+        }
+    }
+
+    private void countInconclusive(long seed, InconclusiveModelTestException cause) {
+        LOGGER.warn("trial is inconclusive: seed={} cause={}", seed, cause.getMessage());
+        if (++inconclusiveCount > INCONCLUSIVE_ALLOWANCE + freshCount / INCONCLUSIVE_ONE_IN) {
+            throw new AssertionError(
+                    "too many trials are inconclusive: inconclusive=" + inconclusiveCount + " trials=" + freshCount,
+                    cause);
         }
     }
 
@@ -104,8 +130,7 @@ public final class ModelTestRunner {
             DrainCheck.run(trial);
             return new Outcome(trace, doneCount, null);
         } catch (InconclusiveModelTestException e) {
-            inconclusiveCount++;
-            return new Outcome(trace, doneCount, e.getSuppressed().length == 0 ? null : e.getSuppressed()[0]);
+            return new Outcome(trace, doneCount, e.getSuppressed().length == 0 ? e : e.getSuppressed()[0]);
         } catch (RuntimeException | AssertionError e) {
             return new Outcome(trace, doneCount, e);
         }

@@ -152,9 +152,13 @@ final class TrialContext {
         return copies.stream().map(ModelMessageCopy::delivery).toList();
     }
 
-    /** Whether the clock may be moved by a few more milliseconds. */
-    boolean mayDrift() {
-        return faults.nowMs() % 1_000 < MAX_DRIFT_MS;
+    /** Whether the model can predict a restart, and the clock may be moved by the milliseconds that it takes. */
+    boolean mayRestart() {
+        // The manual leaves open which counts a full disk loses.
+        boolean mayLoseCounts = faults.hasOmittedDeliveryCounts() && model.hasDeliveryCounts();
+        return faults.nowMs() % 1_000 < MAX_DRIFT_MS
+                && !mayLoseCounts
+                && !model.schedules().racesWithResume();
     }
 
     /**
@@ -170,7 +174,7 @@ final class TrialContext {
                 || model.transactions().awaitsDestination();
         // A restart also ends what is superseded in flight.
         needsSecondRestart |= has(ModelTestFeature.LAST_VALUES);
-        if (oneIn(CRASH_ONE_IN) && has(ModelTestFeature.CRASHES) && mayDrift() && !isAmbiguous) {
+        if (oneIn(CRASH_ONE_IN) && has(ModelTestFeature.CRASHES) && mayRestart() && !isAmbiguous) {
             faults.armCrash();
         }
         T result = call.get();
