@@ -246,6 +246,7 @@ final class CoreComponents {
                 branches,
                 ackTimeoutHandler(),
                 deliveries.statistics(),
+                deliveries.rates(),
                 frames,
                 loop);
         destinations.addListener(timeouts);

@@ -7,6 +7,7 @@ package io.epona.broker.session;
  */
 final class AckTimeoutClock {
     private final long deliveryId;
+    private final RateAllowance allowance = new RateAllowance();
     private long settledCount;
     /** How many more settlements of the session restart the clock. */
     private long aheadCount;
@@ -45,6 +46,10 @@ final class AckTimeoutClock {
     void restart() {
         elapsedMs = 0;
         hasForcedResume = false;
+    }
+
+    RateAllowance allowance() {
+        return allowance;
     }
 
     long elapsedMs() {

@@ -2,6 +2,7 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationListener;
 import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.delivery.DeliveryRateLimiter;
 import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
@@ -38,18 +39,24 @@ public final class AckTimeoutSweeper implements DestinationListener {
     private final XaBranchAssociations branches;
     private final AckTimeoutHandler handler;
     private final DeliveryStatistics statistics;
+    private final DeliveryRateLimiter rates;
     private final BrokerFrameEncoder frames;
     private final BrokerEventLoop loop;
     private final AckTimeoutSuspects suspects = new AckTimeoutSuspects();
 
     // Each sweep carries over only what it visits, which drops what has been settled or closed.
     private Map<BrokerConsumer, AckTimeoutClock> clocks = Map.of();
-    private Map<XaBranch, Long> branchAgesMs = Map.of();
+    private Map<XaBranch, BranchAge> branchAges = Map.of();
+
+    /** The sessions that the current sweep has found throttled, by producer id. */
+    private final Map<Long, BrokerSession> throttledSessions = new HashMap<>();
 
     /** The interval of the sweep that is scheduled; 0 if there is none. */
     private long intervalMs;
 
     private long sweptNs;
+
+    private record BranchAge(long ageMs, RateAllowance allowance) {}
 
     public AckTimeoutSweeper(
             DestinationPolicyResolver policies,
@@ -57,6 +64,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
             XaBranchAssociations branches,
             AckTimeoutHandler handler,
             DeliveryStatistics statistics,
+            DeliveryRateLimiter rates,
             BrokerFrameEncoder frames,
             BrokerEventLoop loop) {
         this.policies = policies;
@@ -64,6 +72,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
         this.branches = branches;
         this.handler = handler;
         this.statistics = statistics;
+        this.rates = rates;
         this.frames = frames;
         this.loop = loop;
     }
@@ -92,6 +101,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
             sweep(connection, former, elapsedMs);
         }
         sweepBranches(elapsedMs);
+        throttledSessions.clear();
         if (!clocks.isEmpty()) {
             loop.requestCycle();
         }
@@ -118,7 +128,11 @@ public final class AckTimeoutSweeper implements DestinationListener {
         boolean isStreamBlocked =
                 connection.isGateway() && connection.sessions().stream().anyMatch(BrokerSession::isUnderBackpressure);
         for (BrokerSession session : connection.sessions()) {
-            long inFlightCount = connection.isGateway() ? inFlightCount(session) : 0;
+            long roundMs = throttledRoundMs(session);
+            long inFlightCount = connection.isGateway() || roundMs > 0 ? inFlightCount(session) : 0;
+            if (roundMs > 0) {
+                throttledSessions.put(session.producerId(), session);
+            }
             BrokerConsumer overdue = null;
             for (BrokerConsumer consumer : session.consumers().values()) {
                 long timeoutMs = consumer.unacknowledgedCount() == 0 ? 0 : timeoutMs(consumer.queue());
@@ -132,6 +146,7 @@ public final class AckTimeoutSweeper implements DestinationListener {
                     clock = new AckTimeoutClock(oldest, settledCount, aheadCount(connection, consumer, inFlightCount));
                 } else if (connection.isUp()) {
                     clock.advance(elapsedMs, settledCount);
+                    clock.allowance().advance(elapsedMs, roundMs, inFlightCount);
                     if (!appliesTimeout(connection) && (isStreamBlocked || session.isUnderBackpressure())) {
                         clock.restart();
                     }
@@ -156,7 +171,17 @@ public final class AckTimeoutSweeper implements DestinationListener {
         if (timeoutMs == 0) {
             return overdue;
         }
-        return clocks.get(first).elapsedMs() >= timeoutMs ? first : null;
+        AckTimeoutClock clock = clocks.get(first);
+        return clock.elapsedMs() >= clock.allowance().extend(timeoutMs) ? first : null;
+    }
+
+    /** A batch may wait for any of its session's queues. Returns 0 if none was throttled since the last sweep. */
+    private long throttledRoundMs(BrokerSession session) {
+        long roundMs = 0;
+        for (BrokerConsumer consumer : session.consumers().values()) {
+            roundMs = Math.max(roundMs, rates.throttledRoundMs(consumer.queue(), sweptNs));
+        }
+        return roundMs;
     }
 
     private static long inFlightCount(BrokerSession session) {
@@ -187,10 +212,14 @@ public final class AckTimeoutSweeper implements DestinationListener {
     private boolean isOverdue(
             BrokerConnection connection, BrokerConsumer consumer, AckTimeoutClock clock, long timeoutMs) {
         if (!appliesTimeout(connection)) {
-            return clock.elapsedMs() >= timeoutMs;
+            return clock.elapsedMs() >= clock.allowance().extend(timeoutMs);
         } else if (clock.elapsedMs() + intervalMs > timeoutMs / SAMPLES_PER_TIMEOUT && consumer.isWritable()) {
             clock.restart();
-            frames.checkAckTimeout(connection.clientSocket(), consumer.number(), timeoutMs, false);
+            frames.checkAckTimeout(
+                    connection.clientSocket(),
+                    consumer.number(),
+                    clock.allowance().extend(timeoutMs),
+                    false);
         }
         return false;
     }
@@ -232,17 +261,20 @@ public final class AckTimeoutSweeper implements DestinationListener {
      * previous sweep, whose age therefore decides.
      */
     private void sweepBranches(long elapsedMs) {
-        Map<XaBranch, Long> former = branchAgesMs;
-        branchAgesMs = new IdentityHashMap<>();
+        Map<XaBranch, BranchAge> former = branchAges;
+        branchAges = new IdentityHashMap<>();
         Map<Long, List<XaBranch>> byProducer = new HashMap<>();
         for (XaBranch branch : List.copyOf(branches.store().all())) {
             MessageQueue queue = isTimed(branch) ? withShortestTimeout(branch) : null;
             if (queue == null || branch.isPreparing() || branch.work().waitsForDestination()) {
                 continue;
             }
-            long ageMs = Math.min(former.getOrDefault(branch, 0L), branch.takeReportedAgeMs());
-            if (ageMs < timeoutMs(queue)) {
-                branchAgesMs.put(branch, former.containsKey(branch) ? ageMs + elapsedMs : 0);
+            BranchAge last = former.containsKey(branch) ? former.get(branch) : new BranchAge(0, new RateAllowance());
+            advanceAllowance(branch, last.allowance(), elapsedMs);
+            long ageMs = Math.min(last.ageMs(), branch.takeReportedAgeMs());
+            if (ageMs < last.allowance().extend(timeoutMs(queue))) {
+                branchAges.put(
+                        branch, new BranchAge(former.containsKey(branch) ? ageMs + elapsedMs : 0, last.allowance()));
                 for (long id : branch.producers()) {
                     byProducer.computeIfAbsent(id, key -> new ArrayList<>()).add(branch);
                 }
@@ -254,6 +286,24 @@ public final class AckTimeoutSweeper implements DestinationListener {
             connections.from(0).forEach(connection -> checkBranchAges(connection, byProducer));
             loop.requestCycle();
         }
+    }
+
+    /** A branch's batch is what its ended parts have consumed, and what its sessions have in flight. */
+    private void advanceAllowance(XaBranch branch, RateAllowance allowance, long elapsedMs) {
+        long roundMs = 0;
+        long batchSize = 0;
+        for (MessageQueue queue : branch.work().consumed().keySet()) {
+            roundMs = Math.max(roundMs, rates.throttledRoundMs(queue, sweptNs));
+            batchSize += branch.work().consumed().get(queue).count();
+        }
+        for (long id : branch.producers()) {
+            BrokerSession session = throttledSessions.get(id);
+            if (session != null) {
+                roundMs = Math.max(roundMs, throttledRoundMs(session));
+                batchSize += inFlightCount(session);
+            }
+        }
+        allowance.advance(elapsedMs, roundMs, batchSize);
     }
 
     /**

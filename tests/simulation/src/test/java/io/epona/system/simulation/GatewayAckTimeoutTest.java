@@ -84,6 +84,21 @@ class GatewayAckTimeoutTest {
         });
     }
 
+    @ParameterizedTest
+    @EnumSource
+    void shouldNotCountTheTimeInWhichTheDeliveryRateHoldsUpABatch(GatewayProtocol protocol) {
+        world.run(() -> {
+            world.set(QUEUE, "deliveryRate", 1);
+            world.fill(QUEUE, 40);
+            GatewayClient worker = world.connect(protocol);
+            prefetch(worker, 40);
+            assertEquals(0, world.timeouts());
+
+            pass(LATEST_MS);
+            assertClosed(worker);
+        });
+    }
+
     private void limitDeliveries(String queue, long timeoutMs) throws JMSException {
         world.set(queue, "ackTimeoutMs", timeoutMs);
         world.set(queue, "maxDeliveries", 1);

@@ -6,6 +6,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.TokenBucket;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -37,6 +38,9 @@ public final class DeliveryRateLimiter {
     private static final class LimitedQueue {
         private final TokenBucket bucket;
         private boolean isThrottled;
+
+        /** When the queue last ceased to be throttled; empty if it never has. */
+        private OptionalLong throttledUntilNs = OptionalLong.empty();
         /** Null unless a timer is pending. */
         private BrokerEventLoop.Timer timer;
 
@@ -92,6 +96,9 @@ public final class DeliveryRateLimiter {
         }
         long nowNs = loop.nanoTime();
         limited.bucket.take(deliveredCount, nowNs);
+        if (limited.isThrottled && !isThrottled) {
+            limited.throttledUntilNs = OptionalLong.of(nowNs);
+        }
         limited.isThrottled = isThrottled;
         if (isThrottled && limited.timer == null) {
             long waitNs = Math.min(MAX_WAIT_NS, limited.bucket.waitNs(1, nowNs));
@@ -129,6 +136,19 @@ public final class DeliveryRateLimiter {
                 && limited.isThrottled
                 && queue.consumerCount() > 0
                 && queue.messageCount() > queue.lockedCount() + queue.delayedCount();
+    }
+
+    /**
+     * Returns how long the rate needs to give each of a queue's consumers one message; 0 unless the queue has been
+     * throttled since the given time.
+     */
+    public long throttledRoundMs(MessageQueue queue, long sinceNs) {
+        LimitedQueue limited = find(queue);
+        if (limited == null || !isThrottled(queue) && limited.throttledUntilNs.orElse(sinceNs) - sinceNs <= 0) {
+            return 0;
+        }
+        return (long) Math.ceil(
+                TimeUnit.SECONDS.toMillis(Math.max(1, queue.consumerCount())) / limited.bucket.ratePerSecond());
     }
 
     /** The prefetch window that bounds the burst of a consumer that has stalled; 0 if the queue has no rate. */
