@@ -43,6 +43,11 @@ public interface FrameListener {
     /** {@link FrameLink#isWritable} or {@link FrameLink#isSessionBusy} has changed. */
     void onWritabilityChanged();
 
+    /** Sends one of a server's {@link PromptHeartbeats}. Returns false if this link's client expects none. */
+    default boolean trySendHeartbeat() {
+        return false;
+    }
+
     /** The socket is about to be closed, because its own code or a listener has thrown an unexpected exception. */
     default void onSocketException(Throwable cause) {}
 

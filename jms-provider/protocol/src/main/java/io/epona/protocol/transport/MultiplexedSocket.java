@@ -88,7 +88,8 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
         receiver = new FragmentReceiver(
                 this, channel, writer, sender, !isClient, budgets == null ? null : budgets.inbound());
         backlog = new SocketWriteBacklog(this, channel, writer.queue(), sender);
-        liveness = new SocketLiveness(channel, writer.queue(), backlog, isClient);
+        PromptHeartbeats heartbeats = new PromptHeartbeats(channel, writer, this::sendHeartbeat);
+        liveness = new SocketLiveness(channel, writer.queue(), backlog, heartbeats, isClient);
         incoming = add(0, listeners);
         if (isClient) {
             listeners = null;
@@ -106,6 +107,15 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
             links.put(number, link);
         }
         return link;
+    }
+
+    /** A heartbeat on one link counts for all. */
+    private void sendHeartbeat() {
+        for (MultiplexedTcpLink link : links.values()) {
+            if (isEnding || link.trySendHeartbeat()) {
+                return;
+            }
+        }
     }
 
     /** The handshake is complete, so further links may be opened. */

@@ -79,6 +79,11 @@ final class MultiplexedTcpLink implements FrameLink, FragmentSender.Link {
         }
     }
 
+    /** See {@link FrameListener#trySendHeartbeat}. */
+    boolean trySendHeartbeat() {
+        return isOpen && listener.trySendHeartbeat();
+    }
+
     void onSocketException(Throwable cause) {
         listener.onSocketException(cause);
     }

@@ -18,6 +18,7 @@ final class SocketLiveness {
     private final Channel channel;
     private final SocketWriteQueue queue;
     private final SocketWriteBacklog backlog;
+    private final PromptHeartbeats heartbeats;
     private final boolean isClient;
     private volatile long lastReadNs;
     private int pausedLinkCount;
@@ -25,10 +26,16 @@ final class SocketLiveness {
     private boolean isPiledUp;
     private final StallTimer sinceProgressReport = new StallTimer();
 
-    SocketLiveness(Channel channel, SocketWriteQueue queue, SocketWriteBacklog backlog, boolean isClient) {
+    SocketLiveness(
+            Channel channel,
+            SocketWriteQueue queue,
+            SocketWriteBacklog backlog,
+            PromptHeartbeats heartbeats,
+            boolean isClient) {
         this.channel = channel;
         this.queue = queue;
         this.backlog = backlog;
+        this.heartbeats = heartbeats;
         this.isClient = isClient;
         this.lastReadNs = nowNs();
     }
@@ -42,6 +49,9 @@ final class SocketLiveness {
         // Heartbeats do not keep a peer alive that has stopped reading.
         if (isClient || !backlog.hasPeerStoppedReading(nowNs)) {
             lastReadNs = nowNs;
+        }
+        if (!isClient) {
+            heartbeats.onRead(nowNs);
         }
         if (!isClient && queue.samplePiledUpBytes() > MAX_PILED_UP_BYTES) {
             isPiledUp = true;
@@ -73,6 +83,9 @@ final class SocketLiveness {
 
     private void updateReading() {
         channel.config().setAutoRead(!isPaused() && !isWaitingForMemory);
+        if (!isClient && !channel.config().isAutoRead()) {
+            heartbeats.onReadingStopped();
+        }
     }
 
     /** Whether the socket is not read, for another reason than a lack of memory. */

@@ -40,6 +40,7 @@ final class SocketWriter {
     /** The unsent remainder of a direct write; it must go out before anything else. */
     private ByteBuf rest;
 
+    private long writeCount;
     private boolean isShared;
     private boolean isFlushDue;
     private volatile boolean isBusy;
@@ -51,6 +52,11 @@ final class SocketWriter {
 
     SocketWriteQueue queue() {
         return queue;
+    }
+
+    /** How often the event loop has written frames. Event loop only. */
+    long writeCount() {
+        return writeCount;
     }
 
     /** An empty buffer with room for a tag only. */
@@ -85,6 +91,7 @@ final class SocketWriter {
      * @param content the rest of the last frame; null for none
      */
     void append(int link, ByteBuf frames, ByteBuf content) {
+        writeCount++;
         lock.lock();
         try {
             writeRest();

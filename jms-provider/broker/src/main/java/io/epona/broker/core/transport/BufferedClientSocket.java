@@ -12,6 +12,7 @@ import io.epona.protocol.transport.FrameSessions;
 import io.epona.protocol.transport.FrameStream;
 import io.epona.protocol.transport.FrameTail;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
+import io.epona.protocol.transport.PromptHeartbeats;
 import io.epona.protocol.wire.DeliveryBatchEncoder;
 import java.util.List;
 import java.util.function.IntUnaryOperator;
@@ -290,6 +291,17 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
             onExposed();
         }
         transport.requestCycle();
+    }
+
+    /** A heartbeat reveals no state, so it passes the frames that are held. */
+    @Override
+    public boolean trySendHeartbeat() {
+        boolean isExpected = protocolVersion >= Protocol.PROMPT_HEARTBEAT_VERSION && transport.isRunning();
+        if (isExpected) {
+            PromptHeartbeats.write(link);
+            handler.onSent();
+        }
+        return isExpected;
     }
 
     @Override
