@@ -21,7 +21,7 @@ public enum ErrorCode {
     CLIENT_ID_IN_USE(1007),
     /** The same client has reconnected on another socket. */
     TAKEN_OVER(1008),
-    /** Nothing was received for three heartbeats. */
+    /** Nothing was received for three heartbeats, or for some seconds while a call waited. */
     PEER_SILENT(1009),
     /** The broker is being stopped. */
     BROKER_CLOSING(1010),

@@ -262,7 +262,8 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         writer.forward(version >= Protocol.SITE_EPOCH_VERSION ? cutTokens : null);
         writer.attach(from.link(), version, welcome.acceptsCompression() == 1, broker.messageLimit());
         long absentMs = heartbeats.absentMs();
-        heartbeats.start(from, Math.max(1, welcome.heartbeatMs()));
+        boolean answersProbes = version >= Protocol.PROMPT_HEARTBEAT_VERSION && uri.vmName() == null;
+        heartbeats.start(from, Math.max(1, welcome.heartbeatMs()), answersProbes);
         if (state == ConnectionState.GREETING) {
             moveTo(ConnectionState.LIVE);
             // A shard sends its map next, and that completes the handshake.

@@ -5,6 +5,7 @@ import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.SilenceClock;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,9 @@ final class Heartbeats implements SilenceClock {
     private static final int SILENCE_LIMIT = 3;
     /** A link on which nothing arrives ends within fewer ticks. */
     private static final int PROOF_TICKS = 2 * (SILENCE_LIMIT + 1);
+
+    /** The least silence for which a waiting call drops the socket, in probe intervals. */
+    private static final int MIN_PROBE_LIMIT = 5;
 
     private final ClientLoop loop;
     private final FrameWriter writer;
@@ -33,6 +37,14 @@ final class Heartbeats implements SilenceClock {
     private long nextContactNs;
     private long tickCount;
 
+    /** Null unless there is a socket to a broker that answers probes. */
+    private volatile Runnable probeTask;
+
+    private long probedNs;
+
+    /** The probes since the last read. Unlike a time, their number does not grow while this process is paused. */
+    private int probeCount;
+
     Heartbeats(ClientLoop loop, FrameWriter writer, SiteTracker site) {
         this.site = site;
         this.loop = loop;
@@ -40,8 +52,13 @@ final class Heartbeats implements SilenceClock {
         this.writer = writer;
     }
 
-    void start(FrameReader reader, long intervalMs) {
+    void start(FrameReader reader, long intervalMs, boolean answersProbes) {
         stop();
+        // A long heartbeat interval says that long stalls are normal.
+        long probeLimit = Math.max(MIN_PROBE_LIMIT, TimeUnit.MILLISECONDS.toNanos(intervalMs / 2) / PROBE_INTERVAL_NS);
+        probeTask = answersProbes ? () -> probe(reader, probeLimit) : null;
+        probedNs = loop.nowNs();
+        probeCount = 0;
         link = reader.link();
         contactNs = loop.nowNs();
         nextContactNs = contactNs;
@@ -81,6 +98,7 @@ final class Heartbeats implements SilenceClock {
 
     void stop() {
         link = null;
+        probeTask = null;
         if (ticks != null) {
             ticks.cancel(false);
             ticks = null;
@@ -95,17 +113,46 @@ final class Heartbeats implements SilenceClock {
         }
         long silentNs = nowNs - reader.link().lastReadNs();
         if (silentNs > SILENCE_LIMIT * intervalNs) {
-            stop();
-            long silentMs = TimeUnit.NANOSECONDS.toMillis(silentNs);
-            reader.end(new ErrorCodeAndText(
-                    ErrorCode.PEER_SILENT,
-                    "heartbeat timeout, nothing received from the broker: silentMs=" + silentMs));
-            reader.link().drop();
+            drop(reader, silentNs);
         } else if (site.refusal() != null) {
             stop();
             reader.end(site.refusal());
         } else if (nowNs - writer.lastFlushNs() >= intervalNs / 2) {
             writer.write(ConnectionFrameEncoder.heartbeat());
         }
+    }
+
+    /** Any thread. */
+    @Override
+    public void probe() {
+        Runnable task = probeTask;
+        if (task != null) {
+            EventLoops.execute(loop, task);
+        }
+    }
+
+    private void probe(FrameReader reader, long limit) {
+        long nowNs = loop.nowNs();
+        long silentNs = nowNs - reader.link().lastReadNs();
+        long sinceProbeNs = nowNs - probedNs;
+        // All waiting calls share one probe per interval. The margin allows for the jitter of their tasks.
+        if (reader.link() != link || Math.min(silentNs, sinceProbeNs) < PROBE_INTERVAL_NS * 9 / 10) {
+            return;
+        }
+        probeCount = silentNs < sinceProbeNs ? 1 : probeCount + 1;
+        probedNs = nowNs;
+        if (probeCount < limit) {
+            writer.write(ConnectionFrameEncoder.heartbeat());
+        } else {
+            drop(reader, silentNs);
+        }
+    }
+
+    private void drop(FrameReader reader, long silentNs) {
+        stop();
+        long silentMs = TimeUnit.NANOSECONDS.toMillis(silentNs);
+        reader.end(new ErrorCodeAndText(
+                ErrorCode.PEER_SILENT, "heartbeat timeout, nothing received from the broker: silentMs=" + silentMs));
+        reader.link().drop();
     }
 }

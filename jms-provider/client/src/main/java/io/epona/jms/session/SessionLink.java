@@ -257,6 +257,7 @@ public final class SessionLink {
         long startNs = lock.nowNs();
         boolean wasInterrupted = false;
         boolean isClockRunning = false;
+        long probeAtNs = startNs + SilenceClock.PROBE_INTERVAL_NS;
         try {
             while (!isDone.getAsBoolean() && !isSkipped(wait.call())) {
                 if (closure != null || action(wait.call()) == LinkAction.FAIL) {
@@ -270,9 +271,14 @@ public final class SessionLink {
                 if (state == LinkState.DOWN) {
                     outageWaiter = Thread.currentThread();
                 }
+                long nowNs = lock.nowNs();
+                if (nowNs - probeAtNs >= 0) {
+                    probeAtNs = nowNs + SilenceClock.PROBE_INTERVAL_NS;
+                    silence.probe();
+                }
+                long remainingNs = Math.min(untilSilentNs, requireTime(startNs, nowNs, wait));
                 try {
-                    lock.awaitResponse(
-                            Math.min(untilSilentNs, requireTime(startNs, wait)), wait.isSubjectToBackpressure());
+                    lock.awaitResponse(Math.min(remainingNs, probeAtNs - nowNs), wait.isSubjectToBackpressure());
                 } catch (InterruptedException e) {
                     wasInterrupted = true;
                     if (isInterruptible) {
@@ -319,11 +325,10 @@ public final class SessionLink {
     }
 
     /** Returns the remaining time, or throws if there is none. */
-    private long requireTime(long startNs, Wait wait) throws JMSException {
+    private long requireTime(long startNs, long nowNs, Wait wait) throws JMSException {
         if (wait.timeoutMs() == 0) {
             return Long.MAX_VALUE;
         }
-        long nowNs = lock.nowNs();
         long idleNs = Math.min(nowNs - startNs, Math.min(nowNs - socketChangedNs, nowNs - progressNs));
         long remainingNs = TimeUnit.MILLISECONDS.toNanos(wait.timeoutMs()) - (state.hasSocket() ? idleNs : 0);
         if (remainingNs <= 0) {

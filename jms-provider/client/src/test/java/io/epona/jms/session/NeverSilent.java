@@ -9,4 +9,7 @@ public final class NeverSilent implements SilenceClock {
 
     @Override
     public void onResponse() {}
+
+    @Override
+    public void probe() {}
 }
