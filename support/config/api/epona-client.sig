@@ -66,6 +66,7 @@ fld public final static int INDIVIDUAL_ACKNOWLEDGE = 101
 meth public static boolean isConnected(jakarta.jms.Connection)
 meth public static boolean isStored(jakarta.jms.Connection,java.lang.String) throws jakarta.jms.JMSException
 meth public static jakarta.jms.Topic beginningAt(jakarta.jms.Topic,java.lang.String) throws jakarta.jms.JMSException
+meth public static long warningCount(jakarta.jms.Connection)
 supr java.lang.Object
 
 CLSS public final io.epona.jms.EponaRuntime

@@ -165,4 +165,23 @@ class BeanDiagnosisTest {
 
         assertDelivers();
     }
+
+    @Test
+    void shouldConsumeAgainOnceARevokedPermissionIsRestored() throws Exception {
+        activate();
+        assertDelivers();
+        Path rights = directory.resolve("rights.txt");
+        String granted = Files.readString(rights);
+        try (EponaAdmin admin = admin()) {
+            Files.writeString(rights, "allow shop receive queue://other\n");
+            admin.reload();
+            assertTrue(ConditionPoller.await(
+                    () -> !warnings.startingWith("bean gets no messages").isEmpty(),
+                    TimeUnit.SECONDS.toMillis(TIMEOUT_S)));
+            Files.writeString(rights, granted);
+            admin.reload();
+        }
+
+        assertDelivers();
+    }
 }

@@ -43,8 +43,23 @@ public final class EponaJms {
      * @throws IllegalArgumentException if the connection is a wrapper or another provider's
      */
     public static boolean isConnected(Connection connection) {
+        return requireOwn(connection).isConnected();
+    }
+
+    /**
+     * Returns how many warnings a connection has logged. A warning is an error that no call could throw and that leaves
+     * the connection usable, such as the rejection of a non-persistent message after its send has returned. Never
+     * blocks.
+     *
+     * @throws IllegalArgumentException if the connection is a pool's wrapper or another provider's
+     */
+    public static long warningCount(Connection connection) {
+        return requireOwn(connection).warningCount();
+    }
+
+    private static EponaConnection requireOwn(Connection connection) {
         if (connection instanceof EponaConnection own) {
-            return own.isConnected();
+            return own;
         }
         throw new IllegalArgumentException(
                 "connection is a wrapper or another provider's: create it with an Epona factory: connection="

@@ -35,7 +35,7 @@ class LoadTest {
 
     @BeforeEach
     void open() throws JMSException {
-        connection = new EponaConnectionFactory(broker.uri()).createConnection();
+        connection = new EponaConnectionFactory(broker.uri("reportWarnings=1")).createConnection();
         connection.setExceptionListener(e -> failures.add(e.getErrorCode()));
         session = connection.createSession(Session.AUTO_ACKNOWLEDGE);
         session.setMessageListener(message -> {

@@ -39,7 +39,7 @@ class ResumeConsumerTest {
 
     @BeforeEach
     void open() throws JMSException {
-        connection = new EponaConnectionFactory(broker.uri("prefetchMessages=10")).createConnection();
+        connection = new EponaConnectionFactory(broker.uri("prefetchMessages=10&reportWarnings=1")).createConnection();
         connection.setExceptionListener(e -> failures.add(e.getErrorCode()));
     }
 

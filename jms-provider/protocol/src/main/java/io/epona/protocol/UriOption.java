@@ -2,6 +2,8 @@ package io.epona.protocol;
 
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The options of a connection URI: the one place that knows their names, defaults, ranges and units. */
@@ -127,7 +129,14 @@ public enum UriOption {
             0,
             0,
             1,
-            "1: `acknowledge` [does not wait](jms-extensions.md#asynchronous-acknowledgement) for the broker");
+            "1: `acknowledge` [does not wait](jms-extensions.md#asynchronous-acknowledgement) for the broker"),
+    /** Whether the exception listener also gets the errors that leave the connection usable. */
+    REPORT_WARNINGS(
+            "reportWarnings",
+            0,
+            0,
+            1,
+            "1: the `ExceptionListener` also gets [warnings](jms-extensions.md#warnings), which leave the connection usable");
 
     private final String key;
     private final int defaultValue;
@@ -161,6 +170,13 @@ public enum UriOption {
     /** The description of the option, with its unit. */
     public String meaning() {
         return meaning;
+    }
+
+    /** Returns a URI in which this option has the value, whether or not the given one has set it. */
+    public String setIn(String uri, int value) {
+        Matcher present = Pattern.compile("(?<=[?&])" + key + "=[^&]*").matcher(uri);
+        String option = key + "=" + value;
+        return present.find() ? present.replaceAll(option) : uri + (uri.contains("?") ? "&" : "?") + option;
     }
 
     static Optional<UriOption> named(String key) {

@@ -179,4 +179,12 @@ class EponaUriTest {
 
         assertEquals(List.of(), rows, GeneratedManual.HINT);
     }
+
+    @Test
+    void shouldAddOrReplaceAnOption() {
+        UriOption option = UriOption.REPORT_WARNINGS;
+        assertEquals("vm://a?reportWarnings=1", option.setIn("vm://a", 1));
+        assertEquals("vm://a?clientId=c&reportWarnings=1", option.setIn("vm://a?clientId=c", 1));
+        assertEquals("vm://a?reportWarnings=1&clientId=c", option.setIn("vm://a?reportWarnings=0&clientId=c", 1));
+    }
 }

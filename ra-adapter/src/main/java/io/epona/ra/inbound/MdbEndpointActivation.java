@@ -201,6 +201,7 @@ public final class MdbEndpointActivation {
         connection = parameters
                 .withPrefetch(config.prefetch())
                 .withConnectionName(name)
+                .withWarnings()
                 .xaFactory(runtime)
                 .createXAConnection();
         XAConnection connected = connection;
@@ -221,7 +222,7 @@ public final class MdbEndpointActivation {
         }
     }
 
-    /** Reconnects after the client has reported that the connection failed permanently. */
+    /** Reconnects after the client has reported a failed connection or consumer, or a forced promotion. */
     private synchronized void reopen(XAConnection failed, JMSException failure) {
         if (connection == failed && !stop.isRequested()) {
             failures.report("bean gets no messages", failure);

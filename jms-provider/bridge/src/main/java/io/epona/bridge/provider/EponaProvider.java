@@ -56,8 +56,8 @@ record EponaProvider(ProviderSettings settings) implements Provider {
      */
     @Override
     public ProviderSession connect(boolean isXa, String clientId) throws JMSException {
-        String url = settings.url() + (settings.url().contains("?") ? "&" : "?") + UriOption.REPLACE_SUBSCRIPTIONS.key()
-                + "=0";
+        // A forced promotion may bring back prepared branches, which a flow recovers only when it connects again.
+        String url = UriOption.REPORT_WARNINGS.setIn(UriOption.REPLACE_SUBSCRIPTIONS.setIn(settings.url(), 0), 1);
         EponaRuntime runtime = new EponaRuntime();
         Connection connection = isXa
                 ? new EponaXAConnectionFactory(url)

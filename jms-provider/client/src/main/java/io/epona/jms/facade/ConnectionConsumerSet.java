@@ -4,6 +4,7 @@ import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.shard.ShardedSession;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
 import jakarta.jms.ServerSessionPool;
@@ -13,14 +14,16 @@ import java.util.function.Consumer;
 
 /** The open connection consumers of a connection. Any thread. */
 final class ConnectionConsumerSet {
+    private static final AsyncLogger LOG = AsyncLogger.of(ConnectionConsumerSet.class);
+
     private final SessionOwnerConnection connection;
-    private final Consumer<JMSException> onFailure;
+    private final Consumer<JMSException> onWarning;
     private final List<EponaConnectionConsumer> open = new CopyOnWriteArrayList<>();
 
-    /** @param onFailure receives the failures that occur on the consumers' threads */
-    ConnectionConsumerSet(SessionOwnerConnection connection, Consumer<JMSException> onFailure) {
+    /** @param onWarning receives the failures that occur on the consumers' threads */
+    ConnectionConsumerSet(SessionOwnerConnection connection, Consumer<JMSException> onWarning) {
         this.connection = connection;
-        this.onFailure = onFailure;
+        this.onWarning = onWarning;
     }
 
     static void require(ServerSessionPool pool, int maxMessages) throws JMSException {
@@ -55,7 +58,8 @@ final class ConnectionConsumerSet {
 
     /** Reports a failure on a consumer's thread. */
     void report(JMSException failure) {
-        onFailure.accept(failure);
+        LOG.warn("server session could not be started, the client tries again", failure);
+        onWarning.accept(failure);
     }
 
     void remove(EponaConnectionConsumer consumer) {

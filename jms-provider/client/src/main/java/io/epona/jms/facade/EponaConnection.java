@@ -51,6 +51,7 @@ public sealed class EponaConnection implements QueueConnection, TopicConnection,
     private final ReentrantLock closing = new ReentrantLock();
 
     private final ExceptionListenerDispatcher exceptionDispatcher;
+    private final ConnectionErrors errors;
     private final ConnectionConsumerSet connectionConsumers;
     private final ConnectionSessionSet sessions;
 
@@ -59,7 +60,8 @@ public sealed class EponaConnection implements QueueConnection, TopicConnection,
         this.group = group;
         this.exceptionDispatcher =
                 new ExceptionListenerDispatcher(group.client().platform());
-        this.connectionConsumers = new ConnectionConsumerSet(this, exceptionDispatcher::add);
+        this.errors = new ConnectionErrors(target.uri(), exceptionDispatcher);
+        this.connectionConsumers = new ConnectionConsumerSet(this, errors::onWarning);
         this.sessions = new ConnectionSessionSet(lock, connectionConsumers);
         this.uri = target.uri();
         this.domain = domain;
@@ -68,7 +70,7 @@ public sealed class EponaConnection implements QueueConnection, TopicConnection,
                 .allowing(uri.text(UriText.OBJECT_CLASSES))
                 .allowing(System.getProperty(OBJECT_CLASSES_PROPERTY));
         this.foreignSyntax = group.foreignSyntaxCheck(uri);
-        this.link = new ShardedConnection(target, group.client(), exceptionDispatcher::add);
+        this.link = new ShardedConnection(target, group.client(), errors);
         this.temporaries = new TemporaryDestinationFactory(link);
         group.threads().enter();
     }
@@ -92,6 +94,11 @@ public sealed class EponaConnection implements QueueConnection, TopicConnection,
     /** Whether a broker is connected right now. */
     public boolean isConnected() {
         return link.isConnected();
+    }
+
+    /** The number of errors so far that no call could throw, and that have left the connection usable. */
+    public long warningCount() {
+        return errors.warningCount();
     }
 
     @Override
@@ -255,10 +262,15 @@ public sealed class EponaConnection implements QueueConnection, TopicConnection,
         return sessions.all();
     }
 
+    /**
+     * Takes effect even if it throws because the first handshake fails. The next call repeats that handshake, and a
+     * framework that has cached the connection does not start it again.
+     */
     @Override
     public void start() throws JMSException {
-        use();
+        checkOpen();
         sessions.setStarted(true);
+        use();
     }
 
     /**
@@ -270,8 +282,9 @@ public sealed class EponaConnection implements QueueConnection, TopicConnection,
      */
     @Override
     public void stop() throws JMSException {
-        use();
+        checkOpen();
         sessions.stop();
+        use();
     }
 
     /**

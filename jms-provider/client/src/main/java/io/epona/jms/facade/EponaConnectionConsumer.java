@@ -23,7 +23,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * A message belongs to this consumer until the broker has moved it to a server session, which settles it according to
  * its mode.
  *
- * <p>If the server's pool fails or returns a session of another connection, the exception listener is notified, the
+ * <p>If the server's pool fails or returns a session of another connection, the connection reports a warning, the
  * messages stay here, and the pool is retried with backoff.
  */
 final class EponaConnectionConsumer implements ConnectionConsumer {

@@ -42,7 +42,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     private final ConnectionResumer resumer;
     private final InboundFrameRouter router;
     private final LargeArrayAllocator allocator;
-    private final Consumer<ErrorCodeAndText> onFailure;
+    private final ConnectionListener listener;
     private final ShardListener shards;
     private final BrokerDialer dialer;
     private final ReconnectScheduler reconnects;
@@ -80,7 +80,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             FrameRoutingTable routingTable,
             ConnectionResumer resumer,
             ShardListener shards,
-            Consumer<ErrorCodeAndText> onFailure) {
+            ConnectionListener listener) {
         this.shards = shards;
         this.uri = target.uri();
         RandomGenerator random = lease.platform().newRandom();
@@ -96,7 +96,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         this.writer = writer;
         this.routingTable = routingTable;
         this.resumer = resumer;
-        this.onFailure = onFailure;
+        this.listener = listener;
         router = new InboundFrameRouter(routingTable, permits, shards, lease, writer, this::checkResumed, this::onMap);
         dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
         reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
@@ -275,7 +275,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             reconnects.onWelcomed();
             if (loss != null) {
                 routingTable.sessions().forEach(session -> session.events().onForcedPromotion());
-                onFailure.accept(loss);
+                listener.onWarning(loss.toException());
             }
             resumer.begin(isSameIncarnation, absentMs);
             checkResumed();
@@ -497,7 +497,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
                 reason.text());
         abort(reason);
         shards.onFailed(reason);
-        onFailure.accept(reason);
+        listener.onFailed(reason.toException());
         scope.setReported();
     }
 

@@ -13,6 +13,7 @@ import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.jms.xa.XaParticipantRegistry;
 import io.epona.jms.xa.XaSessionTransport;
+import io.epona.logging.AsyncLogger;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -41,6 +42,7 @@ import javax.transaction.xa.XAException;
  * are marked.
  */
 public final class ResumableConnection implements XaSessionTransport {
+    private static final AsyncLogger LOG = AsyncLogger.of(ResumableConnection.class);
     private static final long WATCH_INTERVAL_MS = 1_000;
 
     private final SharedClientResources resources;
@@ -57,13 +59,17 @@ public final class ResumableConnection implements XaSessionTransport {
     private final ConsumerHistory consumerHistory = new ConsumerHistory();
     private final ConnectionLifecycle lifecycle;
     private final ShardListener shards;
-    private final Consumer<JMSException> onFailure;
+    private final ConnectionListener listener;
     private final ReentrantLock handshakeLock = new ReentrantLock();
     private final AtomicBoolean isClosed = new AtomicBoolean();
     private final AtomicBoolean isWatched = new AtomicBoolean();
     private final RandomGenerator random;
     private volatile boolean isCloseRequested;
-    private boolean isHandshakeDone;
+
+    /** The latest handshake; null before the first. Guarded by the handshake lock. */
+    private Handshake handshake;
+
+    private record Handshake(String clientId, CompletableFuture<Void> outcome) {}
 
     /** @param sibling the same connection's link to another shard; null for none */
     private ResumableConnection(
@@ -71,7 +77,7 @@ public final class ResumableConnection implements XaSessionTransport {
             SharedClientResources resources,
             ResumableConnection sibling,
             ShardListener shards,
-            Consumer<JMSException> onFailure) {
+            ConnectionListener listener) {
         lease = sibling == null ? resources.loop().acquire() : resources.loop().retain(sibling.lease);
         scope = sibling == null ? lease.loop().failures().newScope() : sibling.scope;
         disconnected = resources.platform().newFuture();
@@ -80,7 +86,7 @@ public final class ResumableConnection implements XaSessionTransport {
         this.uri = target.uri();
         this.loop = lease.loop();
         loop.busyPoll().add(uri.option(UriOption.BUSY_POLL_US));
-        this.onFailure = onFailure;
+        this.listener = listener;
         random = resources.platform().newRandom();
         writer = new FrameWriter(loop, scope);
         lifecycle = new ConnectionLifecycle(
@@ -91,7 +97,7 @@ public final class ResumableConnection implements XaSessionTransport {
                 routingTable,
                 new ConnectionResumer(writer, routingTable, temporaryNames, consumerHistory),
                 shards,
-                failure -> onFailure.accept(failure.toException()));
+                listener);
         loop.failures().watch(failureWatcher);
     }
 
@@ -112,19 +118,17 @@ public final class ResumableConnection implements XaSessionTransport {
     /**
      * Connects a socket and authenticates the user, if there is one. Blocks for at most the connect timeout per host.
      *
-     * @param onFailure called on the event loop when the connection or one of its consumers fails permanently, and
-     *     after a forced promotion
      * @throws JMSException with {@link ErrorCode#CONNECT_FAILED}, naming every address tried
      * @throws jakarta.jms.JMSSecurityException if the user does not exist or the password is wrong
      */
-    public static ResumableConnection connect(BrokerUriAndCredentials target, Consumer<JMSException> onFailure)
+    public static ResumableConnection connect(BrokerUriAndCredentials target, ConnectionListener listener)
             throws JMSException {
-        return connect(target, SharedClientResources.SHARED, ShardListener.NONE, onFailure);
+        return connect(target, SharedClientResources.SHARED, ShardListener.NONE, listener);
     }
 
     /** Creates the link to a further shard, which {@link #connectInBackground} starts. */
-    public ResumableConnection newSibling(BrokerUriAndCredentials target, ShardListener listener) {
-        return new ResumableConnection(target, resources, this, listener, onFailure);
+    public ResumableConnection newSibling(BrokerUriAndCredentials target, ShardListener owner) {
+        return new ResumableConnection(target, resources, this, owner, listener);
     }
 
     /**
@@ -135,12 +139,12 @@ public final class ResumableConnection implements XaSessionTransport {
             BrokerUriAndCredentials target,
             SharedClientResources resources,
             ShardListener shards,
-            Consumer<JMSException> onFailure)
+            ConnectionListener listener)
             throws JMSException {
-        ResumableConnection connection = new ResumableConnection(target, resources, null, shards, onFailure);
+        ResumableConnection connection = new ResumableConnection(target, resources, null, shards, listener);
         boolean isConnected = false;
         try {
-            connection.await(connection.lifecycle::connect, "connect");
+            connection.await(connection.begin(connection.lifecycle::connect), "connect");
             isConnected = true;
         } finally {
             if (!isConnected) {
@@ -151,7 +155,8 @@ public final class ResumableConnection implements XaSessionTransport {
     }
 
     /**
-     * Performs the handshake, unless it was done before. Blocks.
+     * Performs the handshake, unless it was done before. Blocks. An interrupt ends only the wait, which the next call
+     * continues.
      *
      * @param clientId the JMS client id, empty for none
      * @throws jakarta.jms.InvalidClientIDException if the client id is in use; the caller may try another
@@ -159,18 +164,26 @@ public final class ResumableConnection implements XaSessionTransport {
     public void handshake(String clientId) throws JMSException {
         handshakeLock.lock();
         try {
-            if (!isHandshakeDone) {
-                await(outcome -> lifecycle.handshake(clientId, outcome), "handshake clientId=" + clientId);
-                isHandshakeDone = true;
+            if (handshake == null || handshake.outcome().isCompletedExceptionally()) {
+                handshake = new Handshake(clientId, begin(outcome -> lifecycle.handshake(clientId, outcome)));
+            } else if (!handshake.clientId().equals(clientId)) {
+                throw JmsExceptionFactory.of(
+                        ErrorCode.ILLEGAL_STATE,
+                        "an earlier call has fixed the client id: clientId=" + handshake.clientId());
             }
+            await(handshake.outcome(), "handshake clientId=" + clientId);
         } finally {
             handshakeLock.unlock();
         }
     }
 
-    private void await(Consumer<CompletableFuture<Void>> action, String what) throws JMSException {
+    private CompletableFuture<Void> begin(Consumer<CompletableFuture<Void>> action) throws JMSException {
         CompletableFuture<Void> outcome = resources.platform().newFuture();
         execute(() -> action.accept(outcome));
+        return outcome;
+    }
+
+    private void await(CompletableFuture<Void> outcome, String what) throws JMSException {
         BrokerWaits.setWaiting(true, loop);
         try {
             outcome.get();
@@ -490,8 +503,9 @@ public final class ResumableConnection implements XaSessionTransport {
     }
 
     @Override
-    public void report(ErrorCodeAndText failure) {
-        onFailure.accept(failure.toException());
+    public void report(ErrorCodeAndText warning) {
+        LOG.warn("{} code={}", warning.text(), warning.code().label());
+        listener.onWarning(warning.toException());
     }
 
     @Override

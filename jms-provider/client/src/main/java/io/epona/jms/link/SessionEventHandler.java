@@ -8,7 +8,6 @@ import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
-import io.epona.logging.AsyncLogger;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
@@ -17,7 +16,6 @@ import java.util.function.Consumer;
 
 /** Applies connection events and broker responses to a session. Event loop; takes the session lock. */
 final class SessionEventHandler {
-    private static final AsyncLogger LOG = AsyncLogger.of(SessionEventHandler.class);
 
     /** One part in this many of the request timeout is reserved for the response. */
     private static final int RESPONSE_MARGIN_DIVISOR = 8;
@@ -30,7 +28,7 @@ final class SessionEventHandler {
     private final SendFlowControlWindow sends;
     private final RequestsAwaitingResponse requests;
     private final SessionOpener opener;
-    private final Consumer<ErrorCodeAndText> exceptionListener;
+    private final Consumer<ErrorCodeAndText> onWarning;
 
     SessionEventHandler(
             int sessionNumber,
@@ -41,7 +39,7 @@ final class SessionEventHandler {
             SendFlowControlWindow sends,
             RequestsAwaitingResponse requests,
             SessionOpener opener,
-            Consumer<ErrorCodeAndText> exceptionListener) {
+            Consumer<ErrorCodeAndText> onWarning) {
         this.link = link;
         this.lock = link.lock();
         this.openRequest = openRequest;
@@ -57,7 +55,7 @@ final class SessionEventHandler {
         this.sends = sends;
         this.requests = requests;
         this.opener = opener;
-        this.exceptionListener = exceptionListener;
+        this.onWarning = onWarning;
     }
 
     /** How long the broker may hold a send under backpressure: it must respond before the client times out. */
@@ -145,15 +143,11 @@ final class SessionEventHandler {
         });
     }
 
-    /**
-     * The calls that sent non-persistent messages have returned, so only the exception listener can tell the
-     * application.
-     */
+    /** The calls that sent non-persistent messages have returned, so none of them can throw. */
     private void reportDropped(ErrorCodeAndText reason) {
         if (sends.takeUnconfirmed()) {
             String text = "non-persistent messages in transit may have been dropped: " + reason.text();
-            LOG.warn("{} code={}", text, reason.code().label());
-            exceptionListener.accept(new ErrorCodeAndText(reason.code(), text));
+            onWarning.accept(new ErrorCodeAndText(reason.code(), text));
         }
     }
 

@@ -239,7 +239,8 @@ public final class ConsumerOpener {
             consumer.fail(rejection);
             consumer.arrived();
             lock.signalArrival();
-            transport.report(rejection);
+            transport.report(
+                    new ErrorCodeAndText(rejection.code(), "consumer gets no more messages: " + rejection.text()));
         }
     }
 }

@@ -39,8 +39,8 @@ public interface SessionTransport {
     /** Returns the deadline for a close that starts now. */
     CloseDeadline closeDeadline();
 
-    /** Reports a permanent failure that no caller is waiting for. */
-    void report(ErrorCodeAndText failure);
+    /** Logs and reports an error that no caller is waiting for, and that leaves the connection usable. */
+    void report(ErrorCodeAndText warning);
 
     /** Returns the broker's default transaction timeout in ms, 0 if it does not disclose it. Blocks. */
     long queryBranchTimeoutMs() throws JMSException, XAException;

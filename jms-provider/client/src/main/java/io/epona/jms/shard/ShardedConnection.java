@@ -1,6 +1,7 @@
 package io.epona.jms.shard;
 
 import io.epona.jms.link.BrokerUriAndCredentials;
+import io.epona.jms.link.ConnectionListener;
 import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.link.ShardListener;
 import io.epona.jms.link.SharedClientResources;
@@ -41,7 +42,7 @@ public final class ShardedConnection {
 
     private final BrokerUriAndCredentials target;
     private final SharedClientResources resources;
-    private final Consumer<JMSException> onFailure;
+    private final ConnectionListener listener;
     private final Link entry;
     private final DuplicateIdKeys idKeys = new DuplicateIdKeys();
     private final ResourceManagerIds.Member member = this::endpoint;
@@ -199,22 +200,18 @@ public final class ShardedConnection {
         }
     }
 
-    /**
-     * Connects like {@link ResumableConnection#connect}.
-     *
-     * @param onFailure called on the event loop when the connection or one of its consumers fails permanently
-     */
+    /** Connects like {@link ResumableConnection#connect}. */
     public ShardedConnection(
-            BrokerUriAndCredentials target, SharedClientResources resources, Consumer<JMSException> onFailure)
+            BrokerUriAndCredentials target, SharedClientResources resources, ConnectionListener listener)
             throws JMSException {
         this.target = target;
         this.resources = resources;
-        this.onFailure = onFailure;
+        this.listener = listener;
         entry = new Link();
         entry.firstAttempt.end();
         links = List.of(entry);
         entry.connection =
-                ResumableConnection.connect(target, resources, isRouting() ? entry : ShardListener.NONE, onFailure);
+                ResumableConnection.connect(target, resources, isRouting() ? entry : ShardListener.NONE, listener);
         topology = Topology.of(entry.connection);
     }
 
@@ -411,7 +408,7 @@ public final class ShardedConnection {
 
     private void fail(ErrorCodeAndText reason) {
         abort(reason);
-        onFailure.accept(reason.toException());
+        listener.onFailed(reason.toException());
     }
 
     private void abort(ErrorCodeAndText reason) {

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that stop waiting for a reconnect, on a connection that survives the outage. */
 @Extended
@@ -48,7 +49,7 @@ class SimulatedOutageTest {
     @Test
     void shouldFailCallsAndResumeConsumers() {
         world.run(() -> {
-            Connection connection = world.connectTo(URI + "?resumeForever=1");
+            Connection connection = world.connectTo(URI + "?resumeForever=1&reportWarnings=1");
             connection.setExceptionListener(e -> errors.add(e.getErrorCode()));
             Session session = connection.createSession();
             MessageConsumer consumer = consumer(session);
@@ -130,5 +131,22 @@ class SimulatedOutageTest {
         pass(2 * OUTAGE_MS);
         Session session = world.session(Session.AUTO_ACKNOWLEDGE, "");
         assertEquals(List.of("0#1", "1#1", "2#1"), drain(session.createConsumer(session.createQueue("out"))));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldStartAndStopAlthoughTheFirstHandshakeFails(boolean isStopped) {
+        world.run(() -> {
+            world.fill(DeliveryFixture.QUEUE, 1);
+            Connection connection = world.factory().createConnection();
+            world.restartBroker(20_000);
+            assertThrows(JMSException.class, connection::start);
+            if (isStopped) {
+                assertThrows(JMSException.class, connection::stop);
+            }
+            pass(20_000);
+
+            assertEquals(isStopped ? List.of() : List.of("0#1"), drain(consumer(connection.createSession())));
+        });
     }
 }

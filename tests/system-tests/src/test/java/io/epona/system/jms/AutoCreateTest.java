@@ -1,12 +1,14 @@
 package io.epona.system.jms;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.jms.EponaJms;
 import io.epona.jms.admin.EponaAdmin;
 import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
@@ -75,7 +77,7 @@ class AutoCreateTest extends JmsTest {
     @Test
     void shouldReportANonPersistentSendToAQueueThatWasDeletedMeanwhile() throws Exception {
         turnOff();
-        try (Connection connection = connect();
+        try (Connection connection = connectWithWarnings();
                 EponaAdmin admin = EponaAdmin.connect(uri())) {
             CompletableFuture<JMSException> reported = new CompletableFuture<>();
             connection.setExceptionListener(reported::complete);
@@ -91,6 +93,30 @@ class AutoCreateTest extends JmsTest {
             JMSException drop = reported.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
             assertEquals("EPONA-2001", drop.getErrorCode());
             assertThrows(InvalidDestinationException.class, () -> sendNonPersistent(session, queue));
+        }
+    }
+
+    @Test
+    void shouldOnlyCountARejectedNonPersistentSendByDefault() throws Exception {
+        turnOff();
+        try (Connection connection = connect();
+                EponaAdmin admin = EponaAdmin.connect(uri())) {
+            CompletableFuture<JMSException> reported = new CompletableFuture<>();
+            connection.setExceptionListener(reported::complete);
+            Session session = connection.createSession();
+            Queue queue = session.createQueue("q");
+            admin.createQueue("q");
+            sendNonPersistent(session, queue);
+            admin.deleteQueue("q", true);
+
+            sendNonPersistent(session, queue);
+
+            // The rejection of a persistent send arrives behind the other one.
+            assertThrows(
+                    InvalidDestinationException.class,
+                    () -> session.createProducer(queue).send(session.createMessage()));
+            assertEquals(1, EponaJms.warningCount(connection));
+            assertFalse(reported.isDone());
         }
     }
 

@@ -274,7 +274,7 @@ class ConnectionConsumerTest extends JmsTest {
     @Test
     void shouldReportAFailingPoolToTheExceptionListenerAndLoseNothing() throws Exception {
         BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
-        try (Connection connection = connect();
+        try (Connection connection = connectWithWarnings();
                 TestServerSessionPool pool =
                         new TestServerSessionPool(listening(connection, Session.AUTO_ACKNOWLEDGE, this::hear))) {
             connection.setExceptionListener(failures::add);
@@ -296,7 +296,7 @@ class ConnectionConsumerTest extends JmsTest {
     @Test
     void shouldRejectASessionOfAnotherConnection() throws Exception {
         BlockingQueue<JMSException> failures = new LinkedBlockingQueue<>();
-        try (Connection connection = connect();
+        try (Connection connection = connectWithWarnings();
                 Connection other = connect();
                 TestServerSessionPool pool =
                         new TestServerSessionPool(listening(other, Session.AUTO_ACKNOWLEDGE, this::hear))) {

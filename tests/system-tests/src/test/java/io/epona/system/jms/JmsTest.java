@@ -6,6 +6,7 @@ import io.epona.harness.Ports;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cluster.LeaderFollowerPair;
 import jakarta.jms.Connection;
+import jakarta.jms.JMSException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -72,6 +73,13 @@ public abstract class JmsTest {
 
     protected String uri() {
         return broker.uri();
+    }
+
+    /** Returns a started connection whose exception listener also gets warnings. */
+    protected Connection connectWithWarnings() throws JMSException {
+        Connection connection = new EponaConnectionFactory(uri() + "?reportWarnings=1").createConnection();
+        connection.start();
+        return connection;
     }
 
     protected String vmUri() {

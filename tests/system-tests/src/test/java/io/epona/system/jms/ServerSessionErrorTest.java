@@ -63,7 +63,7 @@ class ServerSessionErrorTest extends JmsTest {
     @ParameterizedTest
     @EnumSource
     void shouldHandleAllMessagesAndReportAnErrorOfTheServer(FailurePoint planted) throws Exception {
-        try (Connection connection = connect()) {
+        try (Connection connection = connectWithWarnings()) {
             connection.setExceptionListener(e -> failures.add(e.getMessage()));
             Session session = connection.createSession();
             session.setMessageListener(message -> {

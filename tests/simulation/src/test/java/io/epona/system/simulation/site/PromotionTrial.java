@@ -125,10 +125,10 @@ final class PromotionTrial implements AutoCloseable {
     }
 
     private XAConnection connect() throws JMSException {
-        String uri =
-                SiteWorld.address(ports(0)) + "?resumeTimeoutMs=0&requestTimeoutMs=0&sendTimeoutMs=0&heartbeatMs=1000"
-                        + "&prefetchMessages=" + random.nextInt(6) + "&earlyBranchStarts=" + random.nextInt(2)
-                        + "&earlyBranchEnds=" + random.nextInt(2) + "&earlyShardCommits=" + random.nextInt(2);
+        String uri = SiteWorld.address(ports(0))
+                + "?resumeTimeoutMs=0&requestTimeoutMs=0&sendTimeoutMs=0&heartbeatMs=1000"
+                + "&reportWarnings=1&prefetchMessages=" + random.nextInt(6) + "&earlyBranchStarts=" + random.nextInt(2)
+                + "&earlyBranchEnds=" + random.nextInt(2) + "&earlyShardCommits=" + random.nextInt(2);
         XAConnection connection = new EponaXAConnectionFactory(uri)
                 .with(world.newRuntime(1 + random.nextInt(10)))
                 .createXAConnection();

@@ -10,6 +10,7 @@ import io.epona.jms.EponaRuntime;
 import io.epona.jms.admin.MoveOptions;
 import io.epona.jms.admin.SimulatedAdmins;
 import io.epona.jms.link.Credentials;
+import io.epona.protocol.UriOption;
 import io.epona.protocol.shard.SupervisedShard;
 import io.epona.system.simulation.SimulationLog;
 import io.epona.system.simulation.world.SimulatedBroker;
@@ -184,7 +185,9 @@ class SiteEpochSimulationTest {
 
     /** With a factory of its own, as in the resource adapter. */
     private Session connect(String uri) throws JMSException {
-        Connection connection = new EponaConnectionFactory(uri).with(runtime).createConnection();
+        Connection connection = new EponaConnectionFactory(UriOption.REPORT_WARNINGS.setIn(uri, 1))
+                .with(runtime)
+                .createConnection();
         connection.setExceptionListener(e -> reported.add(e.getErrorCode()));
         connection.start();
         return connection.createSession(Session.CLIENT_ACKNOWLEDGE);

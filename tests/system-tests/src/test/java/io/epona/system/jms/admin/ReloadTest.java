@@ -86,7 +86,7 @@ class ReloadTest extends JmsTest {
     }
 
     private JMSContext as(String user) {
-        JMSContext context = new EponaConnectionFactory(uri()).createContext(user, "secret");
+        JMSContext context = new EponaConnectionFactory(uri() + "?reportWarnings=1").createContext(user, "secret");
         context.setExceptionListener(failures::add);
         return context;
     }

@@ -85,7 +85,7 @@ class ShardFirstUseTest extends ShardedJmsTest {
 
     @Test
     void shouldLoadNewServerSessionsWhileAnotherSessionIsResuming() throws Exception {
-        Connection connection = connect(uri(0) + "?connectionsPerSocket=1");
+        Connection connection = connect(uri(0) + "?connectionsPerSocket=1&reportWarnings=1");
         connection.stop();
         connection.setExceptionListener(failures::add);
         sendToGroups(connection.createSession(), ORDERS, "m");

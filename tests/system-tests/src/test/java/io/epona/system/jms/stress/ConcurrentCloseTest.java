@@ -9,6 +9,7 @@ import io.epona.harness.ledger.DeliveryOutcome;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.EponaRuntime;
 import io.epona.jms.destination.EponaQueue;
+import io.epona.protocol.UriOption;
 import io.epona.system.jms.JmsTest;
 import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
@@ -66,7 +67,8 @@ class ConcurrentCloseTest extends JmsTest {
             for (int i = 0; i < ROUNDS; i++) {
                 String url = proxy.uri() + "?prefetchMessages=" + PREFETCHES[random.nextInt(PREFETCHES.length)]
                         + "&connectionsPerSocket=" + (1 + random.nextInt(2));
-                ConnectionFactory factory = new EponaConnectionFactory(url).with(runtime);
+                ConnectionFactory factory =
+                        new EponaConnectionFactory(UriOption.REPORT_WARNINGS.setIn(url, 1)).with(runtime);
                 new CloseStressRound(factory, queue, messages, () -> disconnect(proxy, faults)).run(random);
             }
         }

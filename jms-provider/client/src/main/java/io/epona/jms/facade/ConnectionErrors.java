@@ -1,0 +1,40 @@
+package io.epona.jms.facade;
+
+import io.epona.jms.link.ConnectionListener;
+import io.epona.jms.listener.ExceptionListenerDispatcher;
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
+import jakarta.jms.JMSException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Decides which errors reach the exception listener. Pools and frameworks close a connection whose listener is called,
+ * so a warning is only counted, unless the URI asks for it. Any thread.
+ */
+final class ConnectionErrors implements ConnectionListener {
+    private final ExceptionListenerDispatcher dispatcher;
+    private final boolean reportsWarnings;
+    private final AtomicLong warningCount = new AtomicLong();
+
+    ConnectionErrors(EponaUri uri, ExceptionListenerDispatcher dispatcher) {
+        this.dispatcher = dispatcher;
+        this.reportsWarnings = uri.option(UriOption.REPORT_WARNINGS) == 1;
+    }
+
+    @Override
+    public void onFailed(JMSException failure) {
+        dispatcher.add(failure);
+    }
+
+    @Override
+    public void onWarning(JMSException warning) {
+        warningCount.incrementAndGet();
+        if (reportsWarnings) {
+            dispatcher.add(warning);
+        }
+    }
+
+    long warningCount() {
+        return warningCount.get();
+    }
+}

@@ -1,0 +1,13 @@
+package io.epona.jms.link;
+
+import jakarta.jms.JMSException;
+
+/** Receives the errors of a connection that no call can throw. Called on the event loop, so it must not block. */
+@FunctionalInterface
+public interface ConnectionListener {
+    /** The connection has failed permanently. */
+    void onFailed(JMSException failure);
+
+    /** Reports an error that leaves the connection usable. The caller has logged it. */
+    default void onWarning(JMSException warning) {}
+}
