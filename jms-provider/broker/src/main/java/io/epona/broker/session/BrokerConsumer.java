@@ -306,7 +306,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         consumer.setPriority(options.priority());
         consumer.configureGroups(options.loads(), options.reportsStarvation());
         consumer.onOpened(options.isRecallable());
-        new PrefetchRecall(queue()).onConsumerOpened();
+        new PrefetchRecall(queue()).onOpened(consumer);
         encoding = new DeliveryEncoding(options.acceptsBatches());
     }
 

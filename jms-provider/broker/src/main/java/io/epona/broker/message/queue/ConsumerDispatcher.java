@@ -72,11 +72,11 @@ final class ConsumerDispatcher {
             groups.discard();
         }
         groups = newGroups;
-        endSlowStarts();
+        endRations();
     }
 
-    void endSlowStarts() {
-        attached.forEach(consumer -> consumer.demand().slowStart().end());
+    void endRations() {
+        attached.forEach(consumer -> consumer.demand().endRation());
     }
 
     /** Called when the queue is deleted, or has neither messages nor consumers. */

@@ -1,18 +1,24 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.recall.ConsumerDemand;
 import io.epona.broker.message.recall.PrefetchedDeliveries;
-import io.epona.broker.message.recall.SlowStart;
 import java.util.List;
 
 /**
  * Takes prefetched messages back from the competing consumers of one queue. A {@linkplain PrefetchedDeliveries stale}
- * delivery is recalled if a waiting consumer could take it. That of a stalled consumer is also recalled for one that
+ * delivery is recalled if a waiting consumer could take it. That of a hung consumer is also recalled for one that
  * works through later messages.
  *
  * <p>The broker does not know which deliveries an application has received. So a recall names one, and the client
  * returns nothing unless it still has that in its buffer.
  */
 public final class PrefetchRecall {
+    /** A backlog up to this size costs less than another round trip. */
+    private static final long SMALL_BACKLOG = 16 * 1024;
+
+    /** A stalled consumer is hung once its competitors have meanwhile finished this many messages each, on average. */
+    private static final long HUNG_JOBS = 8;
+
     private final MessageQueue queue;
     private final List<QueueConsumer> consumers;
 
@@ -38,7 +44,7 @@ public final class PrefetchRecall {
         if (queue.isRationing
                 && (queue.readyCount() == 0 && beingRecalled(nowMs).isEmpty() || !mayRation())) {
             queue.isRationing = false;
-            consumers.forEach(consumer -> consumer.demand().endRationing());
+            queue.dispatcher().endRations();
         }
         if (!queue.hasCompetingConsumers()) {
             return false;
@@ -66,7 +72,8 @@ public final class PrefetchRecall {
             highest = Math.max(highest, number);
         }
         for (QueueConsumer consumer : consumers) {
-            consumer.prefetched().sample(nowMs, consumer.prefetched().latestNumber() == highest ? second : highest);
+            long othersNumber = consumer.prefetched().latestNumber() == highest ? second : highest;
+            consumer.prefetched().sample(nowMs, othersNumber, queue.removedCount());
         }
     }
 
@@ -79,7 +86,7 @@ public final class PrefetchRecall {
                 !consumer.demand().isRecallable() && consumer.demand().allowance() == 0;
         if (isOutOfRation && consumer.prefetched().isStalled(nowMs)) {
             consumer.prefetched().restartStall(nowMs);
-            consumer.demand().renewRation();
+            consumer.demand().assumeDemand();
         }
         return isOutOfRation;
     }
@@ -90,9 +97,7 @@ public final class PrefetchRecall {
         RecallScan.Takers waitingOrWorking = new RecallScan.Takers();
         for (QueueConsumer consumer : consumers) {
             boolean isWaiting = consumer.canAccept() && consumer.demand().isWaiting();
-            // A limit may evict a returned message that its consumer was about to receive, so only stalled consumers
-            // return theirs.
-            if (isWaiting && !queue.mayEvict()) {
+            if (isWaiting) {
                 waiting.add(consumer);
             }
             if (isWaiting || consumer.prefetched().hasAdvanced()) {
@@ -102,12 +107,14 @@ public final class PrefetchRecall {
                 consumer.demand().ask();
             }
         }
+        int minInFlight = minInFlightToRecall(waiting, nowMs);
         for (int left = consumers.size(); left > 0; left--) {
             queue.nextHolder = (queue.nextHolder + 1) % consumers.size();
             QueueConsumer holder = consumers.get(queue.nextHolder);
             boolean isStalled = holder.prefetched().isStalled(nowMs);
-            RecallScan.Takers takers = isStalled ? waitingOrWorking : waiting;
-            if (!takers.isEmpty() && holder.prefetched().hasStale()) {
+            boolean isHung = isStalled && isFarBehind(holder);
+            RecallScan.Takers takers = isHung ? waitingOrWorking : waiting;
+            if (!takers.isEmpty() && mayRecall(holder, nowMs) && (isHung || holder.inFlightCount() >= minInFlight)) {
                 holder.prefetched().recall(new RecallScan(holder, takers, isStalled, budget).run(), nowMs);
                 if (budget.isSpent()) {
                     return false;
@@ -115,6 +122,36 @@ public final class PrefetchRecall {
             }
         }
         return true;
+    }
+
+    /** A limit may evict a returned message that its consumer was about to receive, unless that is stalled. */
+    private boolean mayRecall(QueueConsumer holder, long nowMs) {
+        return holder.prefetched().hasStale()
+                && (!queue.mayEvict() || holder.prefetched().isStalled(nowMs));
+    }
+
+    /** In a pool whose jobs all take seconds, each worker is stalled, and none would reach the messages sooner. */
+    private boolean isFarBehind(QueueConsumer holder) {
+        return holder.prefetched().overtakenCount(queue.removedCount()) >= HUNG_JOBS * (consumers.size() - 1);
+    }
+
+    /**
+     * A client returns its whole buffer, so the fullest ones are recalled first, and the others only if a consumer
+     * still waits after that. A poll cannot wait for a second round, and one overdue response may be the first of many.
+     */
+    private int minInFlightToRecall(RecallScan.Takers waiting, long nowMs) {
+        int most = 0;
+        for (QueueConsumer holder : consumers) {
+            PrefetchedDeliveries prefetched = holder.prefetched();
+            if (holder.demand().isPolling() || prefetched.isSilent() && !prefetched.isBeingRecalled(nowMs)) {
+                return 0;
+            } else if (holder.inFlightCount() > most
+                    && (prefetched.isBeingRecalled(nowMs) || mayRecall(holder, nowMs))
+                    && waiting.takeAnyMessageOf(holder, prefetched.isStalled(nowMs))) {
+                most = holder.inFlightCount();
+            }
+        }
+        return most;
     }
 
     private boolean mayRation() {
@@ -131,34 +168,37 @@ public final class PrefetchRecall {
                 && (!queue.hasCompetingConsumers() || dispatcher.groups() == null && !dispatcher.hasPriorities());
     }
 
-    /** Begins a consumer's {@link SlowStart} where that is harmless, or ends it if the ration is 0. */
+    /** Gives a consumer the first ration that its client asks for, where that is harmless; 0 asks for none. */
     public void beginSlowStart(QueueConsumer consumer, int firstRation) {
-        boolean isAllowed = consumer.demand().isRecallable() && isRationHarmless();
-        consumer.demand().slowStart().begin(isAllowed ? firstRation : 0, queue.readyCount() * queue.averageLength());
+        boolean hasBacklog = queue.readyCount() * queue.averageLength() > SMALL_BACKLOG;
+        if (firstRation > 0 && hasBacklog && consumer.demand().isRecallable() && isRationHarmless()) {
+            consumer.demand().beginRation(firstRation);
+        } else if (!queue.isRationing) {
+            consumer.demand().endRation();
+        }
     }
 
     /** Called when a consumer has been opened, which the others may now lose their groups or their precedence to. */
-    public void onConsumerOpened() {
+    public void onOpened(QueueConsumer consumer) {
+        ConsumerDemand demand = consumer.demand();
         if (!isRationHarmless()) {
-            queue.dispatcher().endSlowStarts();
+            queue.dispatcher().endRations();
+        } else if (queue.isRationing && demand.isRecallable() && consumer.lastDeliveryId() == 0) {
+            demand.beginRation(1);
         }
     }
 
     /**
      * Called before a consumer returns its prefetched deliveries. It has no credit until its application asks for a
-     * message.
+     * message. Rations keep the first consumer with credit from prefetching all returned messages.
      */
     public void onRecalled(QueueConsumer holder, long nextDeliveryId) {
         holder.onRecalled(nextDeliveryId);
         if (mayRation()) {
             queue.isRationing = true;
-            for (QueueConsumer consumer : consumers) {
-                if (consumer == holder || consumer.canAccept()) {
-                    consumer.demand()
-                            .beginRationing(
-                                    consumer == holder || consumer.demand().hasDemand() ? 1 : 0);
-                }
-            }
+            long share = Math.max(1, (queue.readyCount() + holder.inFlightCount()) / consumers.size());
+            consumers.forEach(consumer -> consumer.demand().limitRation(share));
+            holder.demand().beginRation(1);
         }
     }
 

@@ -134,9 +134,6 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     public void onOpened(boolean isRecallable) {
         demand.onOpened(isRecallable);
         prefetched.onOpened();
-        if (queue.isRationing && isRecallable) {
-            demand.beginRationing(1);
-        }
     }
 
     /** Consumers with a higher priority receive messages first, as long as they can accept any. */
@@ -247,7 +244,8 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     @Override
     public long readyShare() {
-        return queue.readyCount() / Math.max(1, queue.consumerCount());
+        int sharers = queue.hasCompetingConsumers() ? queue.consumerCount() : 1;
+        return (queue.readyCount() + sharers - 1) / sharers;
     }
 
     @Override
@@ -369,19 +367,21 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     /** Takes and visits the deliveries in this inclusive range of ids. The caller removes or requeues the messages. */
     public void takeInFlight(long from, long to, QueueEntryVisitor visitor) {
-        boolean wasFull = inFlight.count() >= inFlightLimit;
+        int before = inFlight.count();
         isStarved = false;
         // The queue drops its suspects with its last message, but the connection's turn must still end.
         CrashSuspects suspects = queue.suspects != null && isBatchWatched() ? queue.suspects : null;
         inFlight.take(from, to, visitor);
         if (inFlight.count() == 0 && isActive && !demand.isRecallable() && queue.needsSweep()) {
-            demand.renewRation();
+            demand.assumeDemand();
             queue.wake();
+        } else if (demand.isRationed() && isActive && queue.hasCompetingConsumers()) {
+            demand.onSettled(before - inFlight.count());
         }
         if (suspects != null) {
             suspects.onSettled(this);
         }
-        if (wasFull) {
+        if (before >= inFlightLimit) {
             // The consumer was dequeued with credit left, so its client has no reason to grant more.
             queue.enqueueConsumer(this);
         }
@@ -403,6 +403,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     boolean canAccept() {
         return isActive
                 && hasCreditAndRation()
+                && !prefetched.isSilent()
                 && !isDeferred
                 && inFlight.count() < inFlightLimit
                 && sender.isWritable()

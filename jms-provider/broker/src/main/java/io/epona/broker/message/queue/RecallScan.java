@@ -39,6 +39,13 @@ final class RecallScan implements InFlightDeliveries.Visitor {
             }
         }
 
+        /** Whether a recall from this consumer needs no search, because one of them could take any of its messages. */
+        boolean takeAnyMessageOf(QueueConsumer holder, boolean isStalled) {
+            return holder.queue().dispatcher().groups() == null
+                    && unindexed.stream()
+                            .anyMatch(taker -> taker.filter() == null && mayTake(taker, holder, isStalled));
+        }
+
         boolean isEmpty() {
             return unindexed.isEmpty() && indexed.isEmpty();
         }
@@ -55,15 +62,15 @@ final class RecallScan implements InFlightDeliveries.Visitor {
     /** Returns the id of the last such delivery that it finds within the budget; 0 for none. */
     long run() {
         PrefetchedDeliveries prefetched = holder.prefetched();
+        if (takers.takeAnyMessageOf(holder, isStalled)) {
+            return prefetched.staleTo();
+        }
         boolean hasGroups = holder.queue().dispatcher().groups() != null;
         long fingerprint = takers.indexedFingerprint + (isStalled ? 1 : 0);
         int takerCount = takers.indexed.size();
         for (QueueConsumer taker : takers.unindexed) {
             budget.chargeEntry();
-            if (mayTakeFromHolder(taker)) {
-                if (taker.filter() == null && !hasGroups) {
-                    return prefetched.staleTo();
-                }
+            if (mayTake(taker, holder, isStalled)) {
                 fingerprint = 31 * fingerprint + 2 * taker.ordinal();
                 takerCount++;
             }
@@ -84,7 +91,7 @@ final class RecallScan implements InFlightDeliveries.Visitor {
      * A consumer of a lower priority receives only what those above it have no room for. One of the same session shares
      * the holder's thread, and gains nothing while that still serves the holder.
      */
-    private boolean mayTakeFromHolder(QueueConsumer taker) {
+    private static boolean mayTake(QueueConsumer taker, QueueConsumer holder, boolean isStalled) {
         return taker != holder
                 && taker.priority() >= holder.priority()
                 && (isStalled || taker.session() != holder.session());
@@ -113,7 +120,7 @@ final class RecallScan implements InFlightDeliveries.Visitor {
 
     private boolean isWanted(QueueEntryChunk chunk, int index) {
         for (QueueConsumer taker : takers.unindexed) {
-            if (mayTakeFromHolder(taker) && matches(taker.filter(), chunk, index)) {
+            if (mayTake(taker, holder, isStalled) && matches(taker.filter(), chunk, index)) {
                 return true;
             }
         }
@@ -124,7 +131,7 @@ final class RecallScan implements InFlightDeliveries.Visitor {
         for (SelectorQueueCursor cursor : holder.queue().dispatcher().cursors().candidates(chunk, index)) {
             QueueConsumer taker = takers.indexed.get(cursor);
             budget.chargeEntry();
-            if (taker != null && mayTakeFromHolder(taker) && matches(taker.filter(), chunk, index)) {
+            if (taker != null && mayTake(taker, holder, isStalled) && matches(taker.filter(), chunk, index)) {
                 return true;
             }
         }

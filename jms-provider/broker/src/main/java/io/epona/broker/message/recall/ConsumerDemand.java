@@ -7,60 +7,80 @@ import io.epona.protocol.wire.Demand;
  * because a client grants it ahead of time. A recallable client reports its demand once each time that it is asked. Any
  * other is taken to want a message when it has none in flight.
  *
- * <p>A <em>ration</em> is the number of messages that a consumer may receive before its next demand. After a recall, it
- * keeps the first consumer with credit from prefetching all returned messages. It begins at one message, and doubles up
- * to a fair share.
+ * <p>A <em>ration</em> limits how much of a backlog a consumer prefetches, like the congestion window in TCP's slow
+ * start. It grows each time that the application runs out of messages, and ends when it is large or the backlog is
+ * gone. Among competitors, each acknowledgement also makes room for a delivery. A worker thus has enough messages to
+ * bridge a round trip, and the rest stay in the queue, where any worker can get them without a recall.
  */
 public final class ConsumerDemand {
     private static final int UNRATIONED = Integer.MAX_VALUE;
-
-    /** Each ration costs a round trip, so rationing ends after this many, or at this size. */
-    private static final int MAX_ROUNDS = 32;
-
     private static final int MAX_RATION = 256;
+    private static final int MIN_GROWTH = 2;
+    private static final int MAX_GROWTH = 4;
+
+    /** Acknowledgements raise the ration to this fraction of the consumer's share, and so end it on a long backlog. */
+    private static final int RATIONS_PER_SHARE = 16;
 
     private final TrackedConsumer consumer;
-    private final SlowStart slowStart;
-    private boolean isRecallable;
-    private boolean isAsked;
+    private State state = State.NOT_RECALLABLE;
 
-    /** The client's report since the last delivery. */
-    private Demand reported = Demand.NONE;
     /** The last delivery before the latest report. */
     private long demandedAfterId;
 
+    private int ration = UNRATIONED;
+
+    /** The ration's first delivery. A report from before its arrival says nothing about the ration. */
+    private long rationFromId;
+
+    /** What is left of the ration; negative if the consumer has more than that. */
     private int allowance = UNRATIONED;
-    private int ration;
-    private int roundsLeft;
+
+    /** Whether only the next demand may raise the allowance. */
+    private boolean isFixed;
+
+    /** What the client has reported since the last delivery. */
+    private enum State {
+        NOT_RECALLABLE,
+        UNKNOWN,
+        ASKED,
+        EMPTY,
+        WAITING,
+        POLLING;
+
+        static State of(Demand demand) {
+            return switch (demand) {
+                case EMPTY -> EMPTY;
+                case POLLING -> POLLING;
+                default -> WAITING;
+            };
+        }
+
+        boolean isDemand() {
+            return this == EMPTY || this == WAITING || this == POLLING;
+        }
+    }
 
     public ConsumerDemand(TrackedConsumer consumer) {
         this.consumer = consumer;
-        this.slowStart = new SlowStart(consumer);
     }
 
-    public SlowStart slowStart() {
-        return slowStart;
-    }
-
-    /** Called whenever the consumer is opened on a socket. */
-    public void onOpened(boolean isNowRecallable) {
-        isRecallable = isNowRecallable;
+    /** Called whenever the consumer is opened on a socket. One that resumes keeps its ration. */
+    public void onOpened(boolean isRecallable) {
+        state = isRecallable ? State.UNKNOWN : State.NOT_RECALLABLE;
         demandedAfterId = 0;
-        isAsked = false;
-        reported = Demand.NONE;
-        allowance = UNRATIONED;
-        roundsLeft = 0;
-        slowStart.end();
+        rationFromId = consumer.lastDeliveryId() + 1;
+        allowance = ration;
+        isFixed = false;
     }
 
     /** Whether the client reports its demand, and returns prefetched messages on request. */
     public boolean isRecallable() {
-        return isRecallable;
+        return state != State.NOT_RECALLABLE;
     }
 
     /** Whether the application has received all deliveries, and has asked for another. */
     public boolean hasDemand() {
-        return isRecallable ? reported != Demand.NONE : consumer.inFlightCount() == 0;
+        return isRecallable() ? state.isDemand() : consumer.inFlightCount() == 0;
     }
 
     /** Whether the application is known to have asked for another message since it received this delivery. */
@@ -70,92 +90,128 @@ public final class ConsumerDemand {
 
     /** Whether the application also has nothing else to do. */
     public boolean isWaiting() {
-        return hasDemand() && reported != Demand.EMPTY;
+        return hasDemand() && state != State.EMPTY;
     }
 
     public boolean isPolling() {
-        return reported == Demand.POLLING;
+        return state == State.POLLING;
     }
 
     public void onPollEnded() {
-        reported = isPolling() ? Demand.NONE : reported;
+        state = isPolling() ? State.UNKNOWN : state;
     }
 
     /** Asks the client to report its next demand, unless it has been asked. */
     public void ask() {
-        if (isRecallable && !isAsked && reported == Demand.NONE) {
-            isAsked = true;
+        if (state == State.UNKNOWN) {
+            state = State.ASKED;
             consumer.sendRecall(0);
         }
     }
 
     /** @param nextDeliveryId the first delivery that the client had not received when it reported */
     public void onReport(Demand demand, long nextDeliveryId) {
-        isAsked = false;
-        if (nextDeliveryId > consumer.lastDeliveryId()) {
-            reported = demand;
-            demandedAfterId = consumer.lastDeliveryId();
-            slowStart.onDemand();
-            renewRation();
-        } else if (allowance() == 0) {
-            ask();
+        if (!isRecallable()) {
+            return;
         }
+        boolean isCurrent = nextDeliveryId > consumer.lastDeliveryId();
+        if (isCurrent) {
+            state = State.of(demand);
+            demandedAfterId = consumer.lastDeliveryId();
+            isFixed = false;
+        } else if (state == State.ASKED) {
+            state = State.UNKNOWN;
+        }
+        int usedCount = isCurrent ? 0 : usedCount();
+        if (nextDeliveryId > rationFromId) {
+            // Even if deliveries were in transit, the ration has not lasted for a round trip.
+            rationFromId = consumer.lastDeliveryId() + 1;
+            setRation(nextRation(), usedCount);
+        } else {
+            setRation(ration, usedCount);
+        }
+    }
+
+    /** Stands in for the report of a client that is not recallable. */
+    public void assumeDemand() {
+        isFixed = false;
+        setRation(nextRation(), 0);
+    }
+
+    private int nextRation() {
+        long share = consumer.readyShare();
+        return ration == UNRATIONED || share == 0
+                ? UNRATIONED
+                : (int) Math.max(MIN_GROWTH * ration, Math.min(MAX_GROWTH * ration, share));
     }
 
     public void onDelivered(int count) {
-        if (reported != Demand.NONE) {
-            reported = Demand.NONE;
+        if (state.isDemand()) {
+            state = State.UNKNOWN;
         }
-        if (allowance != UNRATIONED) {
-            allowance -= count;
-        }
-        slowStart.onDelivered(count);
-        if (allowance() == 0) {
-            ask();
+        if (isRationed()) {
+            setAllowance(allowance - count);
         }
     }
 
-    /** How many more messages the consumer may receive before its next demand. */
+    /** Called if the consumer has competitors. One that is still at its first message may be about to close. */
+    public void onSettled(int count) {
+        if (ration != UNRATIONED && ration > 1) {
+            long grown = Math.min(ration + count, consumer.readyShare() / RATIONS_PER_SHARE);
+            setRation((int) Math.max(ration, grown), Math.max(0, usedCount() - count));
+        }
+    }
+
+    /** How many more messages the consumer may receive for now. */
     public int allowance() {
-        return Math.min(allowance, slowStart.allowance());
+        return Math.max(0, allowance);
     }
 
     public boolean isRationed() {
-        return allowance != UNRATIONED || slowStart.isActive();
+        return allowance != UNRATIONED;
     }
 
-    /** Allows only so many deliveries until the next demand. */
+    /** Allows only so many deliveries until the next demand, whatever the ration is. */
     public void allow(int messages) {
+        isFixed = true;
+        setAllowance(messages);
+    }
+
+    /** Begins a slow start. The consumer must have nothing prefetched. */
+    public void beginRation(int messages) {
+        rationFromId = consumer.lastDeliveryId() + 1;
+        setRation(messages, 0);
+    }
+
+    /** Lowers the ration to this size. The deliveries that may still be prefetched count against it. */
+    public void limitRation(long messages) {
+        if (messages < ration) {
+            setRation((int) messages, hasDemand() ? 0 : Math.max(1, consumer.inFlightCount()));
+        }
+    }
+
+    /** @param usedCount how many messages of the ration the consumer already has */
+    private void setRation(int messages, int usedCount) {
+        ration = messages > MAX_RATION ? UNRATIONED : messages;
+        int left = ration == UNRATIONED ? UNRATIONED : ration - usedCount;
+        setAllowance(isFixed ? allowance : left);
+        consumer.enqueue();
+    }
+
+    public void endRation() {
+        if (ration != UNRATIONED) {
+            setRation(UNRATIONED, 0);
+        }
+    }
+
+    private int usedCount() {
+        return ration - allowance;
+    }
+
+    private void setAllowance(int messages) {
         allowance = messages;
-        if (messages == 0) {
+        if (messages <= 0) {
             ask();
-        }
-    }
-
-    /** @param first the first ration: 1, or 0 if the application is busy */
-    public void beginRationing(int first) {
-        ration = first;
-        roundsLeft = MAX_ROUNDS;
-        allow(first);
-    }
-
-    /** A recallable consumer that has used up its ration still waits for its next demand. */
-    public void endRationing() {
-        roundsLeft = 0;
-        if (allowance > 0 || !isRecallable) {
-            allowance = UNRATIONED;
-            consumer.enqueue();
-        }
-    }
-
-    /** Grants the next ration, if the last one is used up. */
-    public void renewRation() {
-        if (allowance == 0) {
-            long halfShare = consumer.readyShare() / 2;
-            ration = (int) Math.max(1, Math.min(2L * ration, halfShare));
-            roundsLeft = ration > MAX_RATION ? 0 : Math.max(0, roundsLeft - 1);
-            allowance = roundsLeft == 0 ? UNRATIONED : ration;
-            consumer.enqueue();
         }
     }
 }

@@ -33,6 +33,10 @@ public final class PrefetchedDeliveries {
     private long oldestId;
     private long oldestNumber;
     private long oldestSinceMs;
+
+    /** How many messages had left the queue at {@link #oldestSinceMs}. */
+    private long oldestSinceCount;
+
     private boolean hasAdvanced;
     private int unansweredCount;
     private long recalledMs;
@@ -101,8 +105,11 @@ public final class PrefetchedDeliveries {
         return latestNumber;
     }
 
-    /** @param othersNumber the highest {@link #latestNumber} of its competitors */
-    public void sample(long nowMs, long othersNumber) {
+    /**
+     * @param othersNumber the highest {@link #latestNumber} of its competitors
+     * @param removedCount how many messages have left the queue so far
+     */
+    public void sample(long nowMs, long othersNumber, long removedCount) {
         young.sample(nowMs);
         old.sample(nowMs);
         long oldest = consumer.inFlightCount() == 0 ? 0 : consumer.firstInFlight(Long.MIN_VALUE);
@@ -111,6 +118,7 @@ public final class PrefetchedDeliveries {
             oldestId = oldest;
             oldestNumber = oldest == 0 ? 0 : consumer.oldestMessageNumber();
             oldestSinceMs = nowMs;
+            oldestSinceCount = removedCount;
         }
         staleTo = othersNumber > oldestNumber ? old.reachedTo : young.reachedTo;
     }
@@ -122,6 +130,11 @@ public final class PrefetchedDeliveries {
 
     public boolean isStalled(long nowMs) {
         return Math.abs(nowMs - oldestSinceMs) >= STALL_MS;
+    }
+
+    /** How many of these messages have left the queue while its oldest delivery has stayed the same. */
+    public long overtakenCount(long removedCount) {
+        return removedCount - oldestSinceCount;
     }
 
     public void restartStall(long nowMs) {
@@ -162,6 +175,15 @@ public final class PrefetchedDeliveries {
 
     public void onRecallAnswered() {
         unansweredCount = Math.max(0, unansweredCount - 1);
+        consumer.enqueue();
+    }
+
+    /**
+     * Whether the client has neither answered a recall nor asked for a message since. It may be frozen or cut off, and
+     * further deliveries would be stuck with it.
+     */
+    public boolean isSilent() {
+        return unansweredCount > 0 && !consumer.demand().hasDemand();
     }
 
     /** Whether the response to a recall is about to arrive. */

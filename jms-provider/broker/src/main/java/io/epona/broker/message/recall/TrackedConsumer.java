@@ -21,7 +21,7 @@ public interface TrackedConsumer {
 
     long lastDeliveryId();
 
-    /** The number of its queue's ready messages per consumer. */
+    /** The number of its queue's ready messages per competing consumer, rounded up. */
     long readyShare();
 
     /** Enqueues the consumer for dispatch if it can accept a message. */

@@ -12,6 +12,7 @@ import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.DeliveryFixture;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedSocket;
+import io.epona.system.simulation.world.VirtualScheduler;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
@@ -262,6 +263,42 @@ class PrefetchRecallTest {
             session.commit();
 
             assertEquals(Jobs.unflagged(1, 10), drain(other));
+        });
+    }
+
+    /** The consumer either answers late, with or without messages to return, or resumes on a new socket. */
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false"})
+    void shouldDeliverNothingMoreUntilARecallIsAnswered(boolean isDropped, boolean isListening) {
+        world.run(() -> {
+            List<SimulatedSocket> sockets = new ArrayList<>();
+            world.network().onConnected(sockets::add);
+            MessageConsumer silent = Jobs.open(world, "");
+            SimulatedSocket socket = sockets.get(0);
+            List<String> received = new ArrayList<>();
+            if (isListening) {
+                silent.setMessageListener(job -> received.add(describe(job)));
+            }
+            pass(100);
+            if (isDropped) {
+                socket.toClient().breakOff();
+            } else {
+                socket.toBroker().stall(VirtualScheduler.ms(2_000));
+            }
+            Jobs.send(world, 1, 0);
+            MessageConsumer other = Jobs.open(world, "");
+            assertNull(other.receive(300));
+
+            Jobs.send(world, 1, 10, 0);
+
+            assertEquals(Jobs.unflagged(1, 11), drain(other));
+            other.close();
+            Jobs.send(world, 11, 1, 0);
+            if (isDropped) {
+                socket.toClient().reset(0);
+            }
+            pass(3_000);
+            assertEquals(List.of("0#1", "11#1"), isListening ? received : drain(silent));
         });
     }
 

@@ -94,6 +94,10 @@ final class IdiomWorld implements AutoCloseable {
         scheduler.after(VirtualScheduler.ms(delayMs), fault);
     }
 
+    SimulatedNetwork network() {
+        return network;
+    }
+
     SimulatedBroker broker() {
         return broker;
     }
