@@ -227,6 +227,10 @@ public final class ClientConsumer {
         return stallTimer;
     }
 
+    boolean hasListener() {
+        return onArrival != null;
+    }
+
     /** See {@link MessageArrivalListener#listenerCalls}; 0 without a listener. */
     long listenerCalls() {
         return onArrival == null ? 0 : onArrival.listenerCalls();

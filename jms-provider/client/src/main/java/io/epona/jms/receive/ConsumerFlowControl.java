@@ -140,7 +140,7 @@ public final class ConsumerFlowControl {
         PrefetchCredit credit = consumer.prefetch();
         ConsumerDeliveryTracker deliveries = consumer.deliveries();
         // A connection consumer needs enough messages for whole loads.
-        int ration = consumer.spec().isLoading() ? 0 : credit.slowStart().take();
+        int ration = consumer.spec().isLoading() ? 0 : credit.slowStart().take(consumer.hasListener());
         if (ration > 0 || deliveries.cache().hasUnlisted()) {
             long[] cached = deliveries.cache().list(credit.maxBytes());
             writer.write(SessionRequestEncoder.startFetch(consumer.number(), ration, deliveries.nextId(), cached));

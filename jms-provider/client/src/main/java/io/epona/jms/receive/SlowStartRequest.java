@@ -34,7 +34,7 @@ final class SlowStartRequest {
     }
 
     /** Returns the first ration if a slow start is due, otherwise 0. */
-    int take() {
+    int take(boolean hasListener) {
         if (!isEnabled || !isDue) {
             return 0;
         }
@@ -42,6 +42,7 @@ final class SlowStartRequest {
         ration = (int) Math.min(MAX_COUNT, Math.max(MARGIN * takenCount, ration / 2 + 1));
         takenCount = 0;
         isDue = false;
-        return ration;
+        // A listener is not opened for one message, so it skips that step and its round trip.
+        return hasListener ? Math.max(MARGIN, ration) : ration;
     }
 }

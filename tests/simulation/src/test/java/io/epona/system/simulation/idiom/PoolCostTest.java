@@ -104,6 +104,19 @@ class PoolCostTest {
         });
     }
 
+    @Test
+    void shouldKeepListenersBusyFromTheirFirstJob() {
+        jobNs = () -> VirtualScheduler.ms(20);
+        world = new IdiomWorld(30, Users.none());
+        world.run(() -> {
+            startPool(Start.TOGETHER, true, 300);
+
+            Coroutine.await(() -> doneCount >= 300);
+
+            workers.forEach(worker -> assertEquals(0, worker.waited, 0.5));
+        });
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"nothing", "socket", "broker"})
     @Extended
