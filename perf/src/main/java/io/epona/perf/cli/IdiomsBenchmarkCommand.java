@@ -2,6 +2,7 @@ package io.epona.perf.cli;
 
 import static io.epona.perf.cli.PerfCommandException.require;
 
+import io.epona.perf.idiom.Idiom;
 import io.epona.perf.idiom.IdiomBenchmark;
 import io.epona.perf.idiom.IdiomReport;
 import io.epona.perf.idiom.IdiomResult;
@@ -54,7 +55,7 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
             names = "--rows",
             paramLabel = "IDIOM",
             split = ",",
-            description = "Idioms to run (default: all); see --list.")
+            description = "Idioms to run (default: all but listener-pool); see --list.")
     private List<String> idioms;
 
     @Option(names = "--list", description = "List the idioms and exit.")
@@ -125,6 +126,9 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
 
     private List<IdiomRow> rows() throws PerfCommandException {
         List<String> ids = new ArrayList<>(idioms == null ? IdiomRow.idiomIds() : idioms);
+        if (idioms == null) {
+            ids.remove(Idiom.LISTENER_POOL.id());
+        }
         ids.addAll(variants);
         try {
             return ids.stream().map(IdiomRow::parse).distinct().toList();

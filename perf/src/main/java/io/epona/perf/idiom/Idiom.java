@@ -25,7 +25,8 @@ public enum Idiom {
     ROLLBACK_EVERY_TENTH(ForwardIdioms::rollBackEveryTenth),
     TOPIC_SELECTORS(clients -> ReceiveIdioms.selectors(clients, true)),
     QUEUE_SELECTORS(clients -> ReceiveIdioms.selectors(clients, false)),
-    TEN_WORKERS_JOIN_BACKLOG(ReceiveIdioms::workersJoin);
+    TEN_WORKERS_JOIN_BACKLOG(ReceiveIdioms::workersJoin),
+    LISTENER_POOL(ReceiveIdioms::listenerPool);
 
     private final SetUp setUp;
 

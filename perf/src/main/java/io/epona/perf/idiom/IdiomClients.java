@@ -92,6 +92,11 @@ final class IdiomClients implements AutoCloseable {
         return connections;
     }
 
+    /** See {@link BenchmarkTarget#networkBytes}. */
+    long networkBytes() {
+        return target.networkBytes();
+    }
+
     IdiomSizes sizes() {
         return sizes;
     }

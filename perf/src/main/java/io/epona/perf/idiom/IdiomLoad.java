@@ -8,10 +8,13 @@ interface IdiomLoad {
     /** Performs at least one operation, and then continues until the time is up or its backlog is used up. */
     Sample run(long limitNs) throws Exception;
 
-    /** @param elapsedNs the time that the operations took, without that of refilling a backlog */
-    record Sample(long operations, long elapsedNs) {
+    /**
+     * @param elapsedNs the time that the operations took, without that of refilling a backlog
+     * @param bytes their traffic; 0 if it was not counted
+     */
+    record Sample(long operations, long elapsedNs, long bytes) {
         static Sample since(long startNs, long operations) {
-            return new Sample(operations, System.nanoTime() - startNs);
+            return new Sample(operations, System.nanoTime() - startNs, 0);
         }
     }
 
@@ -33,16 +36,18 @@ interface IdiomLoad {
         };
     }
 
-    /** Runs for the duration, and returns the operations per second. */
-    default double measure(long durationNs) throws Exception {
+    /** Runs for the duration, and returns the sum of the samples. */
+    default Sample measure(long durationNs) throws Exception {
         long endNs = System.nanoTime() + durationNs;
         long operations = 0;
         long elapsedNs = 0;
+        long bytes = 0;
         do {
             Sample sample = run(endNs - System.nanoTime());
             operations += sample.operations();
             elapsedNs += sample.elapsedNs();
+            bytes += sample.bytes();
         } while (System.nanoTime() - endNs < 0);
-        return operations * 1e9 / elapsedNs;
+        return new Sample(operations, elapsedNs, bytes);
     }
 }

@@ -24,6 +24,7 @@ final class IdiomMeasurement {
 
     private final ExecutorService thread = Executors.newSingleThreadExecutor();
     private final List<Double> ratesPerS = new ArrayList<>();
+    private final List<Long> bytesPerOperation = new ArrayList<>();
     private IdiomClients clients;
     private IdiomLoad load;
     private Future<?> step;
@@ -46,10 +47,16 @@ final class IdiomMeasurement {
     }
 
     void startRound(long durationNs) {
-        start(durationNs, () -> ratesPerS.add(measure(durationNs)));
+        start(durationNs, () -> {
+            IdiomLoad.Sample sample = measure(durationNs);
+            ratesPerS.add(sample.operations() * 1e9 / sample.elapsedNs());
+            if (sample.bytes() > 0) {
+                bytesPerOperation.add(sample.bytes() / sample.operations());
+            }
+        });
     }
 
-    private double measure(long durationNs) throws Exception {
+    private IdiomLoad.Sample measure(long durationNs) throws Exception {
         try {
             return load.measure(durationNs);
         } finally {
@@ -97,7 +104,7 @@ final class IdiomMeasurement {
 
     IdiomResult result() {
         if (failure == null) {
-            return new IdiomResult(Status.VERIFIED, List.copyOf(ratesPerS), "");
+            return new IdiomResult(Status.VERIFIED, List.copyOf(ratesPerS), "", List.copyOf(bytesPerOperation));
         }
         // Once the ordinary factory is loaded, only the XA factory can be missing.
         return clients != null && failure instanceof ProviderException

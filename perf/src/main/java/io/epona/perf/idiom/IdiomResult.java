@@ -1,6 +1,7 @@
 package io.epona.perf.idiom;
 
 import io.epona.perf.table.MedianAndRange;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -9,8 +10,13 @@ import java.util.Map;
  *
  * @param ratesPerS the rate in each round; empty unless the idiom was verified
  * @param problem why it was not; otherwise empty
+ * @param bytesPerOperation the traffic in each round; empty if it was not counted
  */
-public record IdiomResult(Status status, List<Double> ratesPerS, String problem) {
+public record IdiomResult(Status status, List<Double> ratesPerS, String problem, List<Long> bytesPerOperation) {
+    public IdiomResult(Status status, List<Double> ratesPerS, String problem) {
+        this(status, ratesPerS, problem, List.of());
+    }
+
     /** How the idiom ended. */
     public enum Status {
         VERIFIED,
@@ -28,6 +34,10 @@ public record IdiomResult(Status status, List<Double> ratesPerS, String problem)
     }
 
     Map<String, Object> toMap() {
-        return Map.of("status", status, "ratesPerS", ratesPerS, "problem", problem);
+        Map<String, Object> map = new HashMap<>(Map.of("status", status, "ratesPerS", ratesPerS, "problem", problem));
+        if (!bytesPerOperation.isEmpty()) {
+            map.put("bytesPerOperation", bytesPerOperation);
+        }
+        return map;
     }
 }

@@ -23,6 +23,8 @@ final class ReceiveIdioms {
     private static final int JOBS = 200;
     private static final long JOB_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long JOIN_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final int POOL_SIZE = 20;
+    private static final int POOL_JOBS = 2_000;
 
     private ReceiveIdioms() {}
 
@@ -125,6 +127,35 @@ final class ReceiveIdioms {
             requireNoSurplus(done);
             jobs.count(-count);
             return sample;
+        };
+    }
+
+    /** The listeners of one connection start together on a backlog of jobs of random lengths. */
+    static IdiomLoad listenerPool(IdiomClients clients) throws JMSException {
+        CountedQueue jobs = clients.newQueue(0);
+        int count = Math.min(POOL_JOBS, clients.sizes().backlog());
+        Random lengths = new Random(1);
+        return limitNs -> {
+            jobs.fillTo(count);
+            Semaphore done = new Semaphore(0);
+            long bytesBefore = clients.networkBytes();
+            long elapsedNs;
+            try (Connection connection = clients.connections().connect()) {
+                for (int i = 0; i < POOL_SIZE; i++) {
+                    Session session = IdiomClients.session(connection, Session.AUTO_ACKNOWLEDGE);
+                    clients.listen(session.createConsumer(jobs.queue()), job -> {
+                        pause(lengths.nextLong(JOB_NS));
+                        done.release();
+                    });
+                }
+                long startNs = System.nanoTime();
+                connection.start();
+                awaitDeliveries(done, count);
+                elapsedNs = System.nanoTime() - startNs;
+            }
+            requireNoSurplus(done);
+            jobs.count(-count);
+            return new IdiomLoad.Sample(count, elapsedNs, clients.networkBytes() - bytesBefore);
         };
     }
 

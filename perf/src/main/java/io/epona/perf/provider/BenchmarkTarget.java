@@ -220,6 +220,11 @@ public final class BenchmarkTarget implements AutoCloseable {
         return new ProxiedConnections(factory.withOption(options), speed);
     }
 
+    /** The bytes that have crossed the {@linkplain #delayNetwork delayed network} in both directions; 0 without one. */
+    public synchronized long networkBytes() {
+        return network == null ? 0 : network.bytesToClient() + network.bytesToBroker();
+    }
+
     /** Describes the target for the result file. */
     public Map<String, Object> describe() {
         return description;

@@ -33,6 +33,7 @@ public final class LoopbackProxy implements AutoCloseable {
     private final InetSocketAddress broker;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong bytesToClient = new AtomicLong();
+    private final AtomicLong bytesToBroker = new AtomicLong();
     private volatile long delayNs;
     private volatile boolean isCut;
     private volatile LinkSpeed speed;
@@ -81,6 +82,10 @@ public final class LoopbackProxy implements AutoCloseable {
 
     long bytesToClient() {
         return bytesToClient.get();
+    }
+
+    long bytesToBroker() {
+        return bytesToBroker.get();
     }
 
     void removeRateLimit() {
@@ -132,7 +137,7 @@ public final class LoopbackProxy implements AutoCloseable {
             forget(client, onward);
             return;
         }
-        forward(client, onward, length -> {});
+        forward(client, onward, bytesToBroker::addAndGet);
         forward(onward, client, bytesToClient::addAndGet);
     }
 

@@ -64,6 +64,20 @@ class IdiomBenchmarkTest {
     }
 
     @Test
+    void shouldCountThePoolsTrafficWithoutThatOfRefilling() throws Exception {
+        try (BenchmarkTarget target = target(EponaConnectionFactory.class)) {
+            target.delayNetwork(100);
+            IdiomBenchmark benchmark = new IdiomBenchmark(List.of(target), new IdiomSizes(5, 20, 500, 20));
+
+            IdiomResult result =
+                    benchmark.measure(IdiomRow.parse("listener-pool"), 0, 0, 1).get(0);
+
+            long bytes = result.bytesPerOperation().get(0);
+            assertTrue(bytes > 1024 && bytes < 2 * 1024, "bytes=" + bytes);
+        }
+    }
+
+    @Test
     void shouldSkipXaOnlyForAProviderWithoutIt() throws Exception {
         List<IdiomResult> results =
                 measure("forward-xa", target(EponaConnectionFactory.class), target(EponaXAConnectionFactory.class));
