@@ -1,6 +1,5 @@
 package io.epona.system.simulation.world;
 
-import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.ByteBufUtil;
@@ -73,7 +72,7 @@ public final class SimulatedStream {
         awaitedHeader = blockLength
                 | templateId << 16
                 | (long) MessageHeaderEncoder.SCHEMA_ID << 32
-                | (long) Protocol.VERSION << 48;
+                | (long) MessageHeaderEncoder.SCHEMA_VERSION << 48;
         onHeader = listener;
     }
 
