@@ -105,13 +105,17 @@ class PollingTest {
     void shouldFindWhatAnIdleCompetitorHasPrefetched() {
         world.run(() -> {
             Jobs.open(world, "");
+            pass(100);
             MessageConsumer consumer = Jobs.open(world, "");
             assertNull(consumer.receive(1));
 
-            Jobs.send(world, 1, 0);
-            pass(500);
+            // The consumers take turns, so the competitor gets some of these.
+            for (int number = 0; number < 4; number++) {
+                Jobs.send(world, number, 1, 0);
+                pass(500);
 
-            receiveAll(consumer, 1);
+                receiveAll(consumer, 1);
+            }
         });
     }
 
