@@ -2,7 +2,7 @@
 <!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
      added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
      EffectsSchemaVersions allows its version. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="22" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="23" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -529,5 +529,17 @@
         <data name="cut" id="2" type="shortText" />
         <data name="promotion" id="3" type="shortText" />
         <data name="seal" id="6" type="shortText" sinceVersion="22" />
+    </sbe:message>
+    <!-- Of a queue's messages, only those in these ranges may have been delivered without a record of it. A queue without
+         this effect has no such bound. With "flagged" set to 1, it lists the messages that are flagged as redelivered
+         instead. The ranges are inclusive, and ascend by priority and number. -->
+    <sbe:message name="DeliveryRangesSet" id="120" sinceVersion="23">
+        <field name="queue" id="1" type="uint32" />
+        <field name="flagged" id="2" type="uint8" />
+        <group name="ranges" id="3" dimensionType="groupSizeEncoding">
+            <field name="priority" id="1" type="uint8" />
+            <field name="first" id="2" type="int64" />
+            <field name="last" id="3" type="int64" />
+        </group>
     </sbe:message>
 </sbe:messageSchema>

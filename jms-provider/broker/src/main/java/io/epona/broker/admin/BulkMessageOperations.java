@@ -385,6 +385,8 @@ public final class BulkMessageOperations {
             QueueEntryDeadlines.moveTo(queue, chunk, index, dueMs);
         }
         new RequeueRecordEncoder(effects).messagesRescheduled(queue.number(), requeued);
+        // A crash must not delay a delivered message again, since delayed messages get no redelivery flag.
+        queue.withhold(0, effects.lastPosition());
         deliveries.schedule(queue);
     }
 

@@ -279,10 +279,7 @@ public final class BrokerCore {
         indexedJournal.close();
         boolean isOrderly = code == ErrorCode.BROKER_CLOSING;
         if (isOrderly && isDurable) {
-            // Without a checkpoint, the restart would flag all messages of the queues that gateways consume from.
-            if (connections.redeliveryFlags().needsCheckpoint()) {
-                checkpoints.request();
-            }
+            connections.redeliveryFlags().onStopping();
             checkpoints.finish(() -> LockSupport.parkNanos(STOP_PAUSE_NS));
         }
     }

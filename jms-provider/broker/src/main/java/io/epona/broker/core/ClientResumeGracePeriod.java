@@ -44,11 +44,9 @@ final class ClientResumeGracePeriod {
 
     /** Starts the grace period. */
     void start() {
-        connections.redeliveryFlags().recover(destinations.durableQueues());
+        connections.redeliveryFlags().recover(followsForcedPromotion);
         for (MessageQueue queue : destinations.durableQueues()) {
-            if (followsForcedPromotion) {
-                connections.redeliveryFlags().onForcedPromotion(queue);
-            } else if (!queue.awaitedHolders().isEmpty()) {
+            if (!queue.awaitedHolders().isEmpty()) {
                 queues.add(queue);
             }
         }

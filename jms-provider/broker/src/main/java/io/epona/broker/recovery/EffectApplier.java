@@ -6,12 +6,14 @@ import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.RedeliveryFlags;
 import io.epona.broker.destination.schedule.CronScheduleRegistry;
 import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.effects.BatchLinkedDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
 import io.epona.broker.effects.DefinitionChangedDecoder;
+import io.epona.broker.effects.DeliveryRangesSetDecoder;
 import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
@@ -92,6 +94,7 @@ final class EffectApplier implements EffectHandler {
 
     private final ExpectedJournalStart logStart;
     private final SiteStore site;
+    private final RedeliveryFlags flags;
 
     /** @param state an empty state */
     EffectApplier(BrokerState state) {
@@ -103,6 +106,7 @@ final class EffectApplier implements EffectHandler {
         bodies = state.bodies();
         logStart = state.logStart();
         site = state.site();
+        flags = state.flags();
         versions = state.versions();
         largeTransactions = new LargeTransactionRecovery(state.large(), state.bodies(), numbers, this::queue);
         branches = new XaBranchRecovery(state.branches(), state.memory(), numbers, largeTransactions);
@@ -391,6 +395,11 @@ final class EffectApplier implements EffectHandler {
         int number = (int) effect.destination();
         dropPlaceholder(number);
         destinations.restoreDestinationDeletion(number);
+    }
+
+    @Override
+    public void onDeliveryRangesSet(DeliveryRangesSetDecoder effect, long position) {
+        (effect.flagged() == 1 ? flags.flagged() : flags.bounds()).restore(effect, position);
     }
 
     @Override

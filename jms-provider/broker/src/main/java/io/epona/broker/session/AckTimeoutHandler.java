@@ -80,8 +80,10 @@ public final class AckTimeoutHandler {
                 record(connection, consumer, count, "messages are requeued");
             }
             connection.consumers().removeIfSettled(consumer);
+        } else {
+            connection.consumedQueues().flagReserved();
         }
-        responses.done(connection, request);
+        responses.doneWhenFlagged(connection, request);
     }
 
     /**
@@ -103,8 +105,10 @@ public final class AckTimeoutHandler {
                         connection.describeClient());
             }
             connection.consumers().removeIfSettled(consumer);
+        } else {
+            connection.consumedQueues().flagReserved();
         }
-        responses.done(connection, request);
+        responses.doneWhenFlagged(connection, request);
     }
 
     /**

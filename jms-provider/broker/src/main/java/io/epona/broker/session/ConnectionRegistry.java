@@ -478,7 +478,6 @@ public final class ConnectionRegistry implements JournaledState {
     public List<Consumer<JournalEffectWriter>> checkpointSteps() {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         byId.values().forEach(connection -> statements.add(connection.consumedQueues()::recordAttachments));
-        // The flags come last, since they replace attachments when the broker stops.
         statements.add(flags::record);
         return statements;
     }
@@ -501,11 +500,6 @@ public final class ConnectionRegistry implements JournaledState {
             if (connection.isGateway()) {
                 // The end of its socket must not write to the journal of a stopped broker.
                 connection.detach();
-                flags.onStopping(
-                        connection.consumers().all().stream()
-                                .map(BrokerConsumer::queueConsumer)
-                                .toList(),
-                        connection.consumedQueues().forgetAttachments());
             }
         }
     }

@@ -85,6 +85,7 @@ public final class ConsumedQueueRecorder {
      * commits messages that another client has consumed.
      */
     void attach(MessageQueue queue, boolean isResumed) {
+        flags.onConsumerOpening(queue);
         addHolder(queue);
         boolean isAwaited = queue.awaitedHolders().contains(id);
         if (!attachedQueues.containsKey(queue.number()) && (isAwaited || !isResumed)) {
@@ -168,6 +169,18 @@ public final class ConsumedQueueRecorder {
         claimedForBranches.clear();
     }
 
+    /** Called when a resuming client gives up deliveries from before a restart without naming their messages. */
+    void flagReserved() {
+        destinations.durableQueues().forEach(this::flagIfReserved);
+    }
+
+    /** Flags what the connection may have seen before a restart, if the queue still waits for it. */
+    void flagIfReserved(MessageQueue queue) {
+        if (queue.awaitedHolders().contains(id)) {
+            flags.flag(queue);
+        }
+    }
+
     void addHolder(MessageQueue queue) {
         holdersByQueue.incrementAndGet(queue.number());
     }
@@ -196,13 +209,6 @@ public final class ConsumedQueueRecorder {
             effects.consumersAttached(id, (int) queue);
         }
         attachedQueues.put(queue, isNew ? effects.lastPosition() : 0);
-    }
-
-    /** Leaves the attachments out of further checkpoints, and returns whether there were any. */
-    boolean forgetAttachments() {
-        boolean hadAny = !attachedQueues.isEmpty();
-        attachedQueues.clear();
-        return hadAny;
     }
 
     /** Writes all attachments to a checkpoint. */

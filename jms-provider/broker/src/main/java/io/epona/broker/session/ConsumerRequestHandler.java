@@ -183,6 +183,8 @@ public final class ConsumerRequestHandler {
             if (!consumer.claims().claim(held.getLong(i), number)
                     && !branches.holds(session, consumer.queue(), number)) {
                 rejected.addLong(held.getLong(i));
+                // The application may have seen it, and its present holder may return it as unseen.
+                connection.consumedQueues().flagIfReserved(consumer.queue());
             }
         }
         if (consumer.claims().remaining() == 0) {

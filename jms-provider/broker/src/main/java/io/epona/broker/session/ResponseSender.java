@@ -69,6 +69,24 @@ public final class ResponseSender {
         whenDurable(connection, socket -> frames.done(socket, request));
     }
 
+    /**
+     * Confirms that messages were requeued, once their redelivery flags are durable. Otherwise: 1. The client forgets
+     * the messages. 2. A crash loses their flags. 3. The client resumes without them, so they count as never delivered.
+     * A gateway's client need not wait, since it never resumes.
+     */
+    void whenFlagged(BrokerConnection connection, Consumer<ClientSocket> response) {
+        if (connection.isGateway() || effects.areRedeliveryFlagsDurable()) {
+            connection.write(response);
+        } else {
+            whenDurable(connection, response);
+        }
+    }
+
+    /** See {@link #whenFlagged}. */
+    public void doneWhenFlagged(BrokerConnection connection, long request) {
+        whenFlagged(connection, socket -> frames.done(socket, request));
+    }
+
     /** Reports success immediately. */
     public void done(BrokerConnection connection, long request) {
         connection.write(socket -> frames.done(socket, request));

@@ -22,6 +22,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.XidFormat;
 import io.epona.protocol.shard.BranchResolution;
+import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchState;
 import io.epona.protocol.wire.BranchVerb;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import javax.transaction.xa.XAResource;
 
 /** Executes the XA requests of clients (start, end, complete, list) and responds to them. Event loop only. */
 public final class XaRequestExecutor {
@@ -86,7 +88,12 @@ public final class XaRequestExecutor {
 
     public void end(
             BrokerConnection connection, BrokerSession session, long request, XaBranchAssociations.XaEndRequest end) {
-        respond(connection, session, request, branches.end(session, end));
+        XaBranchResult result = branches.end(session, end);
+        if (end.kind() == BranchEnd.FAIL || result.code() != XAResource.XA_OK) {
+            responses.whenFlagged(connection, socket -> respond(connection, session, request, result));
+        } else {
+            respond(connection, session, request, result);
+        }
         wake(end.xid());
     }
 

@@ -5,6 +5,7 @@ import io.epona.broker.effects.BatchLinkedDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
 import io.epona.broker.effects.DefinitionChangedDecoder;
+import io.epona.broker.effects.DeliveryRangesSetDecoder;
 import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
@@ -147,6 +148,19 @@ final class EffectFieldDescriber implements EffectHandler {
     @Override
     public void onProducerForgotten(ProducerForgottenDecoder effect, long position) {
         rows.accept(new EffectRows.ProducerForgotten(EffectRows.hex(effect.producerId())));
+    }
+
+    @Override
+    public void onDeliveryRangesSet(DeliveryRangesSetDecoder effect, long position) {
+        List<Long> priorities = new ArrayList<>();
+        List<Long> firsts = new ArrayList<>();
+        List<Long> lasts = new ArrayList<>();
+        for (DeliveryRangesSetDecoder.RangesDecoder range : effect.ranges()) {
+            priorities.add((long) range.priority());
+            firsts.add(range.first());
+            lasts.add(range.last());
+        }
+        rows.accept(new EffectRows.DeliveryRanges(effect.queue(), effect.flagged() == 1, priorities, firsts, lasts));
     }
 
     @Override

@@ -140,6 +140,15 @@ final class EffectRows {
         }
     }
 
+    record DeliveryRanges(
+            long queue, boolean flagged, List<Long> priorities, List<Long> firstNumbers, List<Long> lastNumbers)
+            implements EffectRow {
+        @Override
+        public List<Long> queueNumbers() {
+            return List.of(queue);
+        }
+    }
+
     /** A connection's consumers are attached or detached. */
     record Consumers(String connection, long queue) implements EffectRow {
         @Override

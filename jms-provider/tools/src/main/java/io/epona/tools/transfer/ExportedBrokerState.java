@@ -145,6 +145,11 @@ public final class ExportedBrokerState {
         ids.remove(HistoryGaps.DROPS_PRODUCER);
         ids.forEach(id -> addProducer(state, id));
         for (MessageQueue queue : state.destinations().durableQueues()) {
+            long flaggedUpTo = state.flags().flagged().get(queue.number()).highest();
+            if (flaggedUpTo > 0) {
+                consumers.add(
+                        new AttachedConsumer(ConnectionId.ofRedeliveryFlag(flaggedUpTo), QueueReference.of(queue)));
+            }
             for (Object holder : queue.awaitedHolders().all()) {
                 consumers.add(new AttachedConsumer((ConnectionId) holder, QueueReference.of(queue)));
             }

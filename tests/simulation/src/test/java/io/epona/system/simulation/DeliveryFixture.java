@@ -52,8 +52,7 @@ public final class DeliveryFixture implements AutoCloseable {
     private final SimulatedNetwork network;
     private final NetworkPath path;
     private final SimulatedProcess process;
-    private final Scenario scenario =
-            new Scenario(Set.of(Feature.NO_LOGINS), Set.of(), Durability.FSYNC, 30_000, 5_000, 0);
+    private final Scenario scenario;
     private final List<SimulatedBroker> brokers = new ArrayList<>();
     private final SimulatedGateways gateways;
     private EponaAdmin admin;
@@ -68,6 +67,12 @@ public final class DeliveryFixture implements AutoCloseable {
     }
 
     public DeliveryFixture(long seed) {
+        this(seed, false);
+    }
+
+    public DeliveryFixture(long seed, boolean isCluster) {
+        Set<Feature> features = isCluster ? Set.of(Feature.NO_LOGINS, Feature.CLUSTER) : Set.of(Feature.NO_LOGINS);
+        scenario = new Scenario(features, Set.of(), Durability.FSYNC, 30_000, 5_000, 0);
         random = new Random(seed);
         scheduler = new VirtualScheduler(random);
         network = new SimulatedNetwork(scheduler);
@@ -82,7 +87,7 @@ public final class DeliveryFixture implements AutoCloseable {
                     scenario.drawCoreSettings(random),
                     scenario.drawJournalConfig(random),
                     0,
-                    false));
+                    isCluster));
         }
         gateways = new SimulatedGateways(
                 scheduler,
@@ -248,16 +253,23 @@ public final class DeliveryFixture implements AutoCloseable {
     }
 
     public XASession xaSession() throws JMSException {
-        XAConnection connection = new EponaXAConnectionFactory(scenario.uri(0, ""))
+        return xaConnection("").createXASession();
+    }
+
+    /** Returns a started connection. */
+    public XAConnection xaConnection(String options) throws JMSException {
+        XAConnection connection = new EponaXAConnectionFactory(scenario.uri(0, options))
                 .with(SimulatedRuntimes.on(newPlatform()))
                 .createXAConnection();
         connection.start();
-        return connection.createXASession();
+        return connection;
     }
 
     public GatewayClient connect(GatewayProtocol protocol) throws IOException {
-        ClientWire wire =
-                new ClientWire(network.connect(path, process, protocol.port(0)), scheduler, ClientWire.FOREVER_NS);
+        ClientWire wire = new ClientWire(
+                network.connect(path, process, protocol.port(0) + broker().port() - Scenario.port(0)),
+                scheduler,
+                ClientWire.FOREVER_NS);
         ProtocolClient client = protocol.newClient(wire, random, false);
         client.open(null, 0);
         return new GatewayClient(client, wire);

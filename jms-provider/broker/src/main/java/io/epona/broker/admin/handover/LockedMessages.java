@@ -80,7 +80,7 @@ final class LockedMessages implements LockedTransfer {
             NioBuffer copy = new NioBuffer();
             copy.wrap(message.bytes());
             // The queue's redelivery flag stays behind.
-            boolean isFlagged = chunk.number(index) <= queue.flaggedUpTo() && locked.dueMs() == 0;
+            boolean isFlagged = queue.isFlagged(chunk, index) && locked.dueMs() == 0;
             entries.add(new BacklogTransfer.Entry(
                     new StoredMessage(copy, 0, message.length(), message.checksumToKeep()),
                     locked.dueMs(),

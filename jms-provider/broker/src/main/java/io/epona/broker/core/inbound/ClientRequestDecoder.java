@@ -243,7 +243,7 @@ public final class ClientRequestDecoder {
             ranges.add(new DeliveryIdRange((int) delivered.consumer(), 0, delivered.to()));
         }
         connection.session((int) frame.session()).recover(ranges, frame.uncounted() == 1);
-        responses.done(connection, frame.request());
+        responses.doneWhenFlagged(connection, frame.request());
     }
 
     private void addCredit(BrokerConnection connection, ConsumerCreditDecoder frame) {

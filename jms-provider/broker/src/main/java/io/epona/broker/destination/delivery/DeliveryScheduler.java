@@ -276,7 +276,7 @@ public final class DeliveryScheduler {
         }
     }
 
-    /** Gives each scheduled queue one turn, and returns whether any needs another. */
+    /** Gives each scheduled queue one turn, and returns whether there is work for another duty cycle. */
     public boolean dispatch() {
         hold.onDutyCycle();
         if (!journal.mayDeliver()) {
@@ -312,6 +312,10 @@ public final class DeliveryScheduler {
                     waitingForDisk.add(queue);
                     endTurn(queue, durablePosition);
                 }
+                case AT_HORIZON -> {
+                    waitingForDisk.add(queue);
+                    endTurn(queue, Long.MIN_VALUE);
+                }
                 case LIMIT -> {
                     scheduled.add(queue);
                     endTurn(queue, Long.MIN_VALUE);
@@ -320,7 +324,7 @@ public final class DeliveryScheduler {
             }
         }
         stages.endDelivered();
-        return !scheduled.isEmpty();
+        return redelivery.flags().reviewHorizons() || !scheduled.isEmpty();
     }
 
     /** Gives the handover a moment to take the messages that a move has recalled from a consumer of this queue. */

@@ -106,6 +106,10 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         beginBatch();
     }
 
+    public RedeliveryFlags flags() {
+        return flags;
+    }
+
     private void beginBatch() {
         batchCount = 0;
         requeued.clear();

@@ -363,8 +363,8 @@ final class ConsumerDispatcher {
         }
         firstSkipped = null;
         sortByPriority();
-        if (turn.isThrottled()) {
-            return DispatchStopReason.THROTTLED;
+        if (turn.blockedBy() != null) {
+            return turn.blockedBy();
         }
         boolean isIndexBehind = cursors != null && !isEmpty() && cursors.isBehind();
         return isIndexBehind || groups != null && groups.hasNewWork() ? DispatchStopReason.LIMIT : result;
@@ -477,7 +477,7 @@ final class ConsumerDispatcher {
         if (consumer.isTooLong(chunk, index)) {
             skipTooLong(consumer, chunk.length(index));
             return true;
-        } else if (!turn.admitsDelivery()) {
+        } else if (!turn.admitsDelivery(consumer.queue().horizon(), chunk, index)) {
             // The consumer keeps its place at the head of the line, so it gets the next token.
             consumer.putBack(chunk, index);
             return true;

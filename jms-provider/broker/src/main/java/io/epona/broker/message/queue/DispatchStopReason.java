@@ -6,6 +6,8 @@ public enum DispatchStopReason {
     DONE,
     /** The next message is not durable yet. */
     NOT_DURABLE,
+    /** A consumer could take a message, but must wait until a higher {@link DeliveryHorizon} is durable. */
+    AT_HORIZON,
     /** The turn's limit was reached. */
     LIMIT,
     /** A consumer could take a message, but the delivery rate allows no more. */

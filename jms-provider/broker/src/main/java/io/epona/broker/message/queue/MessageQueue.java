@@ -1,6 +1,7 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.MessageGroupKey;
+import io.epona.broker.message.PriorityRanges;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.recall.CrashSuspects;
 import java.util.Arrays;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The messages of a JMS queue or of one topic subscription, ordered by priority and arrival, and the consumers that
@@ -34,7 +36,8 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     private boolean isCaughtUp;
     private long triggerPosition = -1;
     private boolean isDiscarded;
-    private long flaggedUpTo;
+    private PriorityRanges flagged = PriorityRanges.NONE;
+    private DeliveryHorizon horizon;
     long messageCount;
     long byteCount;
     private int consumerCount;
@@ -174,13 +177,22 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         return awaitedHolders;
     }
 
-    /** Messages up to this number may have been delivered before a restart without being counted; 0 for none. */
-    public long flaggedUpTo() {
-        return flaggedUpTo;
+    /** Whether a message may have been delivered before a restart without being counted. */
+    public boolean isFlagged(QueueEntryChunk chunk, int index) {
+        return !flagged.isEmpty() && flagged.contains(chunk.lane().priority(), chunk.number(index));
     }
 
-    public void flagUpTo(long messageNumber) {
-        flaggedUpTo = messageNumber;
+    public void flag(PriorityRanges messages) {
+        flagged = flagged.union(messages);
+    }
+
+    /** Null unless the queue is durable, and has had or awaited a consumer since the broker started. */
+    public DeliveryHorizon horizon() {
+        return horizon;
+    }
+
+    public void openHorizon(PriorityRanges recovered, Supplier<PriorityRanges> unreported, Runnable onReviewDue) {
+        horizon = new DeliveryHorizon(lanes, recovered, unreported, onReviewDue);
     }
 
     /**
@@ -328,6 +340,9 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         addedCount += count;
         messageCount += count;
         byteCount += length;
+        if (addedCount % DeliveryHorizon.REVIEW_INTERVAL < count && position >= 0 && horizon != null) {
+            horizon.requestReview();
+        }
         if (!dispatcher.isEmpty()) {
             triggerPosition = position;
             onWork.accept(this);
@@ -338,7 +353,8 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     QueuePriorityLane lane(int priority) {
         QueuePriorityLane lane = lanes[priority];
         if (lane == null) {
-            lane = new QueuePriorityLane(this, deadlines, memory.compactor(), memory.pager(), memory.deliveryBudget());
+            lane = new QueuePriorityLane(
+                    this, priority, deadlines, memory.compactor(), memory.pager(), memory.deliveryBudget());
             lane.setGroups(dispatcher.groups());
             lanes[priority] = lane;
         }
@@ -368,17 +384,6 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     /** The first chunk of a priority that starts after a number, or null. */
     public QueueEntryChunk chunkAfter(int priority, long messageNumber) {
         return lanes[priority] == null ? null : lanes[priority].chunks().chunkAfter(messageNumber);
-    }
-
-    /** False if all its messages have higher numbers. Removed ones may still count. */
-    public boolean mayHaveMessagesUpTo(long messageNumber) {
-        for (int priority = 0; priority < PRIORITIES && messageCount > 0; priority++) {
-            QueueEntryChunk first = chunkAfter(priority, 0);
-            if (first != null && first.firstNumber() <= messageNumber) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /** The chunk of a priority that contains or would contain a number, or null. */

@@ -468,6 +468,9 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
             creditBytes -= chunk.length(from + i);
             inFlight.add(firstId + i, chunk, from + i);
         }
+        if (queue.horizon() != null) {
+            queue.horizon().onDelivered(chunk, from, count);
+        }
         sender.deliver(firstId, chunk, from, count);
         prefetched.onDelivered(chunk.number(from), nowMs);
         demand.onDelivered(count);

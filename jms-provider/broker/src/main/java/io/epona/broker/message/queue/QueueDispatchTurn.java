@@ -28,7 +28,11 @@ public final class QueueDispatchTurn {
     private long allowance;
 
     private boolean isRateLimited;
-    private boolean isThrottled;
+    /** Why a message that a consumer could take was not admitted, or null. */
+    private DispatchStopReason blockedBy;
+    /** How long the horizon allows the run to be that was admitted last. */
+    private long runLimit;
+
     private QueueEntryVisitor onExpired;
     private QueueEntryFilter spared;
     private boolean isHidden;
@@ -63,7 +67,7 @@ public final class QueueDispatchTurn {
         limit = newLimit;
         allowance = Long.MAX_VALUE;
         isRateLimited = false;
-        isThrottled = false;
+        blockedBy = null;
         if (onExpired != newOnExpired) {
             // Skipping a redundant store avoids the GC write barrier.
             onExpired = newOnExpired;
@@ -90,17 +94,22 @@ public final class QueueDispatchTurn {
         return isRateLimited;
     }
 
-    /** Called for a message that a consumer could take. Ends the turn if the rate allows no more deliveries. */
-    boolean admitsDelivery() {
-        if (allowance <= 0) {
-            isThrottled = true;
+    /**
+     * Called for a message that a consumer could take. Ends the turn unless the rate and the horizon allow it.
+     *
+     * @param horizon null if the queue has none
+     */
+    boolean admitsDelivery(DeliveryHorizon horizon, QueueEntryChunk chunk, int index) {
+        runLimit = horizon == null ? Long.MAX_VALUE : horizon.admit(chunk, index, durablePosition());
+        if (allowance <= 0 || runLimit == 0) {
+            blockedBy = allowance <= 0 ? DispatchStopReason.THROTTLED : DispatchStopReason.AT_HORIZON;
             limit = 0;
         }
-        return !isThrottled;
+        return blockedBy == null;
     }
 
-    boolean isThrottled() {
-        return isThrottled;
+    DispatchStopReason blockedBy() {
+        return blockedBy;
     }
 
     long durablePosition() {
@@ -133,9 +142,9 @@ public final class QueueDispatchTurn {
         return limit <= 0;
     }
 
-    /** How many more messages the turn may deliver. */
+    /** How long the run may be that was admitted last. */
     int left() {
-        return (int) Math.min(limit, allowance);
+        return (int) Math.min(limit, Math.min(allowance, runLimit));
     }
 
     /** Counts deliveries against the limit and the rate. */

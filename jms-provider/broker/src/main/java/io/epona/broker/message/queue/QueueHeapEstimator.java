@@ -22,6 +22,9 @@ public final class QueueHeapEstimator {
         if (groups != null) {
             bytes.accept(groups.spareBytes());
         }
+        if (queue.horizon() != null) {
+            bytes.accept(queue.horizon().heapBytes());
+        }
         if (queue.dispatcher().cursors() != null) {
             bytes.accept(queue.dispatcher().cursors().heapBytes());
         }

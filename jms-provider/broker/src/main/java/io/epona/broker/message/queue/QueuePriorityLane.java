@@ -34,6 +34,7 @@ final class QueuePriorityLane {
     private DeadlineHeap<QueueEntryChunk> deadlines;
     private final Pager pager;
     private final DeliveryBudget deliveryBudget;
+    private final int priority;
     private final SparseChunkCompactor compactor;
     /** Null if no message of the queue has ever had a group. */
     private MessageGroupEntryListener groups;
@@ -64,14 +65,20 @@ final class QueuePriorityLane {
      */
     QueuePriorityLane(
             DeliveryBudget.Waiter owner,
+            int priority,
             DeadlineHeap<QueueEntryChunk> deadlines,
             SparseChunkCompactor compactor,
             Pager pager,
             DeliveryBudget deliveryBudget) {
+        this.priority = priority;
         this.compactor = compactor;
         this.pager = pager;
         this.deliveryBudget = deliveryBudget;
         moveTo(owner, deadlines);
+    }
+
+    int priority() {
+        return priority;
     }
 
     Pager pager() {

@@ -22,6 +22,9 @@ public final class ReclaimedMessageLocks {
             return MessageReclaimResult.TAKEN;
         }
         queue.lock(chunk, index);
+        if (queue.horizon() != null) {
+            queue.horizon().onDelivered(chunk, index, 1);
+        }
         visitor.onEntry(chunk, index);
         return MessageReclaimResult.LOCKED;
     }

@@ -39,7 +39,7 @@ final class DeliveryFrameEncoder {
             QueuedMessageReader message,
             DeliveryEncoding encoding) {
         long number = chunk.number(index);
-        int minCount = number <= MessageQueue.of(chunk).flaggedUpTo() ? 2 : 1;
+        int minCount = MessageQueue.of(chunk).isFlagged(chunk, index) ? 2 : 1;
         int newCount = Math.max(minCount, DeliveryHistory.nextCount(chunk.deliveryCount(index)));
         byte newFlags = flags(message.isPersistent(), chunk.group(index));
         boolean isCached = encoding.takeCached(number);

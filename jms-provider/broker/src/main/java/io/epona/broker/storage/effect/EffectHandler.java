@@ -15,6 +15,7 @@ import io.epona.broker.effects.BranchSentDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
 import io.epona.broker.effects.DefinitionChangedDecoder;
+import io.epona.broker.effects.DeliveryRangesSetDecoder;
 import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
@@ -76,6 +77,8 @@ public interface EffectHandler {
     void onSequenceRejected(SequenceRejectedDecoder effect, long position);
 
     void onProducerForgotten(ProducerForgottenDecoder effect, long position);
+
+    void onDeliveryRangesSet(DeliveryRangesSetDecoder effect, long position);
 
     void onConsumersAttached(ConsumersAttachedDecoder effect, long position);
 

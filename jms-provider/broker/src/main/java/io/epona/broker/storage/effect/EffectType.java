@@ -15,6 +15,7 @@ import io.epona.broker.effects.BranchSentDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
 import io.epona.broker.effects.DefinitionChangedDecoder;
+import io.epona.broker.effects.DeliveryRangesSetDecoder;
 import io.epona.broker.effects.DestinationCreatedDecoder;
 import io.epona.broker.effects.DestinationDeletedDecoder;
 import io.epona.broker.effects.DuplicateIdsAddedDecoder;
@@ -338,7 +339,12 @@ public enum EffectType {
             ShardCutSetDecoder.TEMPLATE_ID,
             21,
             MessageRole.NONE,
-            handler -> decode(new ShardCutSetDecoder()::wrapAndApplyHeader, handler::onShardCutSet));
+            handler -> decode(new ShardCutSetDecoder()::wrapAndApplyHeader, handler::onShardCutSet)),
+    DELIVERY_RANGES_SET(
+            DeliveryRangesSetDecoder.TEMPLATE_ID,
+            23,
+            MessageRole.NONE,
+            handler -> decode(new DeliveryRangesSetDecoder()::wrapAndApplyHeader, handler::onDeliveryRangesSet));
 
     private static final EffectType[] BY_ID = indexById();
 

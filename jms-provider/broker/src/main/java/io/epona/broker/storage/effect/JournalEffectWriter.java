@@ -47,6 +47,7 @@ public final class JournalEffectWriter {
     private WriteDurabilityScope scope;
     private DurabilityLevel requiredLevel = DurabilityLevel.OS;
     private long lastPosition = -1;
+    private long lastFlagPosition = -1;
 
     /** Null for the writer of a checkpoint. */
     private Journal journal;
@@ -103,6 +104,16 @@ public final class JournalEffectWriter {
     public WriteDurabilityScope dispensable() {
         scope = scope.nested(Durability.OS, true);
         return scope;
+    }
+
+    /** Writes effects that flag messages as redelivered. They have the default durability, whatever scope is open. */
+    public void writeRedeliveryFlags(Runnable writing) {
+        require(defaultLevel).run(writing);
+        lastFlagPosition = lastPosition;
+    }
+
+    public boolean areRedeliveryFlagsDurable() {
+        return lastFlagPosition < durablePosition();
     }
 
     /** Closes the innermost scope and restores the outer one. */

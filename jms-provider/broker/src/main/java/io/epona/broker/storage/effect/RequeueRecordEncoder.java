@@ -6,7 +6,7 @@ import io.epona.broker.message.DeliveryHistory;
 import io.epona.protocol.Durability;
 import org.agrona.MutableDirectBuffer;
 
-/** Records that messages were requeued. No client waits for that, so it requests no fsync of its own. */
+/** Records that messages were requeued. Only a message's first redelivery, which flags it, requests an fsync. */
 public final class RequeueRecordEncoder {
     private static final int MAX_MESSAGES = 2048;
 
@@ -28,7 +28,9 @@ public final class RequeueRecordEncoder {
             return true;
         }
         boolean isAdmitted = effects.reserve().admitDeliveryCounts(lengthOf(messages.size()));
-        if (isAdmitted) {
+        if (isAdmitted && messages.hasFirstRedelivery()) {
+            effects.writeRedeliveryFlags(() -> messagesRescheduled(queue, messages));
+        } else if (isAdmitted) {
             effects.require(Durability.OS).run(() -> messagesRescheduled(queue, messages));
         }
         return isAdmitted;

@@ -1,5 +1,6 @@
 package io.epona.broker.storage.effect;
 
+import io.epona.broker.message.DeliveryHistory;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
@@ -32,6 +33,10 @@ public final class RequeuedMessages {
             highest = Math.max(highest, number(i));
         }
         return highest;
+    }
+
+    boolean hasFirstRedelivery() {
+        return histories.stream().anyMatch(history -> DeliveryHistory.count(history) == 1);
     }
 
     int size() {

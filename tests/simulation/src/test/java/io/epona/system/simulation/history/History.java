@@ -8,7 +8,6 @@ public final class History {
     private final List<Work> works = new ArrayList<>();
     private final List<SentMessage> messages = new ArrayList<>();
     private final List<Receipt> receipts = new ArrayList<>();
-    private final List<Long> failureSteps = new ArrayList<>();
     private final RequeueSpans requeues = new RequeueSpans();
     private int sessionCount;
     private long step;
@@ -19,14 +18,14 @@ public final class History {
     }
 
     public Reader newReader(String source, int session, boolean isExclusive, boolean mayBeStale) {
-        return new Reader(source, session, ++step, isExclusive, mayBeStale, false);
+        return new Reader(source, session, ++step, isExclusive, mayBeStale);
     }
 
     /** It may always be stale, since its client reads on after an error has ended the connection. */
     public Reader newGatewayReader(String source, int session, boolean isExclusive) {
         // Its client may leave at any time.
         onRequeue(new Object(), source);
-        return new Reader(source, session, ++step, isExclusive, true, true);
+        return new Reader(source, session, ++step, isExclusive, true);
     }
 
     public Work begin(int session, boolean isAtomic) {
@@ -92,12 +91,11 @@ public final class History {
     }
 
     public void onBrokerFailure(Failure failure) {
-        failureSteps.add(++step);
         messages.forEach(message -> message.isAtRisk |= message.survives.compareTo(failure) < 0);
     }
 
     /** Returns the violations of the guarantees. Call once, when all sources have been drained. */
     public List<String> violations() {
-        return new HistoryChecker(works, messages, receipts, failureSteps, requeues).run();
+        return new HistoryChecker(works, messages, receipts, requeues).run();
     }
 }

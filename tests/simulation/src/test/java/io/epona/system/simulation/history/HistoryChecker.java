@@ -11,23 +11,16 @@ final class HistoryChecker {
     private final List<Work> works;
     private final List<SentMessage> messages;
     private final List<Receipt> receipts;
-    private final List<Long> failureSteps;
     private final RequeueSpans requeues;
     /** What has really happened to each work, as far as the history shows. */
     private final Map<Work, Outcome> effects = new HashMap<>();
 
     private final List<String> violations = new ArrayList<>();
 
-    HistoryChecker(
-            List<Work> works,
-            List<SentMessage> messages,
-            List<Receipt> receipts,
-            List<Long> failureSteps,
-            RequeueSpans requeues) {
+    HistoryChecker(List<Work> works, List<SentMessage> messages, List<Receipt> receipts, RequeueSpans requeues) {
         this.works = works;
         this.messages = messages;
         this.receipts = receipts;
-        this.failureSteps = failureSteps;
         this.requeues = requeues;
     }
 
@@ -118,20 +111,9 @@ final class HistoryChecker {
                 .filter(receipt -> !receipt.isFlagged())
                 .toList();
         for (int i = 1; i < unflagged.size() && !message.isAtRisk; i++) {
-            if (!mayHaveLostCount(unflagged.get(i - 1), unflagged.get(i))) {
-                Work first = unflagged.get(i - 1).work();
-                report("redelivered without a mark, first to " + first, unflagged.get(i));
-            }
+            Work first = unflagged.get(i - 1).work();
+            report("redelivered without a mark, first to " + first, unflagged.get(i));
         }
-    }
-
-    /**
-     * The count of a JMS client's rollback has no fsync of its own, and that client resumes without the message. A
-     * gateway's client never resumes, so its messages are always marked.
-     */
-    private boolean mayHaveLostCount(Receipt first, Receipt second) {
-        return !first.reader().isOfGateway()
-                && failureSteps.stream().anyMatch(step -> first.step() < step && step < second.step());
     }
 
     /** A consumer that is cut off does not know that its prefetched messages have gone to others. */

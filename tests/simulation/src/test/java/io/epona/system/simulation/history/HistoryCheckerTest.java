@@ -202,7 +202,7 @@ class HistoryCheckerTest {
     void shouldFindARedeliveryWithoutAFlagAlsoAfterACrash() {
         int id = send(Outcome.CONFIRMED);
         for (Outcome outcome : List.of(Outcome.REJECTED, Outcome.CONFIRMED)) {
-            Reader reader = history.newGatewayReader(QUEUE, history.newSession(), false);
+            Reader reader = reader(QUEUE, false);
             Work work = history.begin(reader.session(), true);
             history.receive(work, reader, id, false);
             settle(work, outcome);

@@ -6,7 +6,5 @@ package io.epona.system.simulation.history;
  * @param source its queue or subscription
  * @param isExclusive whether no other consumer of the source can exist at the broker, not even of a lost connection
  * @param mayBeStale whether an outage may have let the broker pass its prefetched messages to others
- * @param isOfGateway whether it is a STOMP or AMQP client's, which cannot resume
  */
-public record Reader(
-        String source, int session, long openedStep, boolean isExclusive, boolean mayBeStale, boolean isOfGateway) {}
+public record Reader(String source, int session, long openedStep, boolean isExclusive, boolean mayBeStale) {}
