@@ -19,7 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A waiting call tells a silently dropped socket from a slow network or broker, with the default options. */
 class SilentSocketTest {
@@ -29,7 +28,7 @@ class SilentSocketTest {
     private Session session;
     private SimulatedSocket socket;
     private int socketCount;
-    private final DeliveryFixture world = new DeliveryFixture();
+    private DeliveryFixture world = new DeliveryFixture();
 
     @AfterEach
     void close() {
@@ -94,10 +93,12 @@ class SilentSocketTest {
         });
     }
 
-    /** The large messages saturate the journal, so that the broker stops reading. */
+    /** With the journal settings of some seeds, the large messages make the broker stop reading. */
     @ParameterizedTest
-    @ValueSource(ints = {1, 200_000})
-    void shouldKeepTheSocketWhileTheDiskStalls(int length) {
+    @CsvSource({"1, 1", "200000, 1", "200000, 2", "200000, 3", "200000, 4"})
+    void shouldKeepTheSocketWhileTheDiskStalls(int length, long seed) {
+        world.close();
+        world = new DeliveryFixture(seed);
         world.run(() -> {
             connect("");
             sendConcurrently(length, () -> world.broker().stallDisk(ms(20_000)));
