@@ -273,7 +273,7 @@
             <properties>
                 <lightForkCount>3</lightForkCount>
                 <!-- An initialized Flight Recorder would hide a leak from ClassLoaderTest, so they do not share a JVM. -->
-                <heavy.tests>**/*SystemTest.java, **/server/console/*BrowserTest.java, **/server/cluster/*Test.java, **/FlightRecorderTest.java</heavy.tests>
+                <heavy.tests>**/*SystemTest.java, **/server/console/*BrowserTest.java, **/server/cluster/*Test.java, **/FlightRecorderTest.java, **/fsync/*Test.java</heavy.tests>
             </properties>
             <build>
                 <plugins>

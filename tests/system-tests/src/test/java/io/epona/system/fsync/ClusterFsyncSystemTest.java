@@ -108,15 +108,12 @@ class ClusterFsyncSystemTest {
     @ValueSource(strings = {RAFT_LOG_WRITER, "RecordingLog", "NextJournalSegmentPreparer"})
     void shouldSyncNewFilesAndTheirDirectoriesBeforeTheFirstConfirmation(String writer) {
         FsyncHistory.Call first = history.calls().get(0);
-        Predicate<Path> isDurable =
-                file -> history.fsyncsBefore(first, file).findAny().isPresent()
-                        && history.unsyncedDirectories(first, file.getParent(), root)
-                                .isEmpty();
+        Predicate<FsyncHistory.Operation> isDurable = write -> history.isSynced(write, first)
+                && history.unsyncedDirectories(first, write.path().getParent(), root)
+                        .isEmpty();
 
         assertTrue(
-                holdsOnQuorum(data -> history.writesOf(writer, data)
-                        .map(FsyncHistory.Operation::path)
-                        .anyMatch(isDurable)),
+                holdsOnQuorum(data -> history.writesOf(writer, data).anyMatch(isDurable)),
                 () -> "file or directory is not synced: writer=" + writer + " synced="
                         + history.fsyncs().stream()
                                 .map(fsync -> root.relativize(fsync.path()))

@@ -45,9 +45,12 @@ record FsyncHistory(List<Call> calls, List<Operation> writes, List<Operation> fs
      */
     boolean hasSyncedWrite(Call call, String writer, Path directory) {
         return writesOf(writer, directory)
-                .filter(write -> !write.start().isBefore(call.start()))
-                .anyMatch(write -> fsyncsBefore(call, write.path())
-                        .anyMatch(fsync -> !fsync.start().isBefore(write.end())));
+                .anyMatch(write -> !write.start().isBefore(call.start()) && isSynced(write, call));
+    }
+
+    /** Whether an fsync began after a write, and had ended when a call returned. */
+    boolean isSynced(Operation write, Call call) {
+        return fsyncsBefore(call, write.path()).anyMatch(fsync -> !fsync.start().isBefore(write.end()));
     }
 
     /** Those directories from a leaf up to a root that had no fsync when a call returned. */
