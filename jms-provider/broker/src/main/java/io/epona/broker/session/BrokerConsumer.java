@@ -16,7 +16,6 @@ import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryVisitor;
 import io.epona.broker.message.recall.IsolationTurn;
-import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.session.outbound.DeliveryEncoding;
@@ -24,7 +23,6 @@ import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Protocol;
-import java.util.concurrent.TimeUnit;
 
 /** The broker's side of a JMS consumer: links a {@link QueueConsumer} to the client's connection. Event loop only. */
 public final class BrokerConsumer implements ConsumerDeliverySender {
@@ -52,6 +50,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     private final ConsumerProgress progress;
     private final DeliveryOrder order;
+    private final AcknowledgementTimes times = new AcknowledgementTimes();
 
     /** The latest delivery for which {@link SendDeadlockBreaker} has let a message into the full queue. */
     private long lastReplacedId;
@@ -75,15 +74,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     private DeliveryTrace.DeliveryTraceDetail traceEvent;
 
     private int traceSlot = DeliveryTrace.NOWHERE;
-
-    /** When the last acknowledgement was read from the socket, by the event loop's clock. */
-    private long acknowledgedNs;
-
-    private boolean hasAcknowledged;
-    /** The delivery sampled for acknowledgement latency (0 for none), and when it was delivered. */
-    private long sampledId;
-
-    private long sampledNs;
 
     BrokerConsumer(
             BrokerSession session,
@@ -146,25 +136,14 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         if (subscription != null && !isRateLimited()) {
             backpressure.onAcknowledged(queue(), alone);
         }
-        if (connection.clientSocket() == null) {
-            return;
-        }
-        acknowledgedNs = connection.lastReadNs();
-        hasAcknowledged = true;
-        if (sampledId != 0 && sampledId <= range.to()) {
-            // If the sampled delivery precedes the range, it was requeued.
-            if (sampledId >= range.from()) {
-                deliveries.stages().of(MessageStageLatencies.Stage.ACKNOWLEDGED).add(acknowledgedNs - sampledNs);
-            }
-            sampledId = 0;
+        if (connection.clientSocket() != null) {
+            times.onAcknowledged(range, connection.lastReadNs(), deliveries.stages());
         }
     }
 
     /** Returns the time of the last acknowledgement; 0 if there was none. */
     long acknowledgedMs(long nowMs) {
-        return hasAcknowledged
-                ? nowMs - TimeUnit.NANOSECONDS.toMillis(connection.totals().nanoTime() - acknowledgedNs)
-                : 0;
+        return times.acknowledgedMs(nowMs, connection.totals().nanoTime());
     }
 
     /** Whether the consumer holds others up, by not acknowledging its messages or by not accepting more. */
@@ -567,9 +546,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     @Override
     public void deliver(long firstId, QueueEntryChunk chunk, int from, int count) {
         order.onDelivered(consumer, firstId);
-        if (sampledId == 0) {
-            sampledId = firstId;
-            sampledNs = connection.totals().nanoTime();
+        if (times.needsSample()) {
+            times.sample(firstId, connection.totals().nanoTime());
         }
         if (traceEvent == null) {
             traceEvent = new DeliveryTrace.DeliveryTraceDetail(
