@@ -27,6 +27,8 @@ final class FsyncRecorder implements AutoCloseable {
         for (String type : List.of(WRITE, FSYNC)) {
             recording.enable(type).withoutThreshold().withStackTrace();
         }
+        // JDK 25 records a write at a position only if the event for reads is enabled too.
+        recording.enable("jdk.FileRead").withoutStackTrace();
         recording.enable(CallEvent.class);
         recording.start();
     }
