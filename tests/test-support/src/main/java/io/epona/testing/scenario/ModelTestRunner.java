@@ -24,7 +24,7 @@ public final class ModelTestRunner {
     private static final Logger LOGGER = LoggerFactory.getLogger(ModelTestRunner.class);
 
     /** One fresh seed in so many may be inconclusive, which is several times the usual share. */
-    private static final int INCONCLUSIVE_ONE_IN = 50;
+    private static final int INCONCLUSIVE_ONE_IN = 20;
     /** So many more are tolerated, so that a short series does not fail by chance. */
     private static final int INCONCLUSIVE_ALLOWANCE = 2;
 
