@@ -272,7 +272,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                     return null;
                 } else {
                     // The broker may have messages that have not arrived yet.
-                    consumer.poll(timeoutNs <= 0);
+                    poll(timeoutNs > 0);
                     hasPolled = true;
                 }
             }
@@ -283,6 +283,14 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                     ErrorCode.INTERRUPTED, "interrupted while receiving: destination=" + destination, e);
         } finally {
             endWait();
+        }
+    }
+
+    private void poll(boolean hasTimedOut) throws JMSException, InterruptedException {
+        if (hasTimedOut) {
+            consumer.pollAfterTimeout(lock.nowNs(), () -> isClosing || isReceiveOver);
+        } else {
+            consumer.poll();
         }
     }
 

@@ -10,6 +10,8 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.WaitTimeouts;
 import io.epona.protocol.wire.Demand;
 import jakarta.jms.JMSException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * Finds out whether a broker has a message for a consumer whose buffer is empty. Guarded by the session lock.
@@ -41,13 +43,10 @@ public final class BrokerPoller {
     }
 
     /**
-     * Before a receive returns null, polls the broker for messages that may not have arrived yet. Blocks for a round
-     * trip, as long as the broker is connected and responsive.
-     *
-     * @param hasNotWaited whether the receive had no timeout to wait for, as in {@code receiveNoWait}. Any other does
-     *     not repeat a poll that has found nothing, and waits only for the first delivery
+     * Before {@code receiveNoWait} returns null, polls the broker for messages that may not have arrived yet.
+     * Blocks for a round trip, as long as the broker is connected and responsive.
      */
-    public void poll(ClientConsumer consumer, boolean hasNotWaited) throws JMSException {
+    public void poll(ClientConsumer consumer) throws JMSException {
         if (consumer.fetchState().isReturning()) {
             link.awaitUninterruptibly(
                     () -> !consumer.fetchState().isReturning(),
@@ -56,25 +55,11 @@ public final class BrokerPoller {
         if (!mayPoll(consumer) || consumer.deliveries().hasPrefetched()) {
             return;
         }
-        flow.request(consumer);
-        boolean endsCredit = consumer.prefetch().isNone();
-        boolean needsResponse = hasNotWaited || endsCredit;
-        if (!needsResponse
-                && consumer.fetchState() != FetchState.FETCHING
-                && consumer.fetchState() != FetchState.REFETCHING) {
-            return;
-        }
-        flow.reportStarved(consumer);
-        recalls.report(consumer, Demand.POLLING);
-        RequestsAwaitingResponse.Request request = look(consumer, FetchEvent.POLL, endsCredit);
+        RequestsAwaitingResponse.Request request = beginPoll(consumer);
         CloseDeadline deadline = transport.closeDeadline();
-        if (link.awaitResponse(
-                LinkCall.POLL,
-                () -> request.isComplete()
-                        || !needsResponse && consumer.deliveries().hasPrefetched(),
-                deadline)) {
+        if (link.awaitResponse(LinkCall.POLL, request::isComplete, deadline)) {
             return;
-        } else if (needsResponse && deadline.hasRequestTimedOut()) {
+        } else if (deadline.hasRequestTimedOut()) {
             // The broker is connected but does not respond, like a deposed leader. Returning null would wrongly say
             // that the queue is empty.
             throw JmsExceptionFactory.of(
@@ -82,6 +67,43 @@ public final class BrokerPoller {
                     "no response in time: poll for messages waitedMs=" + deadline.elapsedMs());
         }
         WaitTimeouts.warn("lookForMessages", deadline.elapsedMs());
+    }
+
+    /**
+     * Like {@link #poll}, for a receive whose timeout has passed. Unless the poll has to end the credit, it is not
+     * repeated after it has found nothing, waits only for the first delivery, and gives up on a silent broker.
+     *
+     * @param timedOutNs when the timeout has passed. A receive that one silent shard has delayed polls no other
+     * @param isCancelled whether a close has ended the receive
+     */
+    public void pollAfterTimeout(ClientConsumer consumer, long timedOutNs, BooleanSupplier isCancelled)
+            throws JMSException, InterruptedException {
+        if (consumer.prefetch().isNone()) {
+            poll(consumer);
+            return;
+        } else if (consumer.fetchState() == FetchState.CAUGHT_UP
+                || consumer.fetchState() == FetchState.POLLING
+                || TimeUnit.NANOSECONDS.toMillis(link.lock().nowNs() - timedOutNs) >= SessionLink.SILENCE_MS) {
+            return;
+        }
+        CloseDeadline deadline = transport.closeDeadline();
+        link.awaitUnlessSilent(
+                () -> isCancelled.getAsBoolean() || !consumer.fetchState().isReturning(), deadline);
+        if (mayPoll(consumer) && !consumer.deliveries().hasPrefetched()) {
+            RequestsAwaitingResponse.Request request = beginPoll(consumer);
+            link.awaitUnlessSilent(
+                    () -> isCancelled.getAsBoolean()
+                            || request.isComplete()
+                            || consumer.deliveries().hasPrefetched(),
+                    deadline);
+        }
+    }
+
+    private RequestsAwaitingResponse.Request beginPoll(ClientConsumer consumer) {
+        flow.request(consumer);
+        flow.reportStarved(consumer);
+        recalls.report(consumer, Demand.POLLING);
+        return look(consumer, FetchEvent.POLL, consumer.prefetch().isNone());
     }
 
     private boolean mayPoll(ClientConsumer consumer) {

@@ -398,9 +398,6 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             batch.ignorePriority();
         }
         consumer.deliveries().add(batch);
-        if (consumer.fetchState() == FetchState.POLLING) {
-            lock.signalResponse();
-        }
         consumer.on(FetchEvent.DELIVERY);
         if (batch.hasGroups()) {
             consumer.prefetch().expectGroups();

@@ -355,10 +355,34 @@ public final class SessionLink {
                 () -> isDone.getAsBoolean() || hasFailed() || isSkipped(call) || untilSilentNs(call) <= 0,
                 () -> deadline.extend(progressNs).remainingForResponseNs(state.hasSocket(), socketChangedNs),
                 timeoutNs -> lock.awaitResponse(Math.min(timeoutNs, Math.max(1, untilSilentNs(call)))));
-        if (isSharded && isDone.getAsBoolean()) {
+        if (isDone.getAsBoolean()) {
             silence.onResponse();
         }
         return isInTime;
+    }
+
+    /**
+     * Waits for a response that {@link SessionLock#signalArrival} announces, and that the caller can do without. Gives
+     * up at the deadline, with the link, or once the broker has been silent for {@link #SILENCE_MS}.
+     */
+    public void awaitUnlessSilent(BooleanSupplier isDone, CloseDeadline deadline) throws InterruptedException {
+        if (isDone.getAsBoolean()) {
+            return;
+        }
+        lock.setWaitingForBroker(true);
+        try {
+            while (!isDone.getAsBoolean() && !isSkipped(LinkCall.POLL)) {
+                long untilSilentNs = TimeUnit.MILLISECONDS.toNanos(SILENCE_MS) - silence.unresponsiveNs();
+                long remainingNs = Math.min(untilSilentNs, remainingNs(deadline));
+                if (remainingNs <= 0) {
+                    return;
+                }
+                lock.awaitArrival(remainingNs);
+            }
+            silence.onResponse();
+        } finally {
+            lock.setWaitingForBroker(false);
+        }
     }
 
     /**

@@ -12,6 +12,7 @@ import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.text.StartPosition;
 import jakarta.jms.JMSException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -97,11 +98,11 @@ public final class ShardedConsumer {
      * Before the first receive, polls the shard that has the turn. Otherwise the one that was attached first would
      * always win. Blocks.
      */
-    public void awaitFirstTurn() throws JMSException {
+    public void awaitFirstTurn() throws JMSException, InterruptedException {
         ShardConsumer first = firstTurn;
         firstTurn = null;
         if (first != null && attached.contains(first) && first.peek() == null) {
-            poll(first, true);
+            poll(first, BrokerPoller::poll);
         }
     }
 
@@ -217,21 +218,36 @@ public final class ShardedConsumer {
         return delivery;
     }
 
+    /** One of the polls of a {@link BrokerPoller}. */
+    private interface Poll {
+        void run(BrokerPoller poller, ClientConsumer consumer) throws JMSException, InterruptedException;
+    }
+
     /** Like {@link BrokerPoller#poll}, for the reachable shards until one has a message. Blocks. */
-    public void poll(boolean hasNotWaited) throws JMSException {
+    public void poll() throws JMSException, InterruptedException {
+        pollAll(BrokerPoller::poll);
+    }
+
+    /** Like {@link #poll()}, with {@link BrokerPoller#pollAfterTimeout}. */
+    public void pollAfterTimeout(long timedOutNs, BooleanSupplier isCancelled)
+            throws JMSException, InterruptedException {
+        pollAll((poller, consumer) -> poller.pollAfterTimeout(consumer, timedOutNs, isCancelled));
+    }
+
+    private void pollAll(Poll poll) throws JMSException, InterruptedException {
         List<ShardConsumer> polled = attached;
         for (int i = 0; i < polled.size(); i++) {
             ShardConsumer each = polled.get((turn + i) % polled.size());
-            poll(each, hasNotWaited);
+            poll(each, poll);
             if (polled.size() > 1 && attached.contains(each) && each.peek() != null) {
                 return;
             }
         }
     }
 
-    private void poll(ShardConsumer polled, boolean hasNotWaited) throws JMSException {
+    private void poll(ShardConsumer polled, Poll poll) throws JMSException, InterruptedException {
         try {
-            polled.session().receiving().poller().poll(polled.consumer(), hasNotWaited);
+            poll.run(polled.session().receiving().poller(), polled.consumer());
         } catch (JMSException e) {
             // A shard that was removed meanwhile has no messages, and its closed link is no failure of the consumer.
             if (attached.contains(polled)) {

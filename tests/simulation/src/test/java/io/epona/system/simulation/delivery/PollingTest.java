@@ -3,9 +3,11 @@ package io.epona.system.simulation.delivery;
 import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.system.simulation.DeliveryFixture;
+import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedSocket;
 import io.epona.system.simulation.world.VirtualScheduler;
 import jakarta.jms.Connection;
@@ -18,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -180,6 +183,79 @@ class PollingTest {
             for (MessageConsumer subscriber : subscribers) {
                 assertNotNull(subscriber.receive(timeoutMs), "subscriber=" + subscribers.indexOf(subscriber));
             }
+        });
+    }
+
+    private void silenceSockets(long durationMs) {
+        world.sockets().forEach(socket -> socket.toClient().stall(VirtualScheduler.ms(durationMs)));
+    }
+
+    private void assertElapsedBelow(long limitMs, long startNs) {
+        long elapsedNs = world.scheduler().nowNs() - startNs;
+        assertTrue(elapsedNs < VirtualScheduler.ms(limitMs), "elapsedNs=" + elapsedNs);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, ''", "true, ''", "true, &prefetchMessages=1"})
+    void shouldReturnAtMostASecondLateFromSilentBrokers(boolean isSharded, String options) {
+        world.run(() -> {
+            if (isSharded) {
+                Jobs.spreadOverShards(world);
+            }
+            MessageConsumer consumer = Jobs.open(world, options);
+            Jobs.send(world, 20, 20);
+            for (int number = 0; number < 20; number++) {
+                assertNotNull(consumer.receive(1_000));
+            }
+            silenceSockets(20_000);
+            long firstNs = world.scheduler().nowNs();
+
+            for (int i = 0; i < 10; i++) {
+                long startNs = world.scheduler().nowNs();
+                assertNull(consumer.receive(1_000));
+                assertElapsedBelow(2_100, startNs);
+            }
+
+            assertElapsedBelow(12_100, firstNs);
+            pass(10_000);
+            Jobs.send(world, 20, 20);
+            pass(100);
+            receiveAll(consumer, 20);
+        });
+    }
+
+    @Test
+    void shouldEndThePollOfATimedReceiveOnAnInterrupt() {
+        world.run(() -> {
+            MessageConsumer consumer = Jobs.open(world, "");
+            silenceSockets(3_000);
+            long startNs = world.scheduler().nowNs();
+            world.scheduler().after(VirtualScheduler.ms(200), Coroutine.current()::interruptCall);
+
+            assertThrows(JMSException.class, () -> consumer.receive(100));
+
+            assertTrue(Thread.interrupted());
+            assertElapsedBelow(300, startNs);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldEndThePollOfATimedReceiveOnAClose(boolean closesSession) {
+        world.run(() -> {
+            Session session = world.session(Session.AUTO_ACKNOWLEDGE, "");
+            MessageConsumer consumer = Jobs.open(session);
+            silenceSockets(3_000);
+            long startNs = world.scheduler().nowNs();
+            Coroutine closer = Coroutine.start(world.process(), "closer", () -> {
+                pass(200);
+                (closesSession ? session : consumer).close();
+            });
+
+            assertNull(consumer.receive(100));
+
+            assertElapsedBelow(300, startNs);
+            Coroutine.await(closer::isOver);
         });
     }
 }
