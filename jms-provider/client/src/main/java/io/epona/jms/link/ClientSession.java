@@ -467,4 +467,14 @@ public final class ClientSession implements SessionXaBranches.Owner {
             lock.unlock();
         }
     }
+
+    /** Like {@link SendFlowControlWindow#canReplay}, with the XA branches. Takes the lock. */
+    boolean canReplaySends(long arrivedNs) {
+        lock.lock();
+        try {
+            return sends.canReplay(arrivedNs) && branches.work().canReplay();
+        } finally {
+            lock.unlock();
+        }
+    }
 }

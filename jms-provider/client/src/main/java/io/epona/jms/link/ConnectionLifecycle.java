@@ -309,6 +309,11 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     @Override
+    public boolean needsSocket() {
+        return heartbeats.needsSocket(uri, routingTable.sessions());
+    }
+
+    @Override
     public void onTransferProgress(int number) {
         closer.onTransferProgress();
         ClientSession session = routingTable.session(number);

@@ -39,6 +39,9 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
         /** See {@link FrameListener#onTransferProgress}. */
         void onTransferProgress(int session);
 
+        /** See {@link FrameListener#needsSocket}. */
+        boolean needsSocket();
+
         /** Called once, after all other events. */
         void onEnded(FrameReader reader, ErrorCodeAndText reason);
     }
@@ -298,6 +301,11 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
         if (reason == LOST && isWelcomed) {
             reason = ErrorCodeAndText.ofEscaped(cause);
         }
+    }
+
+    @Override
+    public boolean needsSocket() {
+        return owner.needsSocket();
     }
 
     @Override

@@ -3,11 +3,14 @@ package io.epona.jms.link;
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.FrameWriter;
 import io.epona.jms.session.SilenceClock;
+import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
+import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,6 +24,9 @@ final class Heartbeats implements SilenceClock {
 
     /** The least silence for which a waiting call drops the socket, in probe intervals. */
     private static final int MIN_PROBE_LIMIT = 5;
+
+    /** A message that was sent this long before the last read is taken to have arrived. */
+    private static final long TRANSIT_NS = MIN_PROBE_LIMIT * PROBE_INTERVAL_NS;
 
     private final ClientLoop loop;
     private final FrameWriter writer;
@@ -36,6 +42,7 @@ final class Heartbeats implements SilenceClock {
     private long contactNs;
     private long nextContactNs;
     private long tickCount;
+    private long timeoutMs;
 
     /** Null unless there is a socket to a broker that answers probes. */
     private volatile Runnable probeTask;
@@ -59,6 +66,7 @@ final class Heartbeats implements SilenceClock {
         probeTask = answersProbes ? () -> probe(reader, probeLimit) : null;
         probedNs = loop.nowNs();
         probeCount = 0;
+        timeoutMs = SILENCE_LIMIT * intervalMs;
         link = reader.link();
         contactNs = loop.nowNs();
         nextContactNs = contactNs;
@@ -141,11 +149,25 @@ final class Heartbeats implements SilenceClock {
         }
         probeCount = silentNs < sinceProbeNs ? 1 : probeCount + 1;
         probedNs = nowNs;
-        if (probeCount < limit) {
+        if (probeCount < limit || link.isSocketNeeded()) {
             writer.write(ConnectionFrameEncoder.heartbeat());
         } else {
             drop(reader, silentNs);
         }
+    }
+
+    /**
+     * Whether a reconnect could cost the connection more than time. A paused broker is as silent as a dropped socket,
+     * so the socket is then kept until the heartbeat timeout.
+     */
+    boolean needsSocket(EponaUri uri, Collection<ClientSession> sessions) {
+        if (link == null) {
+            return false;
+        }
+        int resumeMs = uri.option(UriOption.RESUME_TIMEOUT_MS);
+        boolean givesUpSooner = resumeMs > 0 && resumeMs < timeoutMs && uri.option(UriOption.RESUME_FOREVER) == 0;
+        long arrivedNs = link.lastReadNs() - TRANSIT_NS;
+        return givesUpSooner || !sessions.stream().allMatch(session -> session.canReplaySends(arrivedNs));
     }
 
     private void drop(FrameReader reader, long silentNs) {

@@ -67,6 +67,9 @@ public final class SendFlowControlWindow {
     /** Its value when a drop was last reported on this link. */
     private long reportedSequence;
 
+    /** When the latest frame of messages without confirmation was begun. */
+    private long unconfirmedNs;
+
     private ArrayDeque<UnconfirmedSendOrCommit> toReplay = new ArrayDeque<>();
     private long creditBytes;
 
@@ -183,7 +186,20 @@ public final class SendFlowControlWindow {
     /** Sends a message without confirmation. */
     public void sendUnconfirmed(EncodedMessageSlice message) {
         sequenceAfterUnconfirmed = log.nextSequence();
-        writeUnlogged(false, 0, message);
+        SendBatch started = unlogged.add(false, 0, message);
+        if (started != null) {
+            unconfirmedNs = lock.nowNs();
+        }
+        write(started, message, false);
+    }
+
+    /**
+     * Whether a reconnect would lose neither a local transaction nor a message without confirmation.
+     *
+     * @param arrivedNs what was sent before this time is taken to have arrived
+     */
+    public boolean canReplay(long arrivedNs) {
+        return log.areTransactionsKept() && (log.isSettled(sequenceAfterUnconfirmed) || unconfirmedNs - arrivedNs < 0);
     }
 
     /**

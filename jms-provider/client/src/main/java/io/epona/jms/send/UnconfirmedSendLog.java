@@ -52,6 +52,9 @@ public final class UnconfirmedSendLog {
     private long transactionLength;
     private boolean isTransactionKept = true;
 
+    /** The sequence of the latest commit whose messages were not kept; 0 if there is none. */
+    private long unkeptCommit;
+
     /** @param replayLimit the most bytes of a transaction to keep; nothing is kept of a larger one */
     UnconfirmedSendLog(long replayLimit, UnsettledSendClock clock) {
         this.replayLimit = replayLimit;
@@ -127,6 +130,11 @@ public final class UnconfirmedSendLog {
         return isTransactionKept;
     }
 
+    /** Whether the current transaction and all unsettled commits can be replayed. */
+    boolean areTransactionsKept() {
+        return isTransactionKept && isResolved(unkeptCommit);
+    }
+
     private void releaseKept() {
         while (!unsettled.isEmpty() && isOfCurrentTransaction(unsettled.peekLast())) {
             release(unsettled.pollLast());
@@ -140,6 +148,7 @@ public final class UnconfirmedSendLog {
     UnconfirmedSendOrCommit.Commit addCommit(List<AckRange> ranges) {
         UnconfirmedSendOrCommit.Commit commit =
                 add(new UnconfirmedSendOrCommit.Commit(takeSequence(), transactionCount, ranges));
+        unkeptCommit = isTransactionKept ? unkeptCommit : commit.settledBy();
         beginTransaction();
         return commit;
     }

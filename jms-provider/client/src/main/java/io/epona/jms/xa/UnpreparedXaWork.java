@@ -189,4 +189,14 @@ public final class UnpreparedXaWork {
     public boolean replay() {
         return resender.proceed();
     }
+
+    /** Whether the sends of all parts are kept. */
+    public boolean canReplay() {
+        for (SessionXaBranchPart part : ended) {
+            if (!part.canKeep(0, replayLimit)) {
+                return false;
+            }
+        }
+        return current == null || current.canKeep(0, replayLimit);
+    }
 }

@@ -102,6 +102,11 @@ public interface FrameLink {
         close();
     }
 
+    /** Whether any link on the socket {@linkplain FrameListener#needsSocket needs it}. Event loop only. */
+    default boolean isSocketNeeded() {
+        return true;
+    }
+
     /** Closes the socket with all its links at once, without flushing. Any thread. */
     default void drop() {
         close();

@@ -48,6 +48,11 @@ public interface FrameListener {
         return false;
     }
 
+    /** Whether a client would lose work if it replaced this link's socket now. */
+    default boolean needsSocket() {
+        return false;
+    }
+
     /** The socket is about to be closed, because its own code or a listener has thrown an unexpected exception. */
     default void onSocketException(Throwable cause) {}
 

@@ -118,6 +118,11 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
         }
     }
 
+    /** See {@link FrameLink#isSocketNeeded}. */
+    boolean isNeeded() {
+        return links.values().stream().anyMatch(MultiplexedTcpLink::needsSocket);
+    }
+
     /** The handshake is complete, so further links may be opened. */
     void allowSharing() {
         isShareable = true;

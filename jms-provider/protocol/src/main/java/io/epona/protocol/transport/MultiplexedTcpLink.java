@@ -84,6 +84,16 @@ final class MultiplexedTcpLink implements FrameLink, FragmentSender.Link {
         return isOpen && listener.trySendHeartbeat();
     }
 
+    /** See {@link FrameListener#needsSocket}. */
+    boolean needsSocket() {
+        return isOpen && listener.needsSocket();
+    }
+
+    @Override
+    public boolean isSocketNeeded() {
+        return socket.isNeeded();
+    }
+
     void onSocketException(Throwable cause) {
         listener.onSocketException(cause);
     }

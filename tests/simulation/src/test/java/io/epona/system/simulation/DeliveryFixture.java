@@ -243,7 +243,11 @@ public final class DeliveryFixture implements AutoCloseable {
 
     /** Its connections share a runtime, as those of a real process do. */
     public EponaConnectionFactory factory() {
-        return new EponaConnectionFactory(scenario.uri(0, "")).with(SimulatedRuntimes.on(newPlatform()));
+        return factoryOf(scenario.uri(0, ""));
+    }
+
+    public EponaConnectionFactory factoryOf(String uri) {
+        return new EponaConnectionFactory(uri).with(SimulatedRuntimes.on(newPlatform()));
     }
 
     public JMSContext context(int mode) {
@@ -258,7 +262,11 @@ public final class DeliveryFixture implements AutoCloseable {
 
     /** Returns a started connection. */
     public XAConnection xaConnection(String options) throws JMSException {
-        XAConnection connection = new EponaXAConnectionFactory(scenario.uri(0, options))
+        return xaConnectionTo(scenario.uri(0, options));
+    }
+
+    public XAConnection xaConnectionTo(String uri) throws JMSException {
+        XAConnection connection = new EponaXAConnectionFactory(uri)
                 .with(SimulatedRuntimes.on(newPlatform()))
                 .createXAConnection();
         connection.start();

@@ -8,17 +8,26 @@ import static io.epona.system.simulation.world.VirtualScheduler.ms;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedSocket;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
+import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import jakarta.jms.XAConnection;
+import jakarta.jms.XASession;
 import java.util.ArrayList;
 import java.util.List;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A waiting call tells a silently dropped socket from a slow network or broker, with the default options. */
 class SilentSocketTest {
@@ -157,6 +166,104 @@ class SilentSocketTest {
             connect("");
             world.broker().pause(ms(20_000));
             send(session, "once");
+            assertEquals(List.of("once#1"), drain(consumer(session)));
+        });
+    }
+
+    @Test
+    void shouldCommitATransactionBeyondTheReplayBufferThroughAStall() {
+        world.run(() -> {
+            connect("?transactionReplayBytes=0");
+            Session transacted = connection.createSession(Session.SESSION_TRANSACTED);
+            send(transacted, "large");
+            socket.toBroker().stall(ms(20_000));
+            world.broker().pause(ms(20_000));
+
+            transacted.commit();
+
+            assertNoticesADrop();
+            assertEquals(List.of("large#1", "later#1"), drain(consumer(session)));
+        });
+    }
+
+    private void assertNoticesADrop() throws JMSException {
+        socket.toClient().breakOff();
+        long startNs = world.scheduler().nowNs();
+        send(session, "later");
+        assertTrue(world.scheduler().nowNs() - startNs < ms(6_000));
+    }
+
+    @Test
+    void shouldKeepALargeTransactionWhileAnotherConnectionWaitsOnItsSocket() {
+        world.run(() -> {
+            EponaConnectionFactory factory = world.factoryOf(URI + "?transactionReplayBytes=0");
+            Session transacted = factory.createConnection().createSession(Session.SESSION_TRANSACTED);
+            Session other = factory.createConnection().createSession();
+            send(transacted, "large");
+            world.broker().pause(ms(20_000));
+
+            send(other, "other");
+            transacted.commit();
+
+            assertEquals(List.of("other#1", "large#1"), drain(world.competitor()));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepALargeXaBranchThroughAPauseOfTheBroker(boolean isEnding) {
+        world.run(() -> {
+            XAConnection xa = world.xaConnectionTo(URI + "?transactionReplayBytes=0");
+            XASession branch = xa.createXASession();
+            Session other = xa.createSession();
+            Xid xid = BranchXid.of(1, new byte[] {1}, new byte[] {1});
+            branch.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            send(branch, "large");
+            world.sockets().forEach(each -> each.toBroker().stall(ms(20_000)));
+            world.broker().pause(ms(20_000));
+
+            if (isEnding) {
+                branch.getXAResource().end(xid, XAResource.TMSUCCESS);
+            }
+            send(other, "other");
+            if (!isEnding) {
+                branch.getXAResource().end(xid, XAResource.TMSUCCESS);
+            }
+            branch.getXAResource().commit(xid, true);
+
+            assertEquals(List.of("other#1", "large#1"), drain(world.competitor()));
+        });
+    }
+
+    @Test
+    void shouldLoseNoNonPersistentMessageInAPauseOfTheBroker() {
+        world.run(() -> {
+            connect("");
+            Session sending = connection.createSession();
+            MessageProducer producer = sending.createProducer(sending.createQueue(QUEUE));
+            producer.setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            producer.send(sending.createTextMessage("first"));
+            socket.toBroker().stall(ms(21_000));
+            world.broker().pause(ms(20_000));
+
+            for (int i = 0; i < 100; i++) {
+                producer.send(sending.createTextMessage("x".repeat(50_000)));
+            }
+
+            assertEquals(101, drain(consumer(session)).size());
+            pass(30_000);
+            assertNoticesADrop();
+        });
+    }
+
+    @Test
+    void shouldOutlastAPauseOfTheBrokerThatExceedsTheResumeTimeout() {
+        world.run(() -> {
+            connect("?resumeTimeoutMs=5000");
+            world.broker().pause(ms(20_000));
+
+            send(session, "once");
+
             assertEquals(List.of("once#1"), drain(consumer(session)));
         });
     }
