@@ -8,17 +8,19 @@ final class ChunkPage {
     private final ChunkSummary summary;
     private final boolean isExact;
     private final boolean hasReady;
+    private final boolean hasInFlight;
     /** Null if there is nothing to do. */
     private Runnable deferred;
 
     private boolean isReleaseDeferred;
 
     /** @param isExact see {@link PackedEntries#isExact} */
-    ChunkPage(PageFile.Page address, ChunkSummary summary, boolean isExact, boolean hasReady) {
-        this.hasReady = hasReady;
+    ChunkPage(PageFile.Page address, ChunkSummary summary, boolean isExact, int inFlightCount) {
         this.address = address;
         this.summary = summary;
         this.isExact = isExact;
+        this.hasReady = summary.count() > summary.deadlines().delayedCount() + inFlightCount;
+        this.hasInFlight = inFlightCount > 0;
     }
 
     PageFile.Page address() {
@@ -31,6 +33,10 @@ final class ChunkPage {
 
     boolean isExact() {
         return isExact;
+    }
+
+    boolean hasInFlight() {
+        return hasInFlight;
     }
 
     /** Whether dispatch has a reason to read the page. */

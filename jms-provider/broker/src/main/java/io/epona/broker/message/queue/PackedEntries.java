@@ -66,9 +66,8 @@ public final class PackedEntries {
         return isExact;
     }
 
-    /** Whether a message is neither delayed nor in flight. There must be a summary. */
-    boolean hasReady() {
-        return summary.count() > summary.deadlines().delayedCount() + inFlightCount;
+    int inFlightCount() {
+        return inFlightCount;
     }
 
     /** Whether the encoding of a checkpoint keeps all state of this chunk, with the same indexes and handles. */

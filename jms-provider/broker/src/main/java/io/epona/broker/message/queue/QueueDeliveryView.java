@@ -31,16 +31,11 @@ public final class QueueDeliveryView {
     /** The messages in flight, including those of XA branches. */
     public static PriorityRanges inFlight(MessageQueue queue) {
         RangeCollector found = new RangeCollector();
-        int[] left = {queue.lockedCount()};
         queue.forEachChunk(chunk -> {
-            // A page in the encoding of a checkpoint has no message in flight.
-            if (left[0] == 0 || chunk.isPagedOut() && !chunk.page().isExact()) {
+            if (chunk.isPagedOut() && !chunk.page().hasInFlight()) {
                 found.addAll(chunk, false);
             } else {
-                chunk.forEachLive(index -> {
-                    found.add(chunk, index, chunk.isInFlight(index));
-                    left[0] -= chunk.isInFlight(index) ? 1 : 0;
-                });
+                chunk.forEachLive(index -> found.add(chunk, index, chunk.isInFlight(index)));
             }
         });
         return PriorityRanges.of(found.ranges);

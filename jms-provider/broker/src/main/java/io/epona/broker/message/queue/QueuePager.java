@@ -131,7 +131,7 @@ public final class QueuePager implements QueuePriorityLane.Pager {
     ChunkPage write(PackedEntries entries) {
         try {
             PageFile.Page address = file.write(entries.bytes(), entries.length());
-            return new ChunkPage(address, entries.summary(), entries.isExact(), entries.hasReady());
+            return new ChunkPage(address, entries.summary(), entries.isExact(), entries.inFlightCount());
         } catch (IOException e) {
             if (!isFailing) {
                 LOGGER.warn(

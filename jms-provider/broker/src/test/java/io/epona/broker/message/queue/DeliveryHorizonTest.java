@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.message.PriorityRanges;
+import io.epona.broker.message.collections.DeadlineHeap;
+import io.epona.broker.message.page.SimulatedScratchFile;
 import io.epona.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,6 +80,23 @@ class DeliveryHorizonTest {
         }
 
         assertEquals(lastNumber, deliveredCount);
+    }
+
+    @Test
+    void shouldReadOnlyThePagesWithMessagesInFlightAtAShutdown() {
+        QueueMemory memory = new QueueMemory(new QueueMemorySettings(8, 4 * 1024, SimulatedScratchFile::new));
+        MessageQueue paged =
+                new MessageQueue(1, QueueName.ofQueue("q"), true, work -> {}, new DeadlineHeap<>(), memory);
+        paged.add(1, 8, 100, 9, 0, 0, QueueEntryAttributes.of(1, false, 0));
+        paged.visit(1, 9, paged::lock);
+        for (long number = 2; number < 10_000; number++) {
+            paged.add(number, 8 * number, 100, number < 100 ? 9 : 4, 0, 0, QueueEntryAttributes.of(1, true, 0));
+        }
+        long before = memory.pager().readCount();
+        assertEquals(
+                List.of(new PriorityRanges.Range(9, 1, 1)),
+                QueueDeliveryView.inFlight(paged).ranges());
+        assertEquals(1, memory.pager().readCount() - before);
     }
 
     @Test
