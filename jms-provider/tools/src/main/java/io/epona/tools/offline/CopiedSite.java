@@ -31,8 +31,8 @@ public final class CopiedSite {
 
     /**
      * Takes a restored backup out of its deployment, whose standby and clients know a later state. Its marks stay, and
-     * those of a new deployment count on from them. A backup from before any deployment is only flagged, since the
-     * original may have got a standby later. Blocks.
+     * those of a new deployment count on from them. Every backup is flagged as restored, since the original has gone on
+     * delivering, and may have got a standby later. Blocks.
      *
      * @param directory the directory of the segments
      */
@@ -42,9 +42,8 @@ public final class CopiedSite {
                 .spareSegments(0)
                 .build();
         try (BlockingJournalWriter writer = BlockingJournalWriter.open(config, view -> {})) {
-            if (original.role() == SiteRole.NONE) {
-                EffectsSchemaVersions.flagAsRestored(writer.journal());
-            } else {
+            EffectsSchemaVersions.flagAsRestored(writer.journal());
+            if (original.role() != SiteRole.NONE) {
                 SiteStore.override(original.restored(), writer.journal());
             }
             writer.sync();

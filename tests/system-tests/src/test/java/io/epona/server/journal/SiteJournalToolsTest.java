@@ -24,6 +24,7 @@ import io.epona.protocol.Durability;
 import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
 import io.epona.testing.ManualBlock;
+import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.XAJMSContext;
 import java.io.File;
@@ -32,6 +33,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -107,6 +109,52 @@ class SiteJournalToolsTest {
         assertEquals(
                 0,
                 CliResult.run("headline", "send", "topic://news", "--url", uri).exitCode());
+    }
+
+    /** The original has gone on delivering beyond the bound in the backup. */
+    @Test
+    void shouldFlagTheWholeBacklogOfARestoredSiteAlsoAfterACrash() throws Exception {
+        int count = 300;
+        try (TwoSites sites = new TwoSites(root, LARGE_SEGMENT)) {
+            sites.start();
+            String uri = sites.primary.uri();
+            send(uri, "orders", Collections.nCopies(count, "order").toArray(String[]::new));
+            try (JMSContext context = new EponaConnectionFactory(uri + "?prefetchMessages=0").createContext()) {
+                context.createConsumer(context.createQueue("orders"));
+                expect(0, "", "backup", root.resolve("backup"), "--url", uri);
+            }
+        }
+        Path restored = root.resolve("restored");
+        Path crashed = root.resolve("crashed");
+        expect(0, "", "restore", root.resolve("backup"), "--data", restored);
+        try (EponaBroker broker = startOn(restored, 30_000)) {
+            send(broker.uri(), "other", "makes the start durable");
+            Path copy = Files.createDirectories(crashed.resolve("journal"));
+            try (Stream<Path> files = Files.list(restored.resolve("journal"))) {
+                for (Path file : files.toList()) {
+                    if (SegmentHeader.isFileName(file.getFileName().toString())) {
+                        Files.copy(file, copy.resolve(file.getFileName()));
+                    }
+                }
+            }
+        }
+        try (EponaBroker broker = startOn(crashed, 100);
+                JMSContext context =
+                        new EponaConnectionFactory(broker.uri()).createContext(JMSContext.CLIENT_ACKNOWLEDGE)) {
+            JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
+            for (int i = 0; i < count; i++) {
+                assertTrue(consumer.receive(TwoSites.TIMEOUT_MS).getJMSRedelivered(), "message " + i);
+            }
+        }
+    }
+
+    private static EponaBroker startOn(Path data, int resumeGraceMs) throws Exception {
+        return EponaBroker.builder()
+                .dataDirectory(data)
+                .port(0)
+                .journal(journal -> journal.segmentLength(LARGE_SEGMENT))
+                .resumeGraceMs(resumeGraceMs)
+                .start();
     }
 
     @Test

@@ -92,7 +92,7 @@ public final class RedeliveryFlags {
                 unreported.put(
                         queue.number(), isStale ? recovered : recovered.intersection(bounds.get(queue.number())));
             }
-            if (followsForcedPromotion) {
+            if (isStale) {
                 flag(queue);
             }
             for (Object each : queue.awaitedHolders().all()) {
