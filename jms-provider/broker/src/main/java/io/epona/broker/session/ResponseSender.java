@@ -6,6 +6,10 @@ import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.protocol.ErrorCode;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Sends responses to clients, either immediately or once everything appended so far is durable. Event loop only. */
@@ -14,6 +18,10 @@ public final class ResponseSender {
     private final ResponsesAwaitingDurability awaitingDurability;
     private final JournalEffectWriter effects;
     private final RequestFailureGuard failureGuard;
+    /** The requests of the rollbacks that wait for their flags. */
+    private final Map<SessionOnSocket, List<Long>> rollbacks = new HashMap<>();
+
+    private record SessionOnSocket(BrokerConnection connection, int generation, int session) {}
 
     public ResponseSender(
             BrokerFrameEncoder frames, ResponsesAwaitingDurability awaitingDurability, JournalEffectWriter effects) {
@@ -83,8 +91,32 @@ public final class ResponseSender {
     }
 
     /** See {@link #whenFlagged}. */
-    public void doneWhenFlagged(BrokerConnection connection, long request) {
+    void doneWhenFlagged(BrokerConnection connection, long request) {
         whenFlagged(connection, socket -> frames.done(socket, request));
+    }
+
+    /**
+     * Runs a session's rollback, and confirms it like {@link #whenFlagged}, but waits only if it has flagged a message.
+     * A rollback that the client repeats meanwhile is confirmed together with the first. Otherwise: 1. The first
+     * response makes the client grant credit. 2. It gets deliveries. 3. The second response makes it forget them.
+     */
+    public void rollBack(BrokerConnection connection, int session, long request, Runnable rollback) {
+        long flagWriteCount = effects.flagWriteCount();
+        rollback.run();
+        SessionOnSocket key = new SessionOnSocket(connection, connection.generation(), session);
+        if (rollbacks.containsKey(key)) {
+            rollbacks.get(key).add(request);
+        } else if (connection.isGateway() || effects.flagWriteCount() == flagWriteCount) {
+            done(connection, request);
+        } else {
+            rollbacks.put(key, new ArrayList<>(List.of(request)));
+            whenDurable(() -> {
+                List<Long> requests = rollbacks.remove(key);
+                if (connection.generation() == key.generation()) {
+                    requests.forEach(each -> done(connection, each));
+                }
+            });
+        }
     }
 
     /** Reports success immediately. */

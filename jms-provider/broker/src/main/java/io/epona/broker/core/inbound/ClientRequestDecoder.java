@@ -242,8 +242,9 @@ public final class ClientRequestDecoder {
         for (RecoverDecoder.DeliveredDecoder delivered : frame.delivered()) {
             ranges.add(new DeliveryIdRange((int) delivered.consumer(), 0, delivered.to()));
         }
-        connection.session((int) frame.session()).recover(ranges, frame.uncounted() == 1);
-        responses.doneWhenFlagged(connection, frame.request());
+        int session = (int) frame.session();
+        Runnable rollback = () -> connection.session(session).recover(ranges, frame.uncounted() == 1);
+        responses.rollBack(connection, session, frame.request(), rollback);
     }
 
     private void addCredit(BrokerConnection connection, ConsumerCreditDecoder frame) {

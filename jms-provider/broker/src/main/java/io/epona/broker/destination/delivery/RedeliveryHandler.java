@@ -15,6 +15,7 @@ import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
+import io.epona.protocol.Durability;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import org.agrona.concurrent.EpochClock;
 
@@ -31,6 +32,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private final ExpiredMessageHandler expiry;
     private final MessageRemover removal;
     private final RedeliveryFlags flags;
+    private final JournalEffectWriter effects;
     private final RequeueRecordEncoder encoder;
     private final EpochClock clock;
     private final RedeliveryDelays delays;
@@ -42,6 +44,8 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private boolean mayDeadLetter;
     private long nowMs;
     private int batchCount;
+    /** Whether the batch has the first redelivery of a persistent message, even if that is dead-lettered. */
+    private boolean hasNewFlag;
 
     public RedeliveryHandler(
             DeadLetterMover deadLetters,
@@ -58,6 +62,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         this.expiry = expiry;
         this.removal = removal;
         this.flags = flags;
+        this.effects = effects;
         this.encoder = new RequeueRecordEncoder(effects);
         this.clock = clock;
     }
@@ -112,6 +117,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
 
     private void beginBatch() {
         batchCount = 0;
+        hasNewFlag = false;
         requeued.clear();
         dropped.clear();
         expiry.begin(nowMs);
@@ -120,6 +126,14 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     private void endBatch() {
         expiry.end(queue);
         removal.record(queue, dropped);
+        if (hasNewFlag) {
+            effects.writeRedeliveryFlags(this::recordRequeued);
+        } else {
+            effects.require(Durability.OS).run(this::recordRequeued);
+        }
+    }
+
+    private void recordRequeued() {
         if (!encoder.messagesReturned(queue.number(), requeued)) {
             flags.onCountOmitted(queue, requeued.highestNumber());
         }
@@ -139,6 +153,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         }
         boolean isChanged = history != chunk.history(index);
         if (isChanged) {
+            hasNewFlag |= chunk.history(index) == 0 && isPersistent(chunk, index);
             chunk.setHistory(index, history);
         }
         if (chunk.isExpired(index, nowMs) && !expiry.hold().sparesFromExpiry(chunk, index)) {
@@ -202,6 +217,10 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         };
     }
 
+    private boolean isPersistent(QueueEntryChunk chunk, int index) {
+        return MessageRemover.isRecorded(queue, chunk, index) && !QueueEntryAttributes.isSpilled(chunk.traits(index));
+    }
+
     private void redeliver(QueueEntryChunk chunk, int index, long delayMs) {
         int history = chunk.history(index);
         long dueMs = delayMs == 0 ? 0 : nowMs + delayMs;
@@ -216,7 +235,7 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
                 return;
             }
         }
-        if (MessageRemover.isRecorded(queue, chunk, index) && !QueueEntryAttributes.isSpilled(chunk.traits(index))) {
+        if (isPersistent(chunk, index)) {
             requeued.add(chunk.number(index), history, dueMs);
         }
         if (dueMs == 0) {

@@ -48,6 +48,7 @@ public final class JournalEffectWriter {
     private DurabilityLevel requiredLevel = DurabilityLevel.OS;
     private long lastPosition = -1;
     private long lastFlagPosition = -1;
+    private long flagWriteCount;
 
     /** Null for the writer of a checkpoint. */
     private Journal journal;
@@ -110,6 +111,12 @@ public final class JournalEffectWriter {
     public void writeRedeliveryFlags(Runnable writing) {
         require(defaultLevel).run(writing);
         lastFlagPosition = lastPosition;
+        flagWriteCount++;
+    }
+
+    /** How often {@link #writeRedeliveryFlags} has been called. */
+    public long flagWriteCount() {
+        return flagWriteCount;
     }
 
     public boolean areRedeliveryFlagsDurable() {

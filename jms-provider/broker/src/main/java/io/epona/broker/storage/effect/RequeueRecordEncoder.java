@@ -3,10 +3,9 @@ package io.epona.broker.storage.effect;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.MessagesReturnedEncoder;
 import io.epona.broker.message.DeliveryHistory;
-import io.epona.protocol.Durability;
 import org.agrona.MutableDirectBuffer;
 
-/** Records that messages were requeued. Only a message's first redelivery, which flags it, requests an fsync. */
+/** Records that messages were requeued. */
 public final class RequeueRecordEncoder {
     private static final int MAX_MESSAGES = 2048;
 
@@ -28,10 +27,8 @@ public final class RequeueRecordEncoder {
             return true;
         }
         boolean isAdmitted = effects.reserve().admitDeliveryCounts(lengthOf(messages.size()));
-        if (isAdmitted && messages.hasFirstRedelivery()) {
-            effects.writeRedeliveryFlags(() -> messagesRescheduled(queue, messages));
-        } else if (isAdmitted) {
-            effects.require(Durability.OS).run(() -> messagesRescheduled(queue, messages));
+        if (isAdmitted) {
+            messagesRescheduled(queue, messages);
         }
         return isAdmitted;
     }

@@ -1,6 +1,5 @@
 package io.epona.broker.storage.effect;
 
-import io.epona.broker.message.DeliveryHistory;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
@@ -33,10 +32,6 @@ public final class RequeuedMessages {
             highest = Math.max(highest, number(i));
         }
         return highest;
-    }
-
-    boolean hasFirstRedelivery() {
-        return histories.stream().anyMatch(history -> DeliveryHistory.count(history) == 1);
     }
 
     int size() {

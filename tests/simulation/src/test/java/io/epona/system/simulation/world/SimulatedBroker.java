@@ -73,6 +73,7 @@ public final class SimulatedBroker {
     private boolean isWriterDue;
     private boolean isPipelineDue;
     private long diskStalledUntilNs;
+    private long writerDelayNs;
     private long writerStepEndNs = Long.MAX_VALUE;
     private long diskOperationCount;
     private int operationsUntilCrash;
@@ -342,7 +343,7 @@ public final class SimulatedBroker {
     void wakeWriter() {
         if (!isWriterDue) {
             isWriterDue = true;
-            long stallNs = Math.max(0, diskStalledUntilNs - scheduler.nowNs());
+            long stallNs = Math.max(writerDelayNs, diskStalledUntilNs - scheduler.nowNs());
             process.after(stallNs + scheduler.wakeUpNs() + scheduler.random().nextLong(4 * diskLatencyNs + 1), () -> {
                 isWriterDue = false;
                 boolean hasWritten = pollWriter();
@@ -396,6 +397,11 @@ public final class SimulatedBroker {
     /** Delays the journal's writer and the replication, while the event loop goes on. */
     public void stallDisk(long durationNs) {
         diskStalledUntilNs = scheduler.nowNs() + durationNs;
+    }
+
+    /** Like {@link #stallDisk}, before each step of the writer. */
+    public void setWriterDelay(long delayNs) {
+        writerDelayNs = delayNs;
     }
 
     public void setDiskSize(long size) {
