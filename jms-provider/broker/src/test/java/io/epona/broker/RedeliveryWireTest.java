@@ -93,9 +93,9 @@ class RedeliveryWireTest {
         try (EponaBroker broker = start(0);
                 WireClient client = consume(broker, "orders", 3)) {
             assertEquals(
-                    List.of("m1:3", "m2:2", "m3:2"),
+                    List.of("m1:3", "m2:2", "m3:1"),
                     deliveries(client, 3),
-                    "what was in flight at the end is not counted, but all that could have been is marked");
+                    "what was in flight at the end is not counted, and what was never delivered is not flagged");
             assertTrue(broker.failure().isEmpty());
         }
     }
