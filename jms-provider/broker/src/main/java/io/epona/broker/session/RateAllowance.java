@@ -9,7 +9,8 @@ final class RateAllowance {
     private long largestBatch;
     private long allowedUntilGrowthMs;
     private long throttledSinceGrowthMs;
-    private long lastRoundMs;
+    /** A competitor that closes shortens the next round, but not the wait that has already passed. */
+    private long longestRoundMs;
 
     /**
      * Takes a sample.
@@ -21,7 +22,7 @@ final class RateAllowance {
         if (roundMs == 0) {
             return;
         }
-        lastRoundMs = roundMs;
+        longestRoundMs = Math.max(longestRoundMs, roundMs);
         throttledSinceGrowthMs += intervalMs;
         if (batchSize > largestBatch) {
             largestBatch = batchSize;
@@ -31,6 +32,6 @@ final class RateAllowance {
     }
 
     long extend(long timeoutMs) {
-        return timeoutMs + allowedUntilGrowthMs + Math.min(throttledSinceGrowthMs, lastRoundMs);
+        return timeoutMs + allowedUntilGrowthMs + Math.min(throttledSinceGrowthMs, longestRoundMs);
     }
 }

@@ -10,10 +10,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.epona.jms.EponaJms;
 import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.DeliveryFixture;
+import io.epona.system.simulation.world.Coroutine;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.XASession;
+import java.util.ArrayList;
+import java.util.List;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
@@ -51,6 +54,33 @@ class ThrottledBatchTest {
             }
             session.commit();
             assertEquals(0, world.timeouts());
+        });
+    }
+
+    @Test
+    void shouldCommitTheBatchesOfTheOthersWhenACompetitorCloses() {
+        world.run(() -> {
+            world.set(Jobs.NAME, "ackTimeoutMs", 2_000);
+            world.set(Jobs.NAME, "deliveryRate", 0.25);
+            Jobs.send(world, BATCH, 0);
+            List<Coroutine> workers = new ArrayList<>();
+
+            for (int i = 0; i < 3; i++) {
+                workers.add(Coroutine.start(world.process(), "worker" + i, () -> {
+                    try (Session session = world.session(Session.SESSION_TRANSACTED, "")) {
+                        MessageConsumer consumer = Jobs.open(session);
+                        for (int left = 3; left > 0; left--) {
+                            consumer.receive();
+                        }
+                        session.commit();
+                    }
+                }));
+            }
+            while (!workers.stream().allMatch(Coroutine::isOver)) {
+                pass(1_000);
+            }
+
+            assertEquals(BATCH - 9, world.admin().queue(Jobs.NAME).messages());
         });
     }
 
