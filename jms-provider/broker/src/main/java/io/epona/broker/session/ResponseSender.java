@@ -18,7 +18,7 @@ public final class ResponseSender {
     private final ResponsesAwaitingDurability awaitingDurability;
     private final JournalEffectWriter effects;
     private final RequestFailureGuard failureGuard;
-    /** The requests of the rollbacks that wait for their flags. */
+    /** The requests of the rollbacks that wait for their flags, each with the requests that must follow it. */
     private final Map<SessionOnSocket, List<Long>> rollbacks = new HashMap<>();
 
     private record SessionOnSocket(BrokerConnection connection, int generation, int session) {}
@@ -95,19 +95,13 @@ public final class ResponseSender {
         whenFlagged(connection, socket -> frames.done(socket, request));
     }
 
-    /**
-     * Runs a session's rollback, and confirms it like {@link #whenFlagged}, but waits only if it has flagged a message.
-     * A rollback that the client repeats meanwhile is confirmed together with the first. Otherwise: 1. The first
-     * response makes the client grant credit. 2. It gets deliveries. 3. The second response makes it forget them.
-     */
+    /** Runs a session's rollback, and confirms it like {@link #whenFlagged} if it has flagged a message. */
     public void rollBack(BrokerConnection connection, int session, long request, Runnable rollback) {
         long flagWriteCount = effects.flagWriteCount();
         rollback.run();
         SessionOnSocket key = new SessionOnSocket(connection, connection.generation(), session);
-        if (rollbacks.containsKey(key)) {
-            rollbacks.get(key).add(request);
-        } else if (connection.isGateway() || effects.flagWriteCount() == flagWriteCount) {
-            done(connection, request);
+        if (rollbacks.containsKey(key) || connection.isGateway() || effects.flagWriteCount() == flagWriteCount) {
+            doneAfterRollback(connection, session, request);
         } else {
             rollbacks.put(key, new ArrayList<>(List.of(request)));
             whenDurable(() -> {
@@ -116,6 +110,19 @@ public final class ResponseSender {
                     requests.forEach(each -> done(connection, each));
                 }
             });
+        }
+    }
+
+    /**
+     * Reports success together with the session's pending rollback, or immediately if there is none. The response to a
+     * rollback makes the client forget the session's deliveries, so it must not follow any that came after the request.
+     */
+    void doneAfterRollback(BrokerConnection connection, int session, long request) {
+        List<Long> pending = rollbacks.get(new SessionOnSocket(connection, connection.generation(), session));
+        if (pending == null) {
+            done(connection, request);
+        } else {
+            pending.add(request);
         }
     }
 

@@ -39,6 +39,6 @@ public final class ServerSessionTransferHandler {
             loaded.load(source, deliveryIds.getLong(i), i + 1L);
         }
         connection.consumers().removeIfSettled(loaded);
-        responses.done(connection, request);
+        responses.doneAfterRollback(connection, session, request);
     }
 }
