@@ -9,9 +9,12 @@ import io.epona.broker.settings.DestinationSettings;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
+import io.epona.protocol.wire.ResponseDecoder;
 import io.epona.protocol.wire.SendConfirmedDecoder;
 import io.epona.protocol.wire.SessionOpenedDecoder;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +74,32 @@ class RedeliveryWireTest {
             for (int i = 1; i <= count; i++) {
                 client.send(1, i, false, "orders", "m" + i).read(SendConfirmedDecoder.TEMPLATE_ID);
             }
+        }
+    }
+
+    /** The response to a rollback makes the client forget all that has been loaded into the session by then. */
+    @Test
+    void shouldConfirmALoadAfterTheRollbackThatPrecedesIt() throws Exception {
+        try (EponaBroker broker = start(0);
+                WireClient client = consume(broker, "orders", 1)) {
+            send(broker, 2);
+            deliveries(client, 1);
+            client.openSession(2, RECEIVER + 1)
+                    .openQueueConsumer(2, 2, "orders")
+                    .read(ConsumerOpenedDecoder.TEMPLATE_ID);
+            deliveries(client.credit(2, 1), 1);
+            ByteArrayOutputStream both = new ByteArrayOutputStream();
+            new WireClient(both, both, InputStream.nullInputStream())
+                    .recover(7, 1, 1, 1)
+                    .load(8, 2, 1, 1, 3);
+
+            WireClient.Frame first = client.writeBytes(both.toByteArray()).read(ResponseDecoder.TEMPLATE_ID);
+
+            assertEquals(
+                    7,
+                    new ResponseDecoder()
+                            .wrap(first.buffer(), first.body(), first.blockLength(), first.version())
+                            .request());
         }
     }
 

@@ -14,6 +14,7 @@ import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.HelloEncoder;
+import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
 import io.epona.protocol.wire.MessageDecoder;
 import io.epona.protocol.wire.MessageEncoder;
@@ -403,6 +404,18 @@ public final class WireClient implements AutoCloseable {
                 .session(session)
                 .uncounted((short) 0);
         frame.deliveredCount(1).next().consumer(consumer).to(deliveredTo);
+        return write(frame.encodedLength());
+    }
+
+    /** Moves a delivery of the source to a new consumer of the session. */
+    WireClient load(int request, int source, long deliveryId, int session, int consumer) throws IOException {
+        LoadEncoder frame = new LoadEncoder();
+        frame.wrapAndApplyHeader(buffer, 0, header)
+                .request(request)
+                .source(source)
+                .session(session)
+                .consumer(consumer);
+        frame.deliveriesCount(1).next().deliveryId(deliveryId);
         return write(frame.encodedLength());
     }
 
