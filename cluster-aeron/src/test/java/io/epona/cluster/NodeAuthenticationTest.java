@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What each end of a connection between nodes requires of the other's certificate. */
+/** The checks that each end of a connection between nodes applies to the other's certificate. */
 @Extended
 class NodeAuthenticationTest {
     private static final String HOST = "127.0.0.1";

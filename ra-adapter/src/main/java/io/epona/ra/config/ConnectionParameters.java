@@ -64,7 +64,7 @@ public record ConnectionParameters(String url, String userName, String password)
         return with(UriText.CONNECTION_NAME.key(), URLEncoder.encode(name, StandardCharsets.UTF_8));
     }
 
-    /** Has the exception listener report a failed consumer too, of which a message listener learns nothing. */
+    /** Makes the exception listener report a failed consumer too, of which a message listener learns nothing. */
     public ConnectionParameters withWarnings() {
         return new ConnectionParameters(UriOption.REPORT_WARNINGS.setIn(url, 1), userName, password);
     }

@@ -85,7 +85,7 @@ final class PrefetchReturner {
         }
     }
 
-    /** Has an application that is waiting for a message ask for it again. */
+    /** Wakes an application that is waiting for a message, so that it asks for one again. */
     void wake(ClientConsumer consumer) {
         consumer.arrived();
         lock.signalArrival();

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What an {@link FsyncRecorder} has recorded, each list in the order of its start times. */
+/** The events of an {@link FsyncRecorder}, each list in the order of its start times. */
 record FsyncHistory(List<Call> calls, List<Operation> writes, List<Operation> fsyncs) {
     record Call(String name, Instant start, Instant end) {}
 

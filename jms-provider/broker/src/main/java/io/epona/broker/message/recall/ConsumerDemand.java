@@ -32,13 +32,13 @@ public final class ConsumerDemand {
     /** The ration's first delivery. A report from before its arrival says nothing about the ration. */
     private long rationFromId;
 
-    /** What is left of the ration; negative if the consumer has more than that. */
+    /** The rest of the ration; negative if the consumer has more than that. */
     private int allowance = UNRATIONED;
 
     /** Whether only the next demand may raise the allowance. */
     private boolean isFixed;
 
-    /** What the client has reported since the last delivery. */
+    /** The client's report since the last delivery. */
     private enum State {
         NOT_RECALLABLE,
         UNKNOWN,

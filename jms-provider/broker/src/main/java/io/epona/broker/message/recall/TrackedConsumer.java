@@ -30,7 +30,7 @@ public interface TrackedConsumer {
     /** Sends a {@code Recall} to its client. */
     void sendRecall(long deliveryId);
 
-    /** Has the consumer get its messages singly, until it has settled all deliveries up to this id. */
+    /** Makes deliveries single, until the consumer has settled all deliveries up to this id. */
     void watchBatchUpTo(long deliveryId);
 
     /** Whether a delivery of {@link #watchBatchUpTo} is in flight. */
