@@ -11,6 +11,7 @@ import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueObserverView;
+import io.epona.broker.message.queue.SuspectDispatch;
 import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -369,6 +370,7 @@ public final class DeliveryScheduler {
         int limit = !historyQueues.isEmpty() && historyQueues.contains(queue) ? HISTORY_TURN_LIMIT : TURN_LIMIT;
         turn.begin(durablePosition, nowMs, limit, sharers, expiry).allow(rates.beginTurn(queue));
         long deliveredBefore = deliveredCount;
+        SuspectDispatch.beginTurn(queue);
         DispatchStopReason result = queue.dispatch(turn);
         rates.endTurn(queue, deliveredCount - deliveredBefore, result == DispatchStopReason.THROTTLED);
         expiry.end(queue);

@@ -1,6 +1,7 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.collections.RoundRobinLine;
+import io.epona.broker.message.recall.CrashSuspects;
 import io.epona.protocol.MessageBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -489,7 +490,9 @@ final class ConsumerDispatcher {
             MessageQueue.of(chunk).delay(chunk, index, turn.nowMs() + DAMAGED_DELAY_MS);
             return true;
         }
-        int limit = SuspectDispatch.beginRun(consumer, chunk.number(index), turn);
+        CrashSuspects suspects = consumer.queue().suspects;
+        boolean isSingle = suspects != null && suspects.beforeDelivery(consumer, chunk.number(index), turn.nowMs());
+        int limit = isSingle ? 1 : turn.left();
         // The owner of a group may receive its messages out of turn.
         boolean isInTurn = hasSeveralWaiting() && consumer == first();
         int share = isInTurn ? Math.max(1, turnLength(turn, consumer) - turnCount) : Integer.MAX_VALUE;
@@ -537,12 +540,13 @@ final class ConsumerDispatcher {
 
     /** Whether an entry is the next message of a consumer that has just received one of the same lane. */
     private boolean isNextFor(QueueDispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int index) {
+        CrashSuspects suspects = consumer.queue().suspects;
         // A selector's cursor finds one message at a time. Once the lanes are exhausted, only skipped messages are
         // left.
         if (consumer.isSelective()
                 || turn.isExhausted()
                 || chunk.isExpired(index, turn.nowMs())
-                || SuspectDispatch.isSuspect(consumer.queue(), chunk, index)
+                || suspects != null && suspects.counts().isSuspect(chunk.number(index))
                 || !chunk.lane().isNext(chunk, index, turn.visibility())) {
             return false;
         }

@@ -458,7 +458,6 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         if (!awaitedHolders.isEmpty() || pauseCount > 0) {
             return DispatchStopReason.DONE;
         }
-        SuspectDispatch.beginTurn(this);
         turn.withhold(releaseWithheld(turn.durablePosition()));
         DispatchStopReason result = dispatcher.dispatch(turn);
         isCaughtUp = result != DispatchStopReason.LIMIT && !dispatcher.isEmpty();

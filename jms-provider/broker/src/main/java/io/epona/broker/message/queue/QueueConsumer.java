@@ -435,8 +435,15 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     /** Whether a message that was found for this consumer may be sent now. If not, it will be found again. */
     boolean admits(QueueEntryChunk chunk, int index, long nowMs) {
-        boolean isAdmitted = SuspectDispatch.admits(this, chunk, index, nowMs) && sender.admits(chunk, index);
-        if (!isAdmitted && chunk.state(index) != QueueEntryState.DELAYED) {
+        CrashSuspects.Admission admission = queue.suspects == null
+                ? CrashSuspects.Admission.DELIVER
+                : queue.suspects.admit(this, chunk.number(index), !queue.isExclusive(), nowMs);
+        if (admission == CrashSuspects.Admission.SET_ASIDE) {
+            queue.delay(chunk, index, queue.suspects.asideUntilMs());
+            return false;
+        }
+        boolean isAdmitted = admission == CrashSuspects.Admission.DELIVER && sender.admits(chunk, index);
+        if (!isAdmitted) {
             putBack(chunk, index);
         }
         return isAdmitted;
