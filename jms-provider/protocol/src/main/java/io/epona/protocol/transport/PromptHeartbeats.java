@@ -4,6 +4,7 @@ import io.epona.protocol.loop.LoopClock;
 import io.epona.protocol.wire.HeartbeatEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.shaded.io.netty.channel.Channel;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.agrona.MutableDirectBuffer;
 
@@ -24,12 +25,21 @@ public final class PromptHeartbeats {
     private long writeCountAtInput = -1;
 
     private long unansweredSinceNs;
-    private boolean isScheduled;
+    /** Null unless a check is scheduled. */
+    private Future<?> timer;
 
     PromptHeartbeats(Channel channel, SocketWriter writer, Runnable onDue) {
         this.channel = channel;
         this.writer = writer;
         this.onDue = onDue;
+        channel.closeFuture().addListener(closed -> cancel());
+    }
+
+    /** The timer would keep a closed socket and its connections in memory. */
+    private void cancel() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
     }
 
     /** Writes a heartbeat ahead of the frames that the caller has buffered. */
@@ -58,14 +68,13 @@ public final class PromptHeartbeats {
     }
 
     private void schedule(long delayNs) {
-        if (!isScheduled && channel.isActive()) {
-            isScheduled = true;
-            channel.eventLoop().schedule(this::check, delayNs, TimeUnit.NANOSECONDS);
+        if (timer == null && channel.isActive()) {
+            timer = channel.eventLoop().schedule(this::check, delayNs, TimeUnit.NANOSECONDS);
         }
     }
 
     private void check() {
-        isScheduled = false;
+        timer = null;
         long remainingNs = unansweredSinceNs + DELAY_NS - LoopClock.nanoTime(channel.eventLoop());
         if (!channel.config().isAutoRead()) {
             send();
