@@ -92,7 +92,7 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     boolean isSaturated();
 
     /**
-     * Reads a committed record, from memory if it was appended recently, otherwise through the page cache.
+     * Reads a committed record, which blocks unless it was appended recently or has been {@linkplain #reads fetched}.
      *
      * @param position as returned by {@link #commit} or recovery
      * @param view is pointed at the record's body; valid until the next read or {@linkplain #flush flush}, so that it
@@ -101,6 +101,11 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
      * @throws JournalFailedException if the record cannot be read or its checksum does not match
      */
     void read(long position, JournalRecordView view);
+
+    /** Loads records in the background. Always the same object. */
+    default JournalReads reads() {
+        return JournalReads.IN_MEMORY;
+    }
 
     /**
      * Copies raw bytes of a segment file, to salvage a {@linkplain JournalFailedException#isDamage damaged} record.

@@ -6,6 +6,14 @@ package io.epona.journal;
  */
 public interface JournalCursor {
     /**
+     * Whether {@link #next} would return or throw without waiting for the disk. If not, starts to load the following
+     * records, and the caller may {@linkplain JournalReads#park park}. Ends the validity of the last record's view.
+     */
+    default boolean fetch() {
+        return true;
+    }
+
+    /**
      * Advances to the next record.
      *
      * @param view is pointed at it; valid until the next call on this cursor or {@linkplain Journal#flush flush} of its

@@ -8,6 +8,7 @@ import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalFailedException;
+import io.epona.journal.JournalReads;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
@@ -351,6 +352,11 @@ final class ReplicatingLeaderJournal implements Journal {
     @Override
     public void read(long position, JournalRecordView view) {
         journal.read(position, view);
+    }
+
+    @Override
+    public JournalReads reads() {
+        return journal.reads();
     }
 
     @Override

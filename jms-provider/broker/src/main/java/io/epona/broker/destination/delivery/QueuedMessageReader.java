@@ -71,6 +71,19 @@ public final class QueuedMessageReader implements RunVerifier {
     }
 
     /**
+     * Whether the message of an entry can be read without waiting for the disk. If not, starts to load it and those
+     * that follow it in its queue, and the caller may {@link #park}.
+     */
+    public boolean fetch(QueueEntryChunk chunk, int index) {
+        return chunk.position(index) < 0 || journal.reads().fetch(chunk.position(index), chunk.length(index));
+    }
+
+    /** See {@link io.epona.journal.JournalReads#park}. */
+    public void park(Runnable resume) {
+        journal.reads().park(resume);
+    }
+
+    /**
      * Points at the message of an entry.
      *
      * @return false if the message is corrupt. It is then reported, and the reader points at a placeholder

@@ -11,6 +11,7 @@ public final class QueueScanBudget {
     private static final int BYTES_PER_UNIT_SHIFT = 8;
 
     private long remaining;
+    private boolean isAwaitingRead;
 
     /**
      * Resets the budget.
@@ -20,10 +21,22 @@ public final class QueueScanBudget {
      */
     public void refill(int sharers) {
         remaining = Math.max(MIN_BUDGET, MAX_BUDGET / Math.max(1, sharers));
+        isAwaitingRead = false;
     }
 
     void refillLike(QueueScanBudget other) {
         remaining = other.remaining;
+        isAwaitingRead = false;
+    }
+
+    /** Stops the scan, because what it needs next is still being read from the disk. */
+    public void awaitRead() {
+        isAwaitingRead = true;
+    }
+
+    /** Whether the scan's owner should park until a read has ended, instead of continuing in the next duty cycle. */
+    public boolean isAwaitingRead() {
+        return isAwaitingRead;
     }
 
     /** Charges for looking up this many keys in an index. */
@@ -33,7 +46,7 @@ public final class QueueScanBudget {
 
     /** Whether the scan should stop. */
     public boolean isSpent() {
-        return remaining <= 0;
+        return remaining <= 0 || isAwaitingRead;
     }
 
     /** Charges for examining an entry. */

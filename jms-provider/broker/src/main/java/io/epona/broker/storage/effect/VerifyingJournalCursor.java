@@ -33,6 +33,11 @@ public final class VerifyingJournalCursor {
         this.cursor = cursor;
     }
 
+    /** See {@link JournalCursor#fetch}. */
+    public boolean fetch() {
+        return cursor.fetch();
+    }
+
     /**
      * Advances over the next record or damaged range.
      *
