@@ -92,6 +92,19 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     boolean isSaturated();
 
     /**
+     * Whether commits have kept the volume saturated for about the last half second, so that work that can wait should.
+     * That ends without a notification.
+     */
+    default boolean isVolumeBusy() {
+        return false;
+    }
+
+    /** Excludes records of this total size, which were just appended in the background, from {@link #isVolumeBusy}. */
+    default void discountCopies(long length) {
+        // A journal without files is never busy.
+    }
+
+    /**
      * Reads a committed record, which blocks unless it was appended recently or has been {@linkplain #reads fetched}.
      *
      * @param position as returned by {@link #commit} or recovery

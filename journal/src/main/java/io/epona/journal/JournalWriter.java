@@ -322,7 +322,7 @@ final class JournalWriter implements Runnable {
     /** Syncs all that is written, which may end within a group. */
     private void syncWritten() throws IOException {
         maintenance.awaitBackgroundSyncs();
-        file.force();
+        maintenance.load().force(file);
         maintenance.onSynced(endPosition, durablePosition);
     }
 
@@ -410,7 +410,7 @@ final class JournalWriter implements Runnable {
             maintenance.awaitBackgroundSyncs();
             // A failed force is never retried: the kernel may have dropped the dirty pages, and a second force could
             // report success for bytes that were lost.
-            file.force();
+            maintenance.load().force(file);
             maintenance.onSynced(target, target);
         } else if (isDelegated) {
             delegatedSync = maintenance.syncInBackground(file, target);

@@ -11,6 +11,7 @@ import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.segment.SpareSegmentPool;
 import io.epona.journal.timing.JournalThreading;
+import io.epona.journal.timing.VolumeLoad;
 import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -50,6 +51,7 @@ final class SegmentFileMaintenanceThread {
     private final JournalSegmentRecycler recycler;
     private final NextJournalSegmentPreparer next;
     private final BackgroundSegmentFsyncs fsyncs;
+    private final VolumeLoad load;
 
     private volatile Runnable syncRequested = () -> {};
     private volatile long requestedPosition;
@@ -90,7 +92,8 @@ final class SegmentFileMaintenanceThread {
         this.threading = threading;
         syncedPosition = journal.endPosition();
         syncedGroupsPosition = syncedPosition;
-        fsyncs = new BackgroundSegmentFsyncs(directory, threading, this::poll);
+        load = new VolumeLoad(threading.clock());
+        fsyncs = new BackgroundSegmentFsyncs(directory, load, threading, this::poll);
         pool = new SpareSegmentPool(journal.spares(), journal.newest().nextBasePosition());
         int length = config.segmentLength();
         long start = journal.segments().get(0).basePosition();
@@ -165,6 +168,10 @@ final class SegmentFileMaintenanceThread {
         }
     }
 
+    VolumeLoad load() {
+        return load;
+    }
+
     WriteFailureClassifier classifier() {
         return classifier;
     }
@@ -216,6 +223,7 @@ final class SegmentFileMaintenanceThread {
 
     /** Writer thread: a batch has been written. */
     void onBatch(long length, long nowNs) {
+        load.onWritten(length);
         if (length >= BIG_BATCH_LENGTH) {
             busyAtNs = nowNs;
         }

@@ -455,6 +455,16 @@ public final class SegmentJournal implements Journal {
     }
 
     @Override
+    public boolean isVolumeBusy() {
+        return maintenance.load().isBusy();
+    }
+
+    @Override
+    public void discountCopies(long length) {
+        maintenance.load().discount(length);
+    }
+
+    @Override
     public DurationHistogram syncTimes() {
         return writer.syncTimes();
     }

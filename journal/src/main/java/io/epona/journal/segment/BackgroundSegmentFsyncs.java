@@ -3,6 +3,7 @@ package io.epona.journal.segment;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.timing.JournalThreading;
+import io.epona.journal.timing.VolumeLoad;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
@@ -20,6 +21,7 @@ public final class BackgroundSegmentFsyncs {
     private static final int FINISHED_LIMIT = 2;
 
     private final StorageDirectory directory;
+    private final VolumeLoad load;
     private final JournalThreading threading;
     private final Runnable poll;
     /** The fsyncs of records, in log order. */
@@ -43,8 +45,10 @@ public final class BackgroundSegmentFsyncs {
     }
 
     /** @param poll runs one step of the pipeline if it has no thread */
-    public BackgroundSegmentFsyncs(StorageDirectory directory, JournalThreading threading, Runnable poll) {
+    public BackgroundSegmentFsyncs(
+            StorageDirectory directory, VolumeLoad load, JournalThreading threading, Runnable poll) {
         this.directory = directory;
+        this.load = load;
         this.threading = threading;
         this.poll = poll;
     }
@@ -79,7 +83,7 @@ public final class BackgroundSegmentFsyncs {
             return;
         }
         try {
-            current.file.force();
+            load.force(current.file);
             current.done.complete(null);
             onSynced.run();
         } catch (IOException e) {
@@ -101,7 +105,7 @@ public final class BackgroundSegmentFsyncs {
                 // Another fsync of that file would be a retry.
                 await(headerSync.done);
             }
-            segment.file.force();
+            load.force(segment.file);
             if (segment.isLast) {
                 segment.file.close();
             }

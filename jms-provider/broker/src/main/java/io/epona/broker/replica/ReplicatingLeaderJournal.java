@@ -322,6 +322,16 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     @Override
+    public boolean isVolumeBusy() {
+        return journal.isVolumeBusy();
+    }
+
+    @Override
+    public void discountCopies(long length) {
+        journal.discountCopies(length);
+    }
+
+    @Override
     public DurationHistogram syncTimes() {
         return journal.syncTimes();
     }
