@@ -67,9 +67,10 @@ final class ExternalBodyCompactor {
 
     /**
      * @param hasRoomFor whether the disk has space for a copy of this size
+     * @param onCold runs if the step ends because a chunk is still being read
      * @return whether the oldest segment has nothing of any body left
      */
-    boolean step(long appendLimit, LongPredicate hasRoomFor) {
+    boolean step(long appendLimit, LongPredicate hasRoomFor, Runnable onCold) {
         findInOldest();
         while (!pending.isEmpty() && journal.appendPosition() < appendLimit) {
             StoredBody body = pending.peek();
@@ -81,6 +82,9 @@ final class ExternalBodyCompactor {
                 return false;
             } else if (!isNeeded) {
                 delete(pending.remove());
+            } else if (!bodies.fetchNext(body, segmentEnd)) {
+                onCold.run();
+                return false;
             } else if (!bodies.copyNext(body, segmentEnd)) {
                 pending.remove();
             }

@@ -74,11 +74,15 @@ public final class JournalCompactor {
     private static final int BACKLOG_LIMIT = 4 * MAX_STEP_LENGTH;
 
     /**
-     * How many steps a duty cycle may take while a pass is behind. That slows clients down instead of rejecting them.
+     * How many steps follow each turn of the clients while a pass is behind. That slows them down instead of rejecting
+     * them.
      */
     private static final int CATCH_UP_STEPS = 16;
 
     private static final int CATCH_UP_BACKLOG_LIMIT = BACKLOG_LIMIT + CATCH_UP_STEPS * MAX_STEP_LENGTH;
+
+    /** Every task of the event loop is followed by a duty cycle, which performs the next step. */
+    private static final Runnable WAKE_UP = () -> {};
 
     private static final long REPORT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
@@ -131,6 +135,12 @@ public final class JournalCompactor {
     private long reportedNs;
     /** Whether the last step found no disk space for its copies. */
     private boolean isOutOfRoom;
+    /** Whether the last step needs a record that is still being read. */
+    private boolean isAwaitingRead;
+    /** What that step may still append. */
+    private long unspentLength;
+    /** The steps since clients last had their turn, while a pass is behind. */
+    private int catchUpStepCount;
     /** Whether only an early pass needs the oldest segment compacted. */
     private boolean isOnlyForEarlyPass;
 
@@ -180,10 +190,16 @@ public final class JournalCompactor {
         if (effects.writtenLength() != writtenAfterStep || journal.liveLength() != liveAfterStep) {
             pass.onOtherChange();
         }
-        boolean isMoreDue = compact();
-        for (int i = 1; i < CATCH_UP_STEPS && isMoreDue && pass.isBehind(); i++) {
+        boolean isMoreDue;
+        do {
             isMoreDue = compact();
+        } while (isMoreDue && pass.isBehind() && ++catchUpStepCount < CATCH_UP_STEPS);
+        if (isAwaitingRead) {
+            journal.reads().park(WAKE_UP);
+        } else {
+            catchUpStepCount = 0;
         }
+        reserve.onCompactionRead(isAwaitingRead, pass.isBehind());
         writtenAfterStep = effects.writtenLength();
         liveAfterStep = journal.liveLength();
         reserveRoomForState();
@@ -220,11 +236,13 @@ public final class JournalCompactor {
     private boolean compact() {
         history.segments().markNewSegment(effects);
         isOutOfRoom = false;
+        isAwaitingRead = false;
         long backlogLimit = pass.isBehind() ? CATCH_UP_BACKLOG_LIMIT : BACKLOG_LIMIT;
         if (isSuspended || journal.appendPosition() - journal.durablePosition() > backlogLimit) {
             return false;
         }
-        int limit = stepLength();
+        long limit = unspentLength > 0 ? unspentLength : stepLength();
+        unspentLength = 0;
         // A reader may have pinned the segment since its compaction began.
         if (cursor == null ? !begin() : retention.start() < segmentEnd) {
             return false;
@@ -236,7 +254,7 @@ public final class JournalCompactor {
             long before = journal.appendPosition();
             long writtenBefore = effects.writtenLength();
             boolean isDone = copyLiveMessages(before + limit)
-                    && bodyCompactor.step(before + limit, this::hasRoomFor)
+                    && bodyCompactor.step(before + limit, this::hasRoomFor, () -> isAwaitingRead = true)
                     && (logStart.isDropped(segmentEnd)
                             || hasRoomFor(history.archive().maxTruncationLength()))
                     && retention.archiveOldest(before + limit, copiedLength + journal.appendPosition() - before)
@@ -249,6 +267,7 @@ public final class JournalCompactor {
             if (isDone) {
                 drop();
             }
+            unspentLength = isAwaitingRead ? before + limit - journal.appendPosition() : 0;
             seenAppended += journal.appendPosition() - before;
         } catch (JournalFailedException e) {
             // An unreadable segment must not be dropped, since it may become readable again. The broker keeps running.
@@ -256,18 +275,22 @@ public final class JournalCompactor {
             LOGGER.error(
                     "compaction suspended, the log will grow: position={} cause={}", cursor.position(), e.toString());
         }
-        return !isSuspended && !isAwaitingQuarantine && !isOutOfRoom && (cursor != null || isNeeded());
+        return !isSuspended
+                && !isAwaitingQuarantine
+                && !isOutOfRoom
+                && !isAwaitingRead
+                && (cursor != null || isNeeded());
     }
 
     /**
      * Whether copying waits for a lagging replica or, in an early pass, for the removal of dropped segments. It does
-     * not while clients are paused: they get occasional turns anyway, and would use up the reserve.
+     * not while a full disk pauses clients: they get occasional turns anyway, and would use up the reserve.
      */
     private boolean defersCopies() {
         boolean isWaiting = journal.isFull()
-                ? journal.shouldDeferCopies()
+                ? journal.shouldDeferCopies() && !reserve.hasPaused()
                 : isOnlyForEarlyPass && (journal.shouldDeferCopies() || pass.awaitsRemovals());
-        return isWaiting && !reserve.hasPaused() && (journal.isOldestRetained() || bodyCompactor.isOldestNeeded());
+        return isWaiting && (journal.isOldestRetained() || bodyCompactor.isOldestNeeded());
     }
 
     /** Whether the disk has space for a copy of this size. */
@@ -377,6 +400,9 @@ public final class JournalCompactor {
         isAwaitingQuarantine = false;
         while (journal.isOldestRetained()) {
             if (cursor.position() >= walkLimit || journal.appendPosition() >= appendLimit) {
+                return false;
+            } else if (!cursor.fetch()) {
+                isAwaitingRead = true;
                 return false;
             }
             StepResult found = cursor.next();

@@ -241,15 +241,30 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
         return null;
     }
 
-    /** Copies one of a body's records from before a position to the end of the log. Returns false if there was none. */
-    public boolean copyNext(StoredBody body, long position) {
+    /** Whether {@link #copyNext} would not wait for the disk. If it would, starts to load the chunk. */
+    public boolean fetchNext(StoredBody body, long position) {
+        int index = chunkBefore(body, position);
+        return index < 0 || journal.reads().fetch(body.position(index), body.length(index));
+    }
+
+    /** The index of a body's first chunk before a position, or -1. */
+    private static int chunkBefore(StoredBody body, long position) {
         for (int index = 0; index < body.chunkCount(); index++) {
             if (body.position(index) != StoredBody.MISSING && body.position(index) < position) {
-                // Read first: the copy of a corrupt chunk has a valid checksum, so it must carry the flag.
-                byte[] content = chunks.read(body, index);
-                append(body.fields(), index, content, body.length(index));
-                return true;
+                return index;
             }
+        }
+        return -1;
+    }
+
+    /** Copies one of a body's records from before a position to the end of the log. Returns false if there was none. */
+    public boolean copyNext(StoredBody body, long position) {
+        int index = chunkBefore(body, position);
+        if (index >= 0) {
+            // Read first: the copy of a corrupt chunk has a valid checksum, so it must carry the flag.
+            byte[] content = chunks.read(body, index);
+            append(body.fields(), index, content, body.length(index));
+            return true;
         }
         BodyReference reference = referenceBefore(body, position);
         if (reference != null) {

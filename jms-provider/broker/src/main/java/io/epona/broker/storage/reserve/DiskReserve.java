@@ -66,6 +66,11 @@ public final class DiskReserve {
     /** The headroom above that of {@link Use#REQUESTS} that is withheld for the rest of a pass. */
     private long withheldLength;
 
+    /** Whether compaction waits for a read, and whether clients have meanwhile outpaced an early pass. */
+    private boolean isCompactionReading;
+
+    private boolean isPassBehind;
+
     private long seenProgress;
     private long progressNs;
 
@@ -210,13 +215,24 @@ public final class DiskReserve {
     }
 
     /**
+     * Reports whether compaction waits for a read. That is no standstill, so paused sources get no turns for it.
+     *
+     * @param isBehind whether an early pass is behind. Sources then pause during its reads, or they would fill the disk
+     */
+    public void onCompactionRead(boolean isReading, boolean isBehind) {
+        isCompactionReading = isReading;
+        isPassBehind = isReading && isBehind;
+    }
+
+    /**
      * Whether a source that has written must {@linkplain ReservePause pause}. The headroom includes segments that are
      * not removed yet, so what is really free counts too.
      */
     public boolean isExhausted() {
-        return journal.isFull()
-                && (roomFor(Use.REQUESTS) < withheldLength
-                        || journal.freeLength() < journal.segmentLength() / MIN_FREE_DIVISOR);
+        return isPassBehind
+                || journal.isFull()
+                        && (roomFor(Use.REQUESTS) < withheldLength
+                                || journal.freeLength() < journal.segmentLength() / MIN_FREE_DIVISOR);
     }
 
     /** Whether compaction can still free what paused clients write in their turns, or the spares are hardly used. */
@@ -247,7 +263,7 @@ public final class DiskReserve {
      */
     public void resume(long nowNs) {
         long progress = journal.oldestPosition() + copiedLength;
-        if (paused.isEmpty() || progress != seenProgress) {
+        if (paused.isEmpty() || isCompactionReading || progress != seenProgress) {
             seenProgress = progress;
             progressNs = nowNs;
         }
