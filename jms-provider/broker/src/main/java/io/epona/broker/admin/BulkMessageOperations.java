@@ -7,7 +7,6 @@ import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
@@ -30,10 +29,12 @@ import io.epona.broker.storage.effect.RequeueRecordEncoder;
 import io.epona.broker.storage.effect.RequeuedMessages;
 import io.epona.broker.storage.handover.OutgoingHandover;
 import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.storage.reserve.ReservePause;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayDeque;
@@ -79,7 +80,6 @@ public final class BulkMessageOperations {
     private final OutgoingHandover handover;
     private final CrossShardMover mover;
     private final DeliveryScheduler deliveries;
-    private final ProducerThrottle throttle;
     private final BrokerEventLoop loop;
     private final ReservePause pause;
     private final EncodedMessageCopier copier = new EncodedMessageCopier();
@@ -104,7 +104,6 @@ public final class BulkMessageOperations {
             SentMessageRouter router,
             MessageHistoryMetadata history,
             DeliveryScheduler deliveries,
-            ProducerThrottle throttle,
             CrossShardMover.TransferSource transfers,
             BrokerEventLoop loop) {
         this.destinations = destinations;
@@ -115,7 +114,6 @@ public final class BulkMessageOperations {
         this.handover = destinations.shards().outgoing();
         this.mover = new CrossShardMover(destinations.shards(), effects.versions(), transfers);
         this.deliveries = deliveries;
-        this.throttle = throttle;
         this.loop = loop;
         this.pause = effects.newPause(this::schedule);
     }
@@ -401,19 +399,25 @@ public final class BulkMessageOperations {
         effects.messagesRemoved(queue.number(), removed);
     }
 
+    /** An external body is not copied. Only a long message can have one, so the others need not be read. */
+    private int lengthToMove(QueueEntryChunk chunk, int index) {
+        StoredMessage message = chunk.length(index) > Protocol.LARGE_FRAME_LENGTH
+                ? deliveries.reader().intact(chunk, index)
+                : null;
+        return message == null ? chunk.length(index) : message.length();
+    }
+
     /**
      * The add and the removal form one group of records, so after a crash each message is in exactly one of the queues.
      */
     private void move(MessageQueue queue, String targetName) throws RequestRejectedException {
         long length = 0;
         for (int i = 0; i < foundChunks.size(); i++) {
-            length += foundChunks.get(i).length(foundIndexes.getInt(i));
+            length += lengthToMove(foundChunks.get(i), foundIndexes.getInt(i));
         }
-        // Only the last message can exceed the limit, and its external body is not copied.
-        if (throttle.isDiskFull()
-                || !throttle.hasRoomFor(length)
-                || !throttle.hasRoomForGroup(Math.min(length, MAX_MOVED_BYTES))) {
-            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+        // Each message takes a record for its copy, and one for its removal.
+        if (!effects.reserve().admit(DiskUse.MESSAGES, 2 * foundChunks.size(), length)) {
+            throw effects.reserve().rejection();
         }
         DestinationAdminHandler.requireQueue(destinations, targetName);
         SendDestination destination = destinations.target(targetName, true, DestinationAuthorizer.BROKER);

@@ -16,6 +16,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 
@@ -145,8 +146,8 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         if (destinations.findQueue(parameters.target()) == null) {
             throw new RequestRejectedException(
                     ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + parameters.target());
-        } else if (throttle.isDiskFull() || !throttle.hasRoomForGroup(TASK_LENGTH)) {
-            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+        } else if (!effects.reserve().admit(DiskUse.MESSAGES, 2, TASK_LENGTH)) {
+            throw effects.reserve().rejection();
         } else if (!throttle.heap().tryChargeBatch(HeapBudget.Use.STORAGE, TASK_LENGTH)) {
             throw throttle.heap().reject(ErrorCode.RESOURCES_EXHAUSTED, ObjectSizeEstimates.ENTRY);
         }

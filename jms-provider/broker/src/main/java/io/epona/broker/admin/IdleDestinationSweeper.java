@@ -169,7 +169,7 @@ public final class IdleDestinationSweeper implements DestinationListener {
 
     /** @return the delay after which there is more to do even if nothing changes; the highest long for never */
     private long step(int maxVisits) {
-        if (effects.reserve().isInUse()) {
+        if (effects.reserve().isDiskFull()) {
             // The rest of a full disk is for acknowledgements and compaction.
             return Long.MAX_VALUE;
         }

@@ -235,8 +235,7 @@ final class CoreComponents {
     }
 
     private DamagedMessageQuarantine quarantine(ProducerThrottle throttle) {
-        return new DamagedMessageQuarantine(
-                state, indexedJournal, deliveries, throttle, loop, clock, checkpoints::request);
+        return new DamagedMessageQuarantine(state, indexedJournal, deliveries, loop, clock, checkpoints::request);
     }
 
     private void beginAckTimeouts() {
@@ -293,7 +292,8 @@ final class CoreComponents {
     }
 
     private ProducerThrottle producerThrottle(CoreSettings coreSettings) {
-        return new ProducerThrottle(loop, journal, state.memory(), coreSettings, clock, numbers::refine);
+        return new ProducerThrottle(
+                loop, journal, state.effects().reserve(), state.memory(), coreSettings, clock, numbers::refine);
     }
 
     private QueueMemoryControl queueMemoryControl() {
@@ -368,7 +368,7 @@ final class CoreComponents {
         boolean isDurable = settings.isDurable();
         DestinationDeleter deleter = deleter();
         BulkMessageOperations bulkOperations = new BulkMessageOperations(
-                destinations, effects, numbers, router, state.history(), deliveries, flow.throttle(), handover, loop);
+                destinations, effects, numbers, router, state.history(), deliveries, handover, loop);
         ShardMapHandler shardMaps = new ShardMapHandler(
                 destinations, effects, numbers, state.history(), shardConnections(), isDurable, clock);
         return new AdminRequestDecoder(
@@ -448,14 +448,7 @@ final class CoreComponents {
 
     private TransactionStatusCheckSender transactionChecks() {
         return new TransactionStatusCheckSender(
-                loop,
-                flow.throttle(),
-                clock,
-                state.branches(),
-                destinations,
-                router,
-                state.duplicateDetector(),
-                effects);
+                loop, clock, state.branches(), destinations, router, state.duplicateDetector(), effects);
     }
 
     private CronScheduler scheduler() {
@@ -494,7 +487,6 @@ final class CoreComponents {
                 router,
                 largeCommitter,
                 deadLetters,
-                flow.throttle(),
                 deliveries.removal(),
                 deliveries.redelivery(),
                 keyHolds::release);

@@ -78,7 +78,7 @@ final class HandoverComponents {
         TransferStore store = new TransferStore(
                 destinations, effects, numbers, state.bodies(), state.references(), router, throttle.heap(), catchUp);
         HoldRelease release = new HoldRelease(shards, work, deliveries);
-        this.target = new HandoverTarget(destinations, effects, state.bodies(), throttle, store, release, schedules);
+        this.target = new HandoverTarget(destinations, effects, state.bodies(), store, release, schedules);
 
         HoldConcession concession =
                 new HoldConcession(shards, work, connections, survey, branches, numbers, whenDurable, loop, clock);

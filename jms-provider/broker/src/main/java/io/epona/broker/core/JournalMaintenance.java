@@ -50,7 +50,7 @@ final class JournalMaintenance {
             return;
         }
         // The reserve may depend on segments that a crash has brought back. Their state is in the later log already.
-        if (!gracePeriod.isActive() || reserve.isInUse() && compactor.isOldestDropped()) {
+        if (!gracePeriod.isActive() || reserve.isDiskFull() && compactor.isOldestDropped()) {
             maintain();
         }
         reserve.resume(loop.nanoTime());

@@ -184,6 +184,15 @@ public final class SendDestination {
         return topic == null || isDeleted ? queues.size() : topic.maxFanOut();
     }
 
+    /** The sum of {@link #maxFanOut()} over these destinations. */
+    public static long maxFanOut(List<SendDestination> destinations) {
+        long sum = 0;
+        for (int i = 0; i < destinations.size(); i++) {
+            sum += destinations.get(i).maxFanOut();
+        }
+        return sum;
+    }
+
     /** Whether any of the queues filters messages. */
     public boolean isSelective() {
         return !admissions.isEmpty();

@@ -16,6 +16,7 @@ import io.epona.broker.security.quota.ClientQuotas;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.reserve.DiskReserve;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.users.AuthorizationDecision;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -278,7 +279,9 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
      * Rejects a request for something that outlives the client, and exceeds the heap budget or a full disk's reserve.
      */
     public void checkRoomFor(long bytes) throws RequestRejectedException {
-        reserve.admitDefinition();
+        if (!reserve.admit(DiskUse.DEFINITIONS, 1, 0)) {
+            throw reserve.rejection();
+        }
         heap.charge(HeapBudget.Use.STORAGE, bytes);
     }
 

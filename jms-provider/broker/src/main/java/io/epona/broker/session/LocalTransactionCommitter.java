@@ -107,7 +107,7 @@ public final class LocalTransactionCommitter {
     private DestinationSendGate admit(long sendCount, Collection<DeliveryIdRange> ranges, long arrival)
             throws RequestRejectedException {
         transaction.checkCommittable(sendCount);
-        if (!throttle.hasRoomForGroup(transaction.memoryLength())) {
+        if (!transaction.admitCommit()) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "no room for the transaction: " + throttle.describeSpace());
         }

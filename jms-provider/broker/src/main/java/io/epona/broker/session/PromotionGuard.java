@@ -1,9 +1,11 @@
 package io.epona.broker.session;
 
+import io.epona.broker.effects.ProducerAdvancedEncoder;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.protocol.ErrorCode;
@@ -22,8 +24,6 @@ import java.time.Instant;
 public final class PromotionGuard {
     /** Derives the internal producer's id from the connection's. */
     private static final long KEY_MASK = 0x5052_4F4D_4F54_4544L;
-
-    private static final int RECORD_LENGTH = 56;
 
     private final SiteStore site;
     private final DuplicateSendDetector producers;
@@ -65,7 +65,7 @@ public final class PromotionGuard {
         if (isAdmitted(connection, version)) {
             return;
         }
-        if (!effects.reserve().hasRoomToCopy(RECORD_LENGTH)) {
+        if (!effects.reserve().admit(DiskUse.SITE_STATE, 1, ProducerAdvancedEncoder.BLOCK_LENGTH)) {
             producers.advance(keyOf(connection), forcedMs());
         } else {
             effects.producerAdvanced(keyOf(connection), forcedMs());

@@ -11,6 +11,7 @@ import io.epona.broker.destination.flow.SendMode;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.broker.users.Permission;
@@ -129,7 +130,7 @@ final class SendAdmission {
         if (saturated != null) {
             return run.waitingFor(saturated);
         }
-        while (!tryCharge(mode, run, first)) {
+        while (!tryCharge(mode, run, first, isDiskFull)) {
             isShortOfRoom = true;
             run = collect(batch, 1, destination, targets, shardRule);
         }
@@ -154,7 +155,7 @@ final class SendAdmission {
 
     private void checkSession(SendMode mode, boolean isDiskFull) throws RequestRejectedException {
         if (isDiskFull && (mode != SendMode.UNCONFIRMED || memory.isFull())) {
-            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            throw throttle.reserve().rejection();
         } else if (confirmer.isStopped()) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "an earlier send was rejected");
         }
@@ -204,9 +205,7 @@ final class SendAdmission {
     private void checkBody(SentMessage message) throws RequestRejectedException {
         ExternalBody body = message.stored().externalBody();
         if (body != null && body.id() == ExternalBody.DISCARDED) {
-            throw new RequestRejectedException(
-                    ErrorCode.RESOURCES_EXHAUSTED,
-                    "no room for the message: length=" + message.size() + " " + throttle.describeSpace());
+            throw noRoomFor(message);
         }
     }
 
@@ -257,15 +256,23 @@ final class SendAdmission {
      * @return false if several messages do not fit
      * @throws RequestRejectedException if a single one does not
      */
-    private boolean tryCharge(SendMode mode, Run run, SentMessage first) throws RequestRejectedException {
-        // The disk needs room for all copies at once. They share an external body, which is there already.
-        int length = (run.length() - first.size() + first.stored().length())
-                * run.targets().size();
+    private boolean tryCharge(SendMode mode, Run run, SentMessage first, boolean isDiskFull)
+            throws RequestRejectedException {
+        if (!isDiskFull && !admitToDisk(run, first)) {
+            if (run.count() == 1) {
+                throw noRoomFor(first);
+            }
+            return false;
+        }
         for (int i = 0; i < run.targets().size(); i++) {
             SendDestination target = run.targets().get(i);
             checkDuplicateId(mode, target, first);
             int idCount = target == run.destination() ? run.idCount() : countIds(target, first);
-            SendCapacityCheck.Shortage shortage = capacity.admit(mode, target, run.count(), length, idCount);
+            if (isDiskFull && (idCount > 0 || first.isPersistent())) {
+                // Only an unconfirmed send gets here on a full disk, and it must do without a record.
+                throw throttle.reserve().rejection();
+            }
+            SendCapacityCheck.Shortage shortage = capacity.admit(mode, target, run.count(), idCount);
             if (shortage != null && run.count() == 1) {
                 throw shortage.rejection();
             } else if (shortage != null) {
@@ -273,6 +280,20 @@ final class SendAdmission {
             }
         }
         return true;
+    }
+
+    /** The disk needs room for all copies at once. They share an external body, which is there already. */
+    private boolean admitToDisk(Run run, SentMessage first) {
+        int copies = run.targets().size();
+        long length = run.length() - first.size() + first.stored().length();
+        long queueEntries = run.count() * SendDestination.maxFanOut(run.targets());
+        return throttle.reserve().admit(DiskUse.ACCEPTED_SENDS, copies * run.count(), copies * length, queueEntries);
+    }
+
+    private RequestRejectedException noRoomFor(SentMessage message) {
+        return new RequestRejectedException(
+                ErrorCode.RESOURCES_EXHAUSTED,
+                "no room for the message: length=" + message.size() + " " + throttle.describeSpace());
     }
 
     /** The gate that a confirmed send must wait for, or null. Rejects the send if it cannot wait. */

@@ -10,7 +10,6 @@ import io.epona.broker.destination.flow.BlockedSendQueue;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerCredit;
-import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.flow.SendMode;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
@@ -59,7 +58,6 @@ public final class SendPipeline {
     private final SentMessageRouter router;
     private final JournalEffectWriter effects;
     private final InMemoryMessageStore memory;
-    private final ProducerThrottle throttle;
     private final ConsumerBackpressure backpressure;
 
     /** The last sequence that the client may have sent to an earlier incarnation of the broker. */
@@ -91,7 +89,6 @@ public final class SendPipeline {
         this.router = router;
         this.effects = effects;
         this.memory = memory;
-        this.throttle = flow.throttle();
         this.backpressure = flow.backpressure();
     }
 
@@ -201,7 +198,7 @@ public final class SendPipeline {
         boolean isResent = mode == SendMode.CONFIRMED && sequence <= lastSequenceBeforeRestart;
         int maxCount =
                 isResent ? 1 + (int) Math.min(batch.size() - 1, lastSequenceBeforeRestart - sequence) : batch.size();
-        boolean isDiskFull = throttle.isDiskFull();
+        boolean isDiskFull = effects.reserve().isDiskFull();
         Run run;
         try {
             run = admission.admit(batch, maxCount, isDiskFull);

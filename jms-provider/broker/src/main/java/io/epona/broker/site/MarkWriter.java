@@ -1,8 +1,10 @@
 package io.epona.broker.site;
 
 import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.effects.SiteMarkedEncoder;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.MarkIndex;
 import io.epona.broker.storage.site.SiteMark;
@@ -23,7 +25,7 @@ final class MarkWriter {
     private static final long INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(50);
     private static final int MAX_INTERVAL_LENGTH = 256 * 1024;
     private static final int INDEXED_PER_SEGMENT = 16;
-    private static final int MARK_LENGTH = 128;
+
     private static final long DUE = -1;
 
     private final Journal journal;
@@ -98,7 +100,7 @@ final class MarkWriter {
     void suspendShipping() {
         if (!isSuspended
                 && !isReadWaiting
-                && !effects.reserve().isInUse()
+                && !effects.reserve().isDiskFull()
                 && shippedSequence > 0
                 && shippedSequence < store.lastMark().sequence()
                 && effects.versions().allows(EffectsSchemaVersions.SITE_LOG_ENDS)) {
@@ -139,7 +141,7 @@ final class MarkWriter {
      * each duty cycle flushes.
      */
     void writeIfDue() {
-        if (isSuspended && effects.reserve().isInUse()) {
+        if (isSuspended && effects.reserve().isDiskFull()) {
             // The reserve has room for this mark now, and may have none when the standby returns.
             endSuspension();
         }
@@ -164,7 +166,7 @@ final class MarkWriter {
     }
 
     boolean hasRoom() {
-        return effects.reserve().hasRoomToCopy(MARK_LENGTH);
+        return effects.reserve().admit(DiskUse.SITE_STATE, 1, SiteMarkedEncoder.BLOCK_LENGTH);
     }
 
     private int indexSpacing() {

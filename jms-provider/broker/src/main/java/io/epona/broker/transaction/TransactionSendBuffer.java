@@ -13,6 +13,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.HeapBudget.Use;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
 import io.epona.broker.transaction.large.LargeTransactionStore;
@@ -162,8 +163,8 @@ public final class TransactionSendBuffer {
 
     /** Moves the in-memory sends to the journal. The transaction fails if the disk has no room for them. */
     public void spill() {
-        if (!throttle.hasRoomForGroup(length)) {
-            fail(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+        if (!throttle.reserve().admit(DiskUse.ACCEPTED_SENDS, slots.size() + 1, length)) {
+            fail(ErrorCode.RESOURCES_EXHAUSTED, throttle.reserve().describeFullDisk());
             return;
         }
         large = largeStore.begin(router.numbers().take());
@@ -237,6 +238,12 @@ public final class TransactionSendBuffer {
     /** The total size of the sends and their routed copies, also after a failure. */
     public long length() {
         return length;
+    }
+
+    /** Whether the disk has room to publish the in-memory sends. */
+    public boolean admitCommit() {
+        return throttle.reserve()
+                .admit(DiskUse.ACCEPTED_SENDS, slots.size(), memoryLength(), SendDestination.maxFanOut(targets));
     }
 
     /** The total size of the in-memory sends. */

@@ -3,6 +3,7 @@ package io.epona.broker.transaction;
 import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.delivery.DestinationLookup;
 import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.delivery.SentMessageRouter;
@@ -168,6 +169,23 @@ public final class XaBranchWork {
         return spilledSends.stream()
                 .mapToLong(spilled -> spilled.transaction().length())
                 .sum();
+    }
+
+    /** The number of in-memory sends. */
+    public int memoryCount() {
+        return slots.size();
+    }
+
+    /** At most how many queue entries the in-memory sends will add. */
+    public long maxFanOut(DestinationLookup lookup) {
+        long sum = 0;
+        for (int i = 0; i < slots.size(); i++) {
+            SendDestination destination = sends.get(i).sendDestination();
+            sum += destination != null
+                    ? destination.maxFanOut()
+                    : lookup.queuesOf(memory.message(slots.getLong(i), content)).size();
+        }
+        return sum;
     }
 
     /** The total size of the in-memory sends. */

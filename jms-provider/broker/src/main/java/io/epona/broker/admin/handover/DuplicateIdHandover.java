@@ -11,6 +11,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.handover.OutgoingHandover.Transfer;
 import io.epona.broker.storage.producer.DuplicateIdStore;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.transaction.UndecidedIds;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.BacklogReceipt;
@@ -41,9 +42,6 @@ import java.util.stream.Stream;
 final class DuplicateIdHandover {
     /** The maximum number of ids in a transfer. They fill half of its maximum size. */
     private static final int MAX_IDS = 500_000;
-
-    /** The journal bytes of an id, with its share of a record's header. */
-    private static final long RECORDED_ID_LENGTH = 17;
 
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
@@ -271,7 +269,7 @@ final class DuplicateIdHandover {
                 .filter(id -> ids.isUndecided(destination, id))
                 .forEach(added::add);
         int count = added.size() + transfer.undecidedIds().size();
-        if (!effects.reserve().hasRoomForDuplicateIds(RECORDED_ID_LENGTH * count)) {
+        if (count > 0 && !effects.reserve().admit(DiskUse.DEFINITIONS, 1, 2L * Long.BYTES * count)) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, HandoverTarget.DISK_FULL);
         }
         try (RecordGroup group = effects.openGroup()) {

@@ -217,7 +217,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
                     : Refusal.of(
                             receipt.reason(),
                             transfer.messages().size(),
-                            effects.reserve().isInUse(),
+                            effects.reserve().isDiskFull(),
                             loop.nanoTime());
             onSettled(authorizer, transfer, refusal);
         } else {

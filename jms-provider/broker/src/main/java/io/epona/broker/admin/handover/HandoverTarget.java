@@ -2,7 +2,6 @@ package io.epona.broker.admin.handover;
 
 import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -11,6 +10,7 @@ import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.WriteDurabilityScope;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Durability;
@@ -40,7 +40,6 @@ public final class HandoverTarget {
     private final ExternalBodyStore bodies;
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
-    private final ProducerThrottle throttle;
     private final TransferStore store;
     private final HoldRelease release;
     private final ScheduleHandover schedules;
@@ -51,14 +50,12 @@ public final class HandoverTarget {
             DestinationRegistry destinations,
             JournalEffectWriter effects,
             ExternalBodyStore bodies,
-            ProducerThrottle throttle,
             TransferStore store,
             HoldRelease release,
             ScheduleHandover schedules) {
         this.shards = destinations.shards();
         this.effects = effects;
         this.bodies = bodies;
-        this.throttle = throttle;
         this.store = store;
         this.release = release;
         this.schedules = schedules;
@@ -97,7 +94,7 @@ public final class HandoverTarget {
         } else if (expected > shards.incoming().expected() && shards.arriving() == null) {
             shards.incoming().expect(expected, effects);
         }
-        return throttle.isDiskFull()
+        return effects.reserve().isDiskFull()
                 ? new BacklogReceipt(0, TransferOutcome.REFUSED, 0, BacklogReceipt.DISK_FULL)
                 : BacklogReceipt.NONE;
     }
@@ -147,10 +144,10 @@ public final class HandoverTarget {
         // A transfer is checked before its external body takes disk space, and again when it is complete.
         boolean hasJustHead = assembler.received() == fragment.headLength();
         boolean mayUseReserve = assembler.content().scope() == HandoverScope.DUPLICATE_IDS;
-        if (!mayUseReserve && (throttle.isDiskFull() || hasJustHead && !hasRoomFor(assembler))) {
-            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, DISK_FULL);
-        } else if (!hasJustHead && !assembler.isComplete()) {
+        if (!hasJustHead && !assembler.isComplete()) {
             return false;
+        } else if (!mayUseReserve && !admit(assembler, fragment.headLength())) {
+            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, DISK_FULL);
         } else if (!authorizer.mayAdminister(assembler.content().queue())) {
             throw new RequestRejectedException(
                     ErrorCode.NOT_AUTHORIZED, "user may not administer the destination on the target");
@@ -175,9 +172,11 @@ public final class HandoverTarget {
         return assembler.isComplete();
     }
 
-    /** An external body is checked again with each chunk. */
-    private boolean hasRoomFor(TransferAssembler assembler) {
-        return throttle.hasRoomForGroup(assembler.received()) && throttle.hasRoomFor(assembler.length());
+    private boolean admit(TransferAssembler assembler, int headLength) {
+        return assembler.isComplete()
+                ? effects.reserve()
+                        .admit(DiskUse.MESSAGES, assembler.content().entries().size(), headLength)
+                : effects.reserve().admit(DiskUse.BODY, 1, assembler.length());
     }
 
     private void forget(int source) {

@@ -6,6 +6,7 @@ import io.epona.broker.session.BrokerConnection;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.body.ExternalBodyWriter;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
@@ -58,8 +59,7 @@ public final class LargeSendReceiver {
         boolean isStored = messageLength - SenderStamper.importAllowance(message) <= messageLimit
                 && versions.allows(EffectsSchemaVersions.EXTERNAL_BODIES)
                 && connection.authorizer().maySend(destination)
-                && !throttle.isDiskFull()
-                && throttle.hasRoomFor(messageLength);
+                && throttle.reserve().admit(DiskUse.BODY, 1, messageLength);
         return isStored ? bodies.begin(message.length(EncodedMessage.MessagePart.BODY)) : null;
     }
 }

@@ -14,6 +14,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.Journal;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.message.EncodedMessage;
@@ -113,7 +114,7 @@ public final class DeadLetterMover {
     }
 
     boolean isDiskFull() {
-        return throttle.isDiskFull();
+        return effects.reserve().isDiskFull();
     }
 
     /** Whether further moves must wait for the earlier ones to be durable, which starts a duty cycle. */
@@ -157,7 +158,7 @@ public final class DeadLetterMover {
 
     private DeadLetterOutcome tryMove(
             MessageQueue queue, QueueEntryChunk chunk, int index, String target, DeadLetterCause cause, long nowMs) {
-        if (throttle.isDiskFull() || !throttle.hasRoomFor(chunk.length(index))) {
+        if (effects.reserve().isDiskFull()) {
             return DeadLetterOutcome.TO_BE_KEPT;
         }
         if (isSaturated()) {
@@ -169,7 +170,9 @@ public final class DeadLetterMover {
         }
         try {
             MessageQueue to = destinations.deadLetterQueue(target);
-            if (!reader.read(chunk, index)) {
+            if (!reader.read(chunk, index)
+                    || !effects.reserve()
+                            .admit(DiskUse.MESSAGES, 1, reader.current().length())) {
                 return DeadLetterOutcome.TO_BE_KEPT;
             }
             move(queue, chunk, index, to, properties(cause, nowMs));

@@ -8,6 +8,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -138,7 +139,11 @@ public final class MessageAppender {
         if (queues.isEmpty() && !isPersistent) {
             return false;
         }
-        boolean isSpilled = !isPersistent && isJournalDurable && memory.isFull();
+        boolean isSpilled = !isPersistent
+                && isJournalDurable
+                && memory.isFull()
+                && effects.reserve()
+                        .admit(DiskUse.ACCEPTED_SENDS, 1, message.stored().length(), queues.size());
         long number = numbers.take();
         long position;
         if (isPersistent || isSpilled) {

@@ -11,6 +11,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -215,7 +216,7 @@ public final class MessageRelocator {
         long growth = extraLength + (long) QUEUE_LENGTH * targets.size();
         if (redelivering.isEmpty()) {
             return true;
-        } else if (growth <= 0 || effects.reserve().admitDeliveryCounts(growth)) {
+        } else if (growth <= 0 || effects.reserve().admit(DiskUse.DELIVERY_COUNTS, 0, growth)) {
             return false;
         }
         redelivering.forEach(queue -> flags.onCountOmitted(queue, foundNumber));
@@ -224,7 +225,7 @@ public final class MessageRelocator {
 
     /** A due time that has passed means the same as none, unless the clock is set back. */
     private boolean isDueOnFullDisk() {
-        return effects.reserve().isInUse() && encoded.dueMs() <= clock.time();
+        return effects.reserve().isDiskFull() && encoded.dueMs() <= clock.time();
     }
 
     private boolean tryAddTargets() {

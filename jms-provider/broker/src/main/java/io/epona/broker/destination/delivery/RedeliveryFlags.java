@@ -11,6 +11,7 @@ import io.epona.broker.storage.effect.DeliveryRangeStore;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RewriteBudget;
+import io.epona.broker.storage.reserve.DiskUse;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -146,7 +147,7 @@ public final class RedeliveryFlags {
         long nowMs = Math.max(clock.time(), MessageNumbers.timeMs(numbers.last()));
         PriorityRanges messages = QueueDeliveryView.dueBy(queue, possible, nowMs + CLOCK_SKEW_MS);
         queue.flag(messages);
-        if (!mayWriteRanges() || effects.reserve().isInUse()) {
+        if (!mayWriteRanges() || effects.reserve().isDiskFull()) {
             effects.writeRedeliveryFlags(() -> journalCoarse(queue, messages.highest()));
         } else if (!messages.isEmpty()) {
             PriorityRanges earlier = QueueDeliveryView.dueBy(queue, flagged.get(queue.number()), Long.MAX_VALUE);
@@ -248,7 +249,7 @@ public final class RedeliveryFlags {
         for (MessageQueue queue : destinations.durableQueues()) {
             if (queue.horizon() != null && queue.messageCount() > 0 && mayWriteRanges()) {
                 PriorityRanges held = QueueDeliveryView.inFlight(queue).union(unreported(queue));
-                if (effects.reserve().admitDeliveryCounts(DeliveryRangeStore.lengthOf(held))) {
+                if (effects.reserve().admit(DiskUse.DELIVERY_COUNTS, 1, DeliveryRangeStore.lengthOf(held))) {
                     bounds.set(queue.number(), held, effects);
                 }
             }

@@ -17,13 +17,9 @@ import org.agrona.concurrent.EpochClock;
 
 /**
  * The capacity that all producers share. Withholds all credit while the journal or the message memory is saturated or
- * the message numbers cannot keep up, and rejects messages that do not fit on disk. Event loop only.
+ * the message numbers cannot keep up. Event loop only.
  */
 public final class ProducerThrottle {
-    /** The size of a record beyond its message: a fixed part, and a part per queue. */
-    private static final int RECORD_OVERHEAD = 128;
-
-    private static final int QUEUE_OVERHEAD = 16;
 
     /**
      * Background work pauses above this many bytes not yet durable, which bounds the latency that it adds for clients.
@@ -47,6 +43,7 @@ public final class ProducerThrottle {
 
     private final BrokerEventLoop loop;
     private final Journal journal;
+    private final DiskReserve reserve;
     private final InMemoryMessageStore memory;
     private final boolean canSpill;
     private final HeapBudget heap;
@@ -64,6 +61,7 @@ public final class ProducerThrottle {
     public ProducerThrottle(
             BrokerEventLoop loop,
             Journal journal,
+            DiskReserve reserve,
             InMemoryMessageStore memory,
             CoreSettings settings,
             EpochClock clock,
@@ -72,11 +70,16 @@ public final class ProducerThrottle {
         this.loop = loop;
         this.excessUs = TimeUnit.NANOSECONDS.toMicros(loop.nanoTime());
         this.journal = journal;
+        this.reserve = reserve;
         this.journalGate =
                 DestinationSendGate.brieflyClosedWhile(() -> journal.isSaturated(), () -> "journal is saturated");
         this.memory = memory;
         this.canSpill = settings.isDurable();
         this.heap = new HeapBudget(settings.heapBudget(), memory, clock);
+    }
+
+    public DiskReserve reserve() {
+        return reserve;
     }
 
     public HeapBudget heap() {
@@ -144,54 +147,8 @@ public final class ProducerThrottle {
         return journal.appendPosition() - journal.durablePosition() > BACKGROUND_LIMIT;
     }
 
-    /** Whether the disk has no room for more messages, only for operations that free space. */
-    public boolean isDiskFull() {
-        return journal.isFull();
-    }
-
-    /**
-     * Whether this many bytes of messages can be written at once. A record that does not fit into the rest of a segment
-     * wastes that rest, which is less than its own size. The reserve allows for the waste of a small group.
-     */
-    public boolean hasRoomForGroup(long length) {
-        return journal.hasRoomFor(length > journal.segmentLength() / 2 ? 2 * length : length);
-    }
-
-    /** Whether the log can grow by this many bytes. */
-    public boolean hasRoomFor(long length) {
-        return journal.hasRoomFor(length);
-    }
-
-    /**
-     * The disk space for this many messages of this total size, each in this many queues. A message above the segment
-     * size also enlarges the reserve, so that compaction can copy it.
-     */
-    long recordLength(int count, int length, int queueCount) {
-        return length
-                + (count == 1 && length > journal.segmentLength() ? (long) length + journal.segmentLength() : 0)
-                + count * (RECORD_OVERHEAD + (long) QUEUE_OVERHEAD * queueCount);
-    }
-
-    /** Rejects a batch of this many messages and this total size if the disk has no room for it. */
-    public void checkRoomFor(int count, int messagesLength, int queueCount) throws RequestRejectedException {
-        long length = recordLength(count, messagesLength, queueCount);
-        if (!(count == 1 ? hasRoomFor(length) : hasRoomForGroup(length))) {
-            throw noRoomFor(length);
-        }
-    }
-
-    RequestRejectedException noRoomFor(long recordLength) {
-        return new RequestRejectedException(
-                ErrorCode.RESOURCES_EXHAUSTED,
-                "no room for the message: length=" + recordLength + " " + describeSpace());
-    }
-
     public String describeSpace() {
         return journal.describeSpace();
-    }
-
-    public String describeFullDisk() {
-        return DiskReserve.describeFullDisk(journal);
     }
 
     /** Grants credit to the waiting producers if there is room again. */

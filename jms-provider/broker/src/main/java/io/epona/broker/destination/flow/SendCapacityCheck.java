@@ -10,10 +10,10 @@ import io.epona.protocol.ErrorCode;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/** Rejects the sends of one session for which the disk or the heap budget has no room. Event loop only. */
+/** Rejects the sends of one session for which the heap budget has no room. Event loop only. */
 public final class SendCapacityCheck {
     private final BooleanSupplier isConsuming;
-    private final ProducerThrottle throttle;
+
     private final HeapBudget heap;
 
     /** The reason why messages were not admitted. The caller may try fewer instead of rejecting them. */
@@ -26,30 +26,21 @@ public final class SendCapacityCheck {
     /** @param isConsuming whether the session has unacknowledged deliveries */
     public SendCapacityCheck(ProducerThrottle throttle, BooleanSupplier isConsuming) {
         this.isConsuming = isConsuming;
-        this.throttle = throttle;
         this.heap = throttle.heap();
     }
 
     /**
-     * Admits all of these messages or none.
+     * Charges the heap for all of these messages or none.
      *
-     * @param length their total size
-     * @param idCount how many have a duplicate id, which is journaled even if the message is not
+     * @param idCount how many have a duplicate id
      * @return null if they are admitted
      */
-    public Shortage admit(SendMode mode, SendDestination destination, int count, int length, int idCount) {
+    public Shortage admit(SendMode mode, SendDestination destination, int count, int idCount) {
         long idBytes = (long) ObjectSizeEstimates.DUPLICATE_ID * idCount;
-        if (idCount > 0 && throttle.isDiskFull()) {
-            return () -> new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
-        } else if (idCount > 0 && !tryCharge(mode, idBytes)) {
+        if (idCount > 0 && !tryCharge(mode, idBytes)) {
             return () -> heap.reject(ErrorCode.RESOURCES_EXHAUSTED, idBytes);
         }
-        long recordLength =
-                throttle.recordLength(count, length, destination.queues().size());
-        // On a full disk, an unconfirmed send gets here only if it stays in memory.
-        if ((mode != SendMode.UNCONFIRMED || !throttle.isDiskFull()) && !throttle.hasRoomFor(recordLength)) {
-            return () -> throttle.noRoomFor(recordLength);
-        }
+
         long bytes = entryBytes(mode, destination, count);
         return bytes == 0 || tryCharge(mode, bytes) ? null : () -> heap.reject(ErrorCode.RESOURCES_EXHAUSTED, bytes);
     }

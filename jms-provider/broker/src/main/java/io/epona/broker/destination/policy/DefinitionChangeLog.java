@@ -96,7 +96,7 @@ public final class DefinitionChangeLog implements JournaledState {
 
     private boolean isRecording() {
         return journal.versions().allows(EffectType.DEFINITION_CHANGED)
-                && !journal.reserve().isInUse();
+                && !journal.reserve().isDiskFull();
     }
 
     /** Whether a definition has a change of this time or later, or changes go unrecorded now. */

@@ -18,6 +18,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardSets;
@@ -208,8 +209,8 @@ public final class CronScheduler {
 
     private boolean trySend(CronSchedule schedule, long dueMs, long nowMs) {
         try {
-            if (throttle.isDiskFull()) {
-                throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, throttle.describeFullDisk());
+            if (effects.reserve().isDiskFull()) {
+                throw effects.reserve().rejection();
             }
             if (destinations.shards().isRestored()) {
                 // The subscriptions that are newer than its backup would miss the message.
@@ -230,7 +231,10 @@ public final class CronScheduler {
             int queueCount =
                     targets.stream().mapToInt(target -> target.queues().size()).sum();
             throttle.heap().charge(HeapBudget.Use.STORAGE, (long) ObjectSizeEstimates.ENTRY * queueCount);
-            throttle.checkRoomFor(targets.size(), encoded.length() * targets.size(), queueCount);
+            if (!effects.reserve()
+                    .admit(DiskUse.MESSAGES, targets.size(), (long) encoded.length() * targets.size(), queueCount)) {
+                throw effects.reserve().rejection();
+            }
             send(schedule, destination, targets, encoded, dueMs);
             return true;
         } catch (RequestRejectedException e) {

@@ -11,6 +11,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import java.util.ArrayList;
@@ -158,7 +159,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             end();
         } else if (queue.isDurable() && throttle.isDiskBusy()) {
             loop.schedule(DISK_PAUSE_MS, this::run);
-        } else if (throttle.isDiskFull() || !throttle.hasRoomFor(2 * TASK_LENGTH) || !tryChargeHeap()) {
+        } else if (!effects.reserve().admit(DiskUse.MESSAGES, 2, TASK_LENGTH) || !tryChargeHeap()) {
             loop.schedule(ROOM_PAUSE_MS, this::run);
         } else if (!throttle.mustWait(this)) {
             proceed();

@@ -15,6 +15,7 @@ import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
@@ -148,9 +149,9 @@ final class SubscriptionSeek {
 
     private void restoreMessage() {
         progress.clear(SubscriptionCatchUpProgress.SKIP_TO, queue);
-        if (throttle.isDiskFull() || !throttle.hasRoomFor(reader.message().length())) {
+        if (!effects.reserve().admit(DiskUse.MESSAGES, 1, reader.message().length())) {
             // Waiting for room would keep consumers from draining the backlog, which may be what fills the disk.
-            onGap(throttle.describeFullDisk());
+            onGap(effects.reserve().describeFullDisk());
             isRead = true;
         } else if (!throttle.heap().tryCharge(HeapBudget.Use.STORAGE, ObjectSizeEstimates.ENTRY)) {
             onGap(throttle.heap()

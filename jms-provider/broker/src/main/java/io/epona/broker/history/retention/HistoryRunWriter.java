@@ -10,6 +10,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.reserve.DiskReserve;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
@@ -152,7 +153,8 @@ final class HistoryRunWriter {
 
     private void write(RetainedDestination destination, long after, long last) {
         int length = encoder.length();
-        if (reserve.hasRoomToCopy(length) && !(journal.isFull() && journal.appendPosition() + length > fullDiskLimit)) {
+        if (reserve.admit(DiskUse.COPY, 1, length)
+                && !(journal.isFull() && journal.appendPosition() + length > fullDiskLimit)) {
             long position = encoder.write(destination.number(), after, last);
             archive.put(new HistoryRun(destination.number(), after, last, position, length));
         } else {

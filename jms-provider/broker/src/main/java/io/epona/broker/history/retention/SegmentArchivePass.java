@@ -9,6 +9,7 @@ import io.epona.broker.storage.effect.HistoryRunEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.reserve.DiskReserve;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.logging.AsyncLogger;
@@ -106,7 +107,7 @@ final class SegmentArchivePass {
 
     /** A run that has no room is dropped, which takes a record too. */
     private boolean mayAppend(long appendLimit) {
-        return journal.appendPosition() < appendLimit && (reserve.hasRoomToCopy(0) || !hasRunToWrite());
+        return journal.appendPosition() < appendLimit && (reserve.admit(DiskUse.COPY, 1, 0) || !hasRunToWrite());
     }
 
     private boolean hasRunToWrite() {

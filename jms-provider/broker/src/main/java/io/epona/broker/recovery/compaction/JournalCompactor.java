@@ -17,6 +17,7 @@ import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.effect.VerifyingJournalCursor;
 import io.epona.broker.storage.effect.VerifyingJournalCursor.StepResult;
 import io.epona.broker.storage.reserve.DiskReserve;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.transaction.large.LargeTransaction;
@@ -295,7 +296,7 @@ public final class JournalCompactor {
 
     /** Whether the disk has space for a copy of this size. */
     private boolean hasRoomFor(long length) {
-        isOutOfRoom = !reserve.hasRoomToCopy(length);
+        isOutOfRoom = !reserve.admit(DiskUse.COPY, 1, length);
         if (isOutOfRoom && length > journal.segmentLength() && warnedEnd != segmentEnd) {
             warnedEnd = segmentEnd;
             LOGGER.warn(
@@ -377,7 +378,7 @@ public final class JournalCompactor {
             journal.requestSync();
             return false;
         }
-        return reserve.hasRoomToCompact(length);
+        return reserve.admit(DiskUse.SEGMENT_COPY, 1, length);
     }
 
     /** An estimate of what it takes to copy the oldest segment. History is left out, since it gives way. */

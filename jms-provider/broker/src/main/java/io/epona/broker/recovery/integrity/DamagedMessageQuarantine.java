@@ -6,7 +6,6 @@ import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MessageRelocator;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.MessageQueue;
@@ -20,6 +19,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.Journal;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Protocol;
@@ -53,7 +53,6 @@ public final class DamagedMessageQuarantine {
     private final QueuedMessageReader reader;
     private final Journal journal;
     private final DeliveryScheduler deliveries;
-    private final ProducerThrottle throttle;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final PendingCorruptionReports reports;
@@ -67,7 +66,6 @@ public final class DamagedMessageQuarantine {
             BrokerState state,
             IndexedJournal indexedJournal,
             DeliveryScheduler deliveries,
-            ProducerThrottle throttle,
             BrokerEventLoop loop,
             EpochClock clock,
             Runnable requestCheckpoint) {
@@ -77,7 +75,6 @@ public final class DamagedMessageQuarantine {
         this.reader = deliveries.reader();
         this.journal = indexedJournal.journal();
         this.deliveries = deliveries;
-        this.throttle = throttle;
         this.loop = loop;
         this.clock = clock;
         this.reports = state.corruption();
@@ -163,7 +160,7 @@ public final class DamagedMessageQuarantine {
         List<PendingCorruptionReports.Orphan> orphans = reports.orphans();
         if (!orphans.isEmpty()) {
             PendingCorruptionReports.Orphan orphan = orphans.get(orphans.size() - 1);
-            if (!hasRoomFor(orphan.bytes().length)) {
+            if (!effects.reserve().admit(DiskUse.MESSAGES, 1, orphan.bytes().length)) {
                 return false;
             }
             store(sendDestination(), new QuarantinedMessageRecord(null, orphan.position(), orphan.bytes(), null));
@@ -176,10 +173,6 @@ public final class DamagedMessageQuarantine {
             reports.entries().remove(entry);
         }
         return true;
-    }
-
-    private boolean hasRoomFor(int length) {
-        return !throttle.isDiskFull() && throttle.hasRoomFor(length);
     }
 
     private boolean move(PendingCorruptionReports.Entry entry) {
@@ -200,7 +193,7 @@ public final class DamagedMessageQuarantine {
         if (isRelocated || chunk.isInFlight(index)) {
             return true;
         }
-        if (!hasRoomFor(chunk.length(index))) {
+        if (!effects.reserve().admit(DiskUse.MESSAGES, 1, chunk.length(index))) {
             return false;
         }
         StoredMessage unharmed = reader.intact(chunk, index);

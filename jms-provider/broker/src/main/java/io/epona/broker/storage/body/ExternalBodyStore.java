@@ -15,6 +15,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RewriteBudget;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.Journal;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.message.EncodedMessage;
@@ -88,6 +89,10 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
         lastId = Math.max(lastId + 1, lastNumber.getAsLong());
         int chunkLength = Math.min(Protocol.LARGE_FRAME_LENGTH, journal.segmentLength() / CHUNKS_PER_SEGMENT);
         return new ExternalBodyWriter(this, journal, new BodyFields(lastId, length, chunkLength, false));
+    }
+
+    boolean admitChunk(int length) {
+        return effects.reserve().admit(DiskUse.MESSAGES, 1, length);
     }
 
     void append(BodyFields fields, int index, byte[] content, int length) {

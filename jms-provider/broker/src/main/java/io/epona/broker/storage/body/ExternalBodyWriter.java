@@ -51,7 +51,7 @@ public final class ExternalBodyWriter implements AutoCloseable {
      */
     public boolean tryWrite(DirectBuffer buffer, int offset, int length) {
         for (int taken = 0; taken < length; taken += chunk.length) {
-            if (journal.isFull()) {
+            if (!store.admitChunk(chunk.length)) {
                 return false;
             }
             write(buffer, offset + taken, Math.min(chunk.length, length - taken));

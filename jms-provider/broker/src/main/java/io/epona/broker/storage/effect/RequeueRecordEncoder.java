@@ -3,6 +3,7 @@ package io.epona.broker.storage.effect;
 import io.epona.broker.effects.MessageHeaderEncoder;
 import io.epona.broker.effects.MessagesReturnedEncoder;
 import io.epona.broker.message.DeliveryHistory;
+import io.epona.broker.storage.reserve.DiskUse;
 import org.agrona.MutableDirectBuffer;
 
 /** Records that messages were requeued. */
@@ -26,7 +27,7 @@ public final class RequeueRecordEncoder {
         if (messages.size() == 0) {
             return true;
         }
-        boolean isAdmitted = effects.reserve().admitDeliveryCounts(lengthOf(messages.size()));
+        boolean isAdmitted = effects.reserve().admit(DiskUse.DELIVERY_COUNTS, 1, lengthOf(messages.size()));
         if (isAdmitted) {
             messagesRescheduled(queue, messages);
         }

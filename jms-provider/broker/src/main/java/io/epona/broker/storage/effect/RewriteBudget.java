@@ -46,7 +46,7 @@ public final class RewriteBudget {
             item.accept(measuringWriter);
             long[] lengths = measured.lengths.toLongArray();
             leftLength -= Arrays.stream(lengths).sum();
-            isOutOfRoom = !reserve.hasRoomToCopy(lengths);
+            isOutOfRoom = !reserve.admit(lengths);
             hasRefused = isOutOfRoom;
         }
         return !hasRefused;

@@ -4,6 +4,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.segment.DiskFullSegmentReserve;
+import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import java.util.Arrays;
@@ -12,9 +13,10 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Decides which writes may use the journal's reserve on a full disk. Event loop only.
+ * Decides whether the disk has room for a write. A writer tells {@link #admit} what it wants to store, and this class
+ * adds the overhead of the records and the ends of segments that they leave unused. Event loop only.
  *
- * <p>Only compaction frees space, and it needs room to copy one segment. So each {@link Use} must leave a headroom
+ * <p>Only compaction frees space, and it needs room to copy one segment. So each {@link DiskUse} leaves a headroom
  * above that. New messages never use the reserve. All other writes, such as acknowledgements and expiry, are bounded by
  * {@linkplain ReservePause backpressure} while the reserve {@linkplain #isExhausted is exhausted}. The garbage may lie
  * at the far end of a long log, so the headroom is released in step with the pass that gets there.
@@ -25,8 +27,17 @@ public final class DiskReserve {
     /** Delivery counts may take this fraction of a segment each time that the disk is full. */
     private static final int DELIVERY_COUNTS_DIVISOR = 4;
 
-    /** A copy leaves this much for its own header, and the records that drop its segment. */
-    private static final int COPY_MARGIN = 1024;
+    /** At most what a record adds to its content: the journal's header, the effect's header, and padding. */
+    private static final int RECORD_OVERHEAD = JournalRecordFormat.HEADER_LENGTH + 2 * Long.BYTES;
+
+    /** Like {@link #RECORD_OVERHEAD}, with the fields that accompany a message. */
+    private static final int MESSAGE_OVERHEAD = 128;
+
+    /** A prepared branch is written once, and the reserve grows by twice its size. */
+    private static final int PREPARE_FACTOR = 3;
+
+    /** A copy leaves this much for the records that drop its segment. */
+    private static final int COPY_MARGIN = 896;
 
     /** Compaction starts on a segment only if this fraction of one will be left, to delete a queue if need be. */
     private static final int MARGIN_DIVISOR = 64;
@@ -34,26 +45,18 @@ public final class DiskReserve {
     /** Requests leave this fraction of a segment free while dropped segments await their removal. */
     private static final int MIN_FREE_DIVISOR = 4;
 
-    /** The kinds of writes, with the headroom that each must leave. A disk becomes full with about three segments. */
-    private enum Use {
-        /** Requests above this headroom are not paced. */
-        UNPACED_REQUESTS(2.5),
-        /** New destinations, subscriptions, schedules and a move's duplicate ids, which compaction cannot free. */
-        DEFINITIONS(1.75),
-        DELIVERY_COUNTS(1.625),
-        /** One request may overshoot this. */
-        REQUESTS(1.5),
-        /** The sends of a prepared branch are written again at its commit, which should not fail. */
-        PREPARED_SENDS(1.125),
-        /** The regular turns of paused clients. */
-        TURNS(1.0625);
+    // The headroom that each kind of write must leave, in segments. A disk becomes full with about three.
+    private static final double UNPACED_REQUESTS_HEADROOM = 2.5;
+    private static final double DEFINITIONS_HEADROOM = 1.75;
+    private static final double DELIVERY_COUNTS_HEADROOM = 1.625;
 
-        private final double segments;
+    /** One request may overshoot this. */
+    private static final double REQUESTS_HEADROOM = 1.5;
 
-        Use(double segments) {
-            this.segments = segments;
-        }
-    }
+    private static final double PREPARED_SENDS_HEADROOM = 1.125;
+
+    /** For the regular turns of paused clients. */
+    private static final double TURNS_HEADROOM = 1.0625;
 
     private final Set<ReservePause> paused = new LinkedHashSet<>();
     private Journal journal;
@@ -63,7 +66,7 @@ public final class DiskReserve {
 
     /** How much of the oldest segment compaction has copied, and will get back when it drops it. */
     private long copiedLength;
-    /** The headroom above that of {@link Use#REQUESTS} that is withheld for the rest of a pass. */
+    /** The headroom above {@link #REQUESTS_HEADROOM} that is withheld for the rest of a pass. */
     private long withheldLength;
 
     /** Whether compaction waits for a read, and whether clients have meanwhile outpaced an early pass. */
@@ -84,45 +87,99 @@ public final class DiskReserve {
      * the reserve that exceeds two segments.
      */
     private long headroom() {
-        long setAside = journal.reserveLength() - sparesLength();
-        return journal.capacity() - journal.logLength() - setAside + copiedLength;
+        return journal.capacity() - journal.logLength() - setAsideLength() + copiedLength;
+    }
+
+    private long setAsideLength() {
+        return journal.reserveLength() - sparesLength();
     }
 
     private long sparesLength() {
         return (long) DiskFullSegmentReserve.COUNT * journal.segmentLength();
     }
 
-    private long roomFor(Use use) {
-        return headroom() - (long) (use.segments * journal.segmentLength());
+    private long roomAbove(double segments) {
+        return headroom() - (long) (segments * journal.segmentLength());
     }
 
-    /** Rejects a new destination, subscription or schedule if the reserve is low. */
-    public void admitDefinition() throws RequestRejectedException {
-        if (journal.isFull() && roomFor(Use.DEFINITIONS) < 0) {
-            throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, describeFullDisk(journal));
+    /** Like {@link #admit(DiskUse, int, long, long)}, for records that name at most one queue each. */
+    public boolean admit(DiskUse use, int records, long bytes) {
+        return admit(use, records, bytes, 0);
+    }
+
+    /**
+     * Whether these records may be written now. The answer holds until the end of the current request or task.
+     *
+     * @param records how many there are; each message counts as one, even if it will share a record
+     * @param bytes the total size of their content, such as messages, without any overhead
+     * @param queueEntries the number of queues that receive each message, summed over the messages
+     */
+    public boolean admit(DiskUse use, int records, long bytes, long queueEntries) {
+        if (records == 0 && bytes == 0) {
+            return true;
         }
+        long length = lengthOf(use, records, bytes, queueEntries);
+        return switch (use) {
+            case MESSAGES -> !journal.isFull() && fitsOutsideReserve(records, length);
+            case BODY -> !journal.isFull() && journal.hasRoomFor(length);
+            case ACCEPTED_SENDS -> fitsOutsideReserve(records, length);
+            case PREPARE -> !journal.isFull() && fitsOutsideReserve(PREPARE_FACTOR * records, PREPARE_FACTOR * length);
+            case PREPARED_SENDS -> fitsOutsideReserve(records, length) || fitsAsPrepared(records, length);
+            case DEFINITIONS -> !journal.isFull() || length <= roomAbove(DEFINITIONS_HEADROOM);
+            case DELIVERY_COUNTS -> tryChargeDeliveryCounts(length);
+            case SEGMENT_COPY -> !journal.isFull() || fitsAsSegmentCopy(bytes);
+            case COPY, SITE_STATE -> fitsAsCopy(length);
+        };
+    }
+
+    /** Like a {@link DiskUse#COPY} for each of several records in a row, which were measured with their overhead. */
+    public boolean admit(long[] recordLengths) {
+        return fitsAsCopy(Arrays.stream(recordLengths).max().orElse(0)) && (!journal.isFull() || fits(recordLengths));
+    }
+
+    private static long lengthOf(DiskUse use, int records, long bytes, long queueEntries) {
+        long overhead = use.hasMessages() ? MESSAGE_OVERHEAD : RECORD_OVERHEAD;
+        return bytes + records * overhead + queueEntries * Integer.BYTES;
+    }
+
+    private boolean fitsOutsideReserve(int records, long length) {
+        if (length + COPY_MARGIN <= journal.segmentLength() && !journal.isFull()) {
+            // A disk that is not full has a whole segment left.
+            return true;
+        } else if (journal.capacity() == Long.MAX_VALUE) {
+            // The journal has no files.
+            return true;
+        }
+        // A record above the segment size also enlarges the reserve, so that compaction can copy it.
+        boolean isOversized = records == 1 && length > journal.segmentLength();
+        return journal.hasRoomFor(isOversized ? 2 * length + journal.segmentLength() : growth(records, length));
     }
 
     /**
-     * Whether so many bytes of duplicate ids can be written, without which a move cannot release the messages that may
-     * fill the disk.
+     * At most how far records of this total size advance the log. A record that does not fit into the rest of a segment
+     * leaves that rest unused, which is less than its own size.
      */
-    public boolean hasRoomForDuplicateIds(long length) {
-        return !journal.isFull() || length == 0 || length <= roomFor(Use.DEFINITIONS);
+    private long growth(int records, long length) {
+        long rest = restOfSegment();
+        if (length + COPY_MARGIN <= rest) {
+            return length;
+        }
+        return length + (records == 1 || length + COPY_MARGIN <= journal.segmentLength() ? rest : length);
     }
 
-    /**
-     * Whether this many bytes may be spent on delivery counts and redelivery delays. If not, they stay in memory only,
-     * so that a consumer that keeps rolling back costs no space.
-     */
-    public boolean admitDeliveryCounts(long length) {
+    private long restOfSegment() {
+        JournalSegment newest = journal.segment(journal.appendPosition());
+        return newest.basePosition() + newest.length() - journal.appendPosition();
+    }
+
+    private boolean tryChargeDeliveryCounts(long length) {
         if (!journal.isFull()) {
             deliveryCountsLength = 0;
             isWarned = false;
             return true;
         }
         boolean isAdmitted = deliveryCountsLength + length <= journal.segmentLength() / DELIVERY_COUNTS_DIVISOR
-                && length <= roomFor(Use.DELIVERY_COUNTS);
+                && length <= roomAbove(DELIVERY_COUNTS_HEADROOM);
         if (isAdmitted) {
             deliveryCountsLength += length;
         } else if (!isWarned) {
@@ -138,13 +195,16 @@ public final class DiskReserve {
         return hasOmittedDeliveryCounts;
     }
 
-    /** Whether a prepared branch with sends of this size can be completed now. */
-    public boolean hasRoomForPreparedSends(long length) {
-        return journal.hasRoomFor(length) || length <= roomFor(Use.PREPARED_SENDS) && hasRoomToCopy(length);
+    /** The branch has enlarged the reserve by twice its size, and its commit ends the need for that. */
+    private boolean fitsAsPrepared(int records, long length) {
+        long ownLength = Math.min(setAsideLength(), 2 * length);
+        long growth = growth(records, length);
+        return growth <= roomAbove(PREPARED_SENDS_HEADROOM) + ownLength
+                && growth + COPY_MARGIN <= journal.freeLength()
+                && fitsAsCopy(length);
     }
 
-    /** Whether compaction can write a record of this size. */
-    public boolean hasRoomToCopy(long length) {
+    private boolean fitsAsCopy(long length) {
         if (length + COPY_MARGIN <= journal.segmentLength()) {
             return !journal.isFull() || fits(length);
         }
@@ -154,15 +214,9 @@ public final class DiskReserve {
         return fits(length + sparesLength()) && length + unwritten <= journal.usableSpace();
     }
 
-    /** Whether compaction can write records of these sizes in a row. */
-    public boolean hasRoomToCopy(long[] lengths) {
-        return hasRoomToCopy(Arrays.stream(lengths).max().orElse(0)) && (!journal.isFull() || fits(lengths));
-    }
-
-    /** A record that does not fit into the rest of a segment wastes that rest. */
+    /** Whether records of exactly these sizes fit into the free space, with the segment ends that they leave unused. */
     private boolean fits(long... lengths) {
-        JournalSegment newest = journal.segment(journal.appendPosition());
-        long rest = newest.basePosition() + newest.length() - journal.appendPosition();
+        long rest = restOfSegment();
         long needed = COPY_MARGIN;
         for (long length : lengths) {
             if (length + COPY_MARGIN > rest) {
@@ -178,29 +232,29 @@ public final class DiskReserve {
     /**
      * Whether compaction can start on a segment with so much to copy. A copy that stops halfway would only take space.
      */
-    public boolean hasRoomToCompact(long length) {
+    private boolean fitsAsSegmentCopy(long length) {
         // If dropped segments await their removal, it is better to wait for them: after a crash they are back.
         // That holds for an empty segment too, since its drop takes records.
         boolean isRemovalDue = journal.capacity() - journal.logLength() > journal.freeLength();
         long margin = isRemovalDue
                 ? journal.segmentLength() / MIN_FREE_DIVISOR
                 : Math.min(length, journal.segmentLength() / MARGIN_DIVISOR);
-        return !journal.isFull() || length + margin < journal.freeLength();
+        return length + margin < journal.freeLength();
     }
 
-    /** Whether the disk is full. */
-    public boolean isInUse() {
+    /** Whether only the reserve is left, so that optional work should wait. This admits no write. */
+    public boolean isDiskFull() {
         return journal.isFull();
     }
 
     /** How much clients may still write, without the share that is withheld. */
     public long roomForRequests() {
-        return roomFor(Use.REQUESTS);
+        return roomAbove(REQUESTS_HEADROOM);
     }
 
     /** The part of {@link #roomForRequests} that a pass which starts now should release gradually. */
     public long pacedLength() {
-        return Math.max(0, roomFor(Use.REQUESTS) - Math.max(0, roomFor(Use.UNPACED_REQUESTS)));
+        return Math.max(0, roomAbove(REQUESTS_HEADROOM) - Math.max(0, roomAbove(UNPACED_REQUESTS_HEADROOM)));
     }
 
     /**
@@ -231,13 +285,13 @@ public final class DiskReserve {
     public boolean isExhausted() {
         return isPassBehind
                 || journal.isFull()
-                        && (roomFor(Use.REQUESTS) < withheldLength
+                        && (roomAbove(REQUESTS_HEADROOM) < withheldLength
                                 || journal.freeLength() < journal.segmentLength() / MIN_FREE_DIVISOR);
     }
 
     /** Whether compaction can still free what paused clients write in their turns, or the spares are hardly used. */
     boolean hasRoomForTurns() {
-        return roomFor(Use.TURNS) >= 0
+        return roomAbove(TURNS_HEADROOM) >= 0
                 || journal.freeLength() >= sparesLength() - journal.segmentLength() / MIN_FREE_DIVISOR;
     }
 
@@ -278,7 +332,12 @@ public final class DiskReserve {
     }
 
     /** The reason to give for a rejection. */
-    public static String describeFullDisk(Journal journal) {
+    public String describeFullDisk() {
         return "disk is full, consume or free space: " + journal.describeSpace();
+    }
+
+    /** The rejection of a request whose write was not admitted. */
+    public RequestRejectedException rejection() {
+        return new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, describeFullDisk());
     }
 }

@@ -38,7 +38,7 @@ final class CrossShardCompleter {
      * keys, it rolls back instead.
      */
     XaBranchResult decide(XaBranch branch) {
-        if (!completer.hasRoom(branch)) {
+        if (!completer.admitCommit(branch)) {
             return completer.retryOnFullDisk();
         }
         DestinationSendGate held = holds.gateFor(branch);
@@ -57,7 +57,7 @@ final class CrossShardCompleter {
      * the coordinator repeats the decision.
      */
     XaBranchResult follow(XaBranch branch) {
-        if (!completer.hasRoom(branch)) {
+        if (!completer.admitCommit(branch)) {
             return completer.retryOnFullDisk();
         }
         DestinationSendGate held = holds.gateFor(branch);

@@ -3,7 +3,6 @@ package io.epona.broker.transaction.xa;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -12,7 +11,9 @@ import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.XidFormat;
@@ -49,11 +50,9 @@ public final class TransactionStatusCheckSender {
     private static final long CLOCK_STEP_MS = 10_000;
 
     private static final long ROOM_PAUSE_MS = 1_000;
-    private static final long ROOM = 64 * 1024;
     private static final long REQUESTED = 1;
 
     private final BrokerEventLoop loop;
-    private final ProducerThrottle throttle;
     private final EpochClock clock;
     private final XaBranchStore store;
     private final DestinationRegistry destinations;
@@ -73,7 +72,6 @@ public final class TransactionStatusCheckSender {
 
     public TransactionStatusCheckSender(
             BrokerEventLoop loop,
-            ProducerThrottle throttle,
             EpochClock clock,
             XaBranchStore store,
             DestinationRegistry destinations,
@@ -81,7 +79,6 @@ public final class TransactionStatusCheckSender {
             DuplicateSendDetector duplicateDetector,
             JournalEffectWriter effects) {
         this.loop = loop;
-        this.throttle = throttle;
         this.clock = clock;
         this.store = store;
         this.destinations = destinations;
@@ -116,7 +113,7 @@ public final class TransactionStatusCheckSender {
                 LOGGER.warn("check request for an undecided transaction was lost, resending: xid={}", branch.xid());
                 requested.remove(branch);
                 add(clock.time(), branch);
-            } else if (!throttle.isDiskFull()) {
+            } else if (!effects.reserve().isDiskFull()) {
                 configure(queue);
             }
         }
@@ -187,7 +184,7 @@ public final class TransactionStatusCheckSender {
             if (store.find(branch.xid()) != branch) {
                 // Most transactions are decided by now.
                 continue;
-            } else if (throttle.isDiskFull() || !throttle.hasRoomFor(ROOM) || !sendRequest(branch, nowMs)) {
+            } else if (!sendRequest(branch, nowMs)) {
                 due.add(new PendingCheck(nowMs + ROOM_PAUSE_MS, branch));
             }
         }
@@ -195,8 +192,12 @@ public final class TransactionStatusCheckSender {
         scheduleSweep();
     }
 
-    /** Returns false if the queue is paused or full. */
+    /** Returns false if the queue is paused or full, or the disk has no room. */
     private boolean sendRequest(XaBranch branch, long nowMs) {
+        StoredMessage request = message.encode(checkRequest(branch), nowMs);
+        if (!effects.reserve().admit(DiskUse.MESSAGES, 1, request.length())) {
+            return false;
+        }
         String queue = queueOf(branch);
         try {
             configure(destinations.createQueue(queue));
@@ -205,7 +206,7 @@ public final class TransactionStatusCheckSender {
                 return false;
             }
             ProducerSequence origin = new ProducerSequence(branch.number(), REQUESTED);
-            router.publish(destination, message.encode(checkRequest(branch), nowMs), origin);
+            router.publish(destination, request, origin);
             duplicateDetector.advance(branch.number(), REQUESTED, effects.lastPosition());
             // The record of the request may expire: a duplicate request is harmless.
             duplicateDetector.abandon(branch.number());

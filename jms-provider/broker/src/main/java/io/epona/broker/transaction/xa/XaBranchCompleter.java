@@ -6,13 +6,13 @@ import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.XaLockedMessages;
-import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.effects.BranchOutcome;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
+import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransactionCommitter;
 import io.epona.logging.AsyncLogger;
@@ -35,7 +35,6 @@ public final class XaBranchCompleter {
     private final SentMessageRouter router;
     private final LargeTransactionCommitter largeCommitter;
     private final XaBranchDeadLetterSender deadLetters;
-    private final ProducerThrottle throttle;
     private final MessageRemover removal;
     private final RedeliveryHandler redelivery;
     private final XaBranchStore store;
@@ -48,7 +47,6 @@ public final class XaBranchCompleter {
             SentMessageRouter router,
             LargeTransactionCommitter largeCommitter,
             XaBranchDeadLetterSender deadLetters,
-            ProducerThrottle throttle,
             MessageRemover removal,
             RedeliveryHandler redelivery,
             Consumer<XaBranch> onCompleted) {
@@ -58,7 +56,6 @@ public final class XaBranchCompleter {
         this.router = router;
         this.largeCommitter = largeCommitter;
         this.deadLetters = deadLetters;
-        this.throttle = throttle;
         this.removal = removal;
         this.redelivery = redelivery;
         this.store = branches.store();
@@ -75,8 +72,10 @@ public final class XaBranchCompleter {
 
     /** @param transition makes the branch prepared under a number, if the disk has room for it */
     XaBranchResult recordPrepare(XaBranch branch, LongConsumer transition) {
-        if (throttle.isDiskFull() && branch.work().sentCount() > 0 || !hasRoom(branch)) {
-            return rejectBlocked(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
+        if (effects.reserve().isDiskFull() && branch.work().hasLarge()
+                || !admit(DiskUse.PREPARE, branch, branch.work().memoryLength())) {
+            return rejectBlocked(
+                    branch, XAException.XA_RBOTHER, effects.reserve().describeFullDisk());
         }
         transition.accept(router.numbers().take());
         try (RecordGroup group = effects.openGroup()) {
@@ -88,12 +87,15 @@ public final class XaBranchCompleter {
         return XaBranchResult.OK;
     }
 
-    /** Whether the branch's in-memory sends can be journaled now, however small the segments are. */
-    boolean hasRoom(XaBranch branch) {
-        long length = branch.work().memoryLength();
-        return branch.isPrepared()
-                ? effects.reserve().hasRoomForPreparedSends(length)
-                : throttle.hasRoomForGroup(length);
+    /** Whether the disk has room to publish the branch's in-memory sends. */
+    boolean admitCommit(XaBranch branch) {
+        DiskUse use = branch.isPrepared() ? DiskUse.PREPARED_SENDS : DiskUse.ACCEPTED_SENDS;
+        return admit(use, branch, branch.work().memoryLength());
+    }
+
+    private boolean admit(DiskUse use, XaBranch branch, long length) {
+        XaBranchWork work = branch.work();
+        return effects.reserve().admit(use, work.memoryCount(), length, work.maxFanOut(router.lookup()));
     }
 
     /** The response if the branch cannot be prepared or committed now, otherwise null. */
@@ -142,8 +144,9 @@ public final class XaBranchCompleter {
         if (branch.work().isEmpty()) {
             end(branch, BranchOutcome.COMMITTED, true);
             return XaBranchResult.OK;
-        } else if (!hasRoom(branch)) {
-            return rejectBlocked(branch, XAException.XA_RBOTHER, throttle.describeFullDisk());
+        } else if (!admitCommit(branch)) {
+            return rejectBlocked(
+                    branch, XAException.XA_RBOTHER, effects.reserve().describeFullDisk());
         }
         apply(branch, BranchOutcome.COMMITTED);
         return XaBranchResult.OK;
@@ -151,11 +154,11 @@ public final class XaBranchCompleter {
 
     /** The branch stays prepared, and the transaction manager retries. */
     XaBranchResult retryOnFullDisk() {
-        return new XaBranchResult(XAException.XAER_RMFAIL, throttle.describeFullDisk());
+        return new XaBranchResult(XAException.XAER_RMFAIL, effects.reserve().describeFullDisk());
     }
 
     XaBranchResult commit(XaBranch branch) {
-        if (!hasRoom(branch)) {
+        if (!admitCommit(branch)) {
             return retryOnFullDisk();
         }
         apply(branch, BranchOutcome.COMMITTED);
@@ -170,7 +173,7 @@ public final class XaBranchCompleter {
     XaBranchResult commitSends(XaBranch branch) {
         if (branch.work().sentCount() == 0) {
             return XaBranchResult.OK;
-        } else if (!effects.reserve().hasRoomForPreparedSends(branch.recordedLength())) {
+        } else if (!admit(DiskUse.PREPARED_SENDS, branch, branch.recordedLength())) {
             // The whole commit takes less room, and may be what frees the disk.
             return commit(branch);
         }
@@ -293,9 +296,11 @@ public final class XaBranchCompleter {
 
     /** Dead-letters the sends of a branch whose outcome nobody knows. */
     XaBranchResult deadLetter(XaBranch branch) {
-        if (!branch.work().consumed().isEmpty()) {
+        XaBranchWork work = branch.work();
+        DiskUse use = work.hasLarge() ? DiskUse.ACCEPTED_SENDS : DiskUse.PREPARED_SENDS;
+        if (!work.consumed().isEmpty()) {
             return XaVerb.DEAD_LETTER.rejection(branch.xid());
-        } else if (!hasRoom(branch) || !throttle.hasRoomForGroup(branch.work().spilledLength())) {
+        } else if (!effects.reserve().admit(use, work.sentCount(), work.memoryLength() + work.spilledLength())) {
             // Unlike a commit, this copies the journaled sends too.
             return retryOnFullDisk();
         }
@@ -313,8 +318,8 @@ public final class XaBranchCompleter {
     }
 
     XaBranchResult operatorCommit(XaBranch branch) {
-        if (!hasRoom(branch)) {
-            return XaBranchResult.protocol(throttle.describeFullDisk());
+        if (!admitCommit(branch)) {
+            return XaBranchResult.protocol(effects.reserve().describeFullDisk());
         }
         LOGGER.warn(
                 "heuristic commit by operator: xid={} clientId={}",

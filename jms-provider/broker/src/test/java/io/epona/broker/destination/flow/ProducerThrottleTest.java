@@ -11,6 +11,7 @@ import io.epona.broker.settings.Limits;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.VolatileJournal;
@@ -37,6 +38,7 @@ class ProducerThrottleTest implements BrokerEventLoop, DurabilityListener, Produ
     private final ProducerThrottle throttle = new ProducerThrottle(
             this,
             new VolatileJournal(this),
+            new DiskReserve(),
             new InMemoryMessageStore(1, new ExternalBodyStore(new JournalEffectWriter(Durability.OS), () -> 0)),
             SETTINGS,
             () -> nowMs,

@@ -20,6 +20,7 @@ import io.epona.broker.settings.Limits;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
+import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.users.Quota;
 import io.epona.broker.users.QuotaRules;
 import io.epona.broker.users.User;
@@ -70,6 +71,7 @@ class SendRateQuotaTest implements BrokerEventLoop, DurabilityListener {
             new ProducerThrottle(
                     this,
                     new VolatileJournal(this),
+                    new DiskReserve(),
                     new InMemoryMessageStore(1, new ExternalBodyStore(new JournalEffectWriter(Durability.OS), () -> 0)),
                     SETTINGS,
                     () -> nowMs,

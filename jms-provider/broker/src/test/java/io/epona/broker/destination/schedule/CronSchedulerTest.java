@@ -108,7 +108,14 @@ class CronSchedulerTest {
         };
         flow = new FlowControl(
                 loop,
-                new ProducerThrottle(loop, journal, state.memory(), settings, () -> nowMs, state.numbers()::refine),
+                new ProducerThrottle(
+                        loop,
+                        journal,
+                        state.effects().reserve(),
+                        state.memory(),
+                        settings,
+                        () -> nowMs,
+                        state.numbers()::refine),
                 settings.limits().producerWindow());
         scheduler = new CronScheduler(
                 loop,
