@@ -427,11 +427,13 @@ supr java.lang.Record
 
 CLSS public final io.epona.broker.replica.ResyncPinnedJournal
 cons public init(java.util.List<io.epona.broker.replica.ResyncJournalFile>,java.util.function.BooleanSupplier)
+cons public init(java.util.List<io.epona.broker.replica.ResyncJournalFile>,java.util.function.BooleanSupplier,java.util.function.UnaryOperator<java.io.InputStream>)
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
 meth public java.util.List<io.epona.broker.replica.ResyncJournalFile> files()
 meth public java.util.function.BooleanSupplier release()
+meth public java.util.function.UnaryOperator<java.io.InputStream> limiter()
 supr java.lang.Record
 
 CLSS abstract interface io.epona.broker.replica.package-info

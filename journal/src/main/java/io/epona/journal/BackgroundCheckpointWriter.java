@@ -15,9 +15,9 @@ import java.util.function.LongSupplier;
 import org.agrona.DirectBuffer;
 
 /**
- * Writes one checkpoint. The owner collects blocks in chunks of memory. The pipeline thread checksums each full chunk,
- * writes it to a temporary file and syncs it, so that the writer's fsync never queues behind the whole checkpoint. The
- * file replaces the previous checkpoint only once the log is synced up to everything that the blocks may reflect.
+ * Writes one checkpoint. The owner collects blocks in chunks of memory. The pipeline thread checksums each full chunk
+ * and writes it to a temporary file. The file replaces the previous checkpoint only once the log is synced up to
+ * everything that the blocks may reflect.
  */
 final class BackgroundCheckpointWriter implements CheckpointWriter {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BackgroundCheckpointWriter.class);
@@ -172,7 +172,6 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
                 }
                 seal(full);
                 file.write(offset, full.bytes.limit(full.used));
-                file.force();
                 offset += full.used;
             } catch (IOException e) {
                 stop(maintenance.classifier().classify(e, full.used));
@@ -194,7 +193,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
         if (directory.list().contains(CheckpointFormat.TEMPORARY_FILE)) {
             directory.delete(CheckpointFormat.TEMPORARY_FILE);
         }
-        file = directory.open(CheckpointFormat.TEMPORARY_FILE);
+        file = maintenance.limiter().limit(directory.open(CheckpointFormat.TEMPORARY_FILE));
     }
 
     private void seal(Chunk full) {

@@ -1,5 +1,6 @@
 package io.epona.journal;
 
+import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.JournalDamageMonitor;
@@ -82,6 +83,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
      */
     public static final class SegmentRecords implements Closeable {
         private final StorageDirectory directory;
+        private final BackgroundIoLimiter limiter;
         private final long journalId;
         private final JournalSegment segment;
         private final long end;
@@ -92,6 +94,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
 
         SegmentRecords(
                 StorageDirectory directory,
+                BackgroundIoLimiter limiter,
                 long journalId,
                 JournalSegment segment,
                 long firstRecord,
@@ -99,6 +102,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
                 JournalDamageMonitor damage) {
             this.damage = damage;
             this.directory = directory;
+            this.limiter = limiter;
             this.journalId = journalId;
             this.segment = segment;
             this.position = firstRecord;
@@ -112,6 +116,11 @@ public record JournalSegment(String file, long basePosition, int length, long cr
 
         public JournalSegment segment() {
             return segment;
+        }
+
+        /** Limits the reads of this segment, and is for other files of its volume too. */
+        public BackgroundIoLimiter limiter() {
+            return limiter;
         }
 
         /** Where the last record ends. */
@@ -128,7 +137,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
          */
         public boolean next(JournalRecordView view) throws IOException {
             if (file == null) {
-                file = directory.openToRead(segment.file());
+                file = limiter.limit(directory.openToRead(segment.file()));
                 scanner = new JournalRecordScanner(journalId);
                 scanner.open(file, SegmentHeader.basePosition(segment.file()));
             }
@@ -170,7 +179,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
          * has the segment afterwards.
          */
         public void readRaw(long from, ByteBuffer destination) throws IOException {
-            try (DiskFile raw = directory.openToRead(segment.file())) {
+            try (DiskFile raw = limiter.limit(directory.openToRead(segment.file()))) {
                 raw.read(from - segment.basePosition(), destination);
             }
             if (destination.hasRemaining()) {

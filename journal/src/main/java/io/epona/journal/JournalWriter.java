@@ -1,5 +1,7 @@
 package io.epona.journal;
 
+import static io.epona.journal.disk.DiskFile.PAGE_LENGTH;
+
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.OutOfSpaceException;
 import io.epona.journal.segment.JournalBatchChecksummer;
@@ -33,7 +35,6 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 final class JournalWriter implements Runnable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalWriter.class);
-    private static final int PAGE_LENGTH = 4096;
     private static final long SPACE_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     /** An fsync up to this duration is done inline rather than by waking the writer thread. */

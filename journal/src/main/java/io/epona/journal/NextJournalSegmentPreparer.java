@@ -132,7 +132,7 @@ final class NextJournalSegmentPreparer {
         try {
             // Fails if the file was removed since it was named: records in it must not be reported as durable.
             directory.openToRead(begun.fileName()).close();
-            taken.write(0, begun.withFormerBase(formerBase).encode());
+            writeHeader(taken, begun.withFormerBase(formerBase));
         } catch (IOException e) {
             close(taken);
             throw e;
@@ -325,10 +325,17 @@ final class NextJournalSegmentPreparer {
     /** Syncs the header and then gives the file its segment name, so that no segment is ever seen without a header. */
     static void installAsSegment(StorageDirectory directory, DiskFile file, String name, SegmentHeader header)
             throws IOException {
-        file.write(0, header.encode());
+        writeHeader(file, header);
         file.force();
         directory.rename(name, header.fileName());
         directory.sync();
+    }
+
+    /** Writes the whole first page, which has no records yet, so that the kernel need not read it. */
+    private static void writeHeader(DiskFile file, SegmentHeader header) throws IOException {
+        file.write(
+                0,
+                ByteBuffer.allocate(DiskFile.PAGE_LENGTH).put(header.encode()).clear());
     }
 
     /** On close, returns the unused file to the spares, or deletes it if it is sparse. */

@@ -1,5 +1,6 @@
 package io.epona.journal;
 
+import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.WriteFailureClassifier;
@@ -32,7 +33,7 @@ import java.util.function.BooleanSupplier;
 final class SegmentFileMaintenanceThread {
     private static final AsyncLogger LOGGER = AsyncLogger.of(SegmentFileMaintenanceThread.class);
 
-    /** A batch of at least this size marks the disk as busy, which defers background work. */
+    /** Zero-filling is not worth its bandwidth while batches have this size: it only speeds up short fsyncs. */
     private static final int BIG_BATCH_LENGTH = 128 * 1024;
 
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(50);
@@ -52,6 +53,7 @@ final class SegmentFileMaintenanceThread {
     private final NextJournalSegmentPreparer next;
     private final BackgroundSegmentFsyncs fsyncs;
     private final VolumeLoad load;
+    private final BackgroundIoLimiter limiter;
 
     private volatile Runnable syncRequested = () -> {};
     private volatile long requestedPosition;
@@ -93,15 +95,17 @@ final class SegmentFileMaintenanceThread {
         syncedPosition = journal.endPosition();
         syncedGroupsPosition = syncedPosition;
         load = new VolumeLoad(threading.clock());
+        limiter = new BackgroundIoLimiter(load::isBusy);
         fsyncs = new BackgroundSegmentFsyncs(directory, load, threading, this::poll);
         pool = new SpareSegmentPool(journal.spares(), journal.newest().nextBasePosition());
         int length = config.segmentLength();
         long start = journal.segments().get(0).basePosition();
         recycler = new JournalSegmentRecycler(
-                directory, length, config.spareSegments(), pool, start, this::requestSync, threading);
+                directory, limiter, length, config.spareSegments(), pool, start, this::requestSync, threading);
         classifier = new WriteFailureClassifier(directory, threading::nanoTime);
         reserve = new DiskFullSegmentReserve(
                 directory,
+                limiter,
                 length,
                 pool,
                 capacity,
@@ -170,6 +174,10 @@ final class SegmentFileMaintenanceThread {
 
     VolumeLoad load() {
         return load;
+    }
+
+    BackgroundIoLimiter limiter() {
+        return limiter;
     }
 
     WriteFailureClassifier classifier() {
@@ -357,7 +365,7 @@ final class SegmentFileMaintenanceThread {
         return Math.min(dropAgainNs, Math.min(prepareAgainNs, fillAgainNs));
     }
 
-    /** Whether background work should yield the disk. */
+    /** Whether the next segment should be a sparse file rather than a zero-filled one. */
     private boolean isBusy() {
         return next.awaitedHeader() == null && threading.nanoTime() - busyAtNs < BUSY_NS;
     }

@@ -1,6 +1,7 @@
 package io.epona.journal;
 
 import io.epona.journal.JournalSegment.SegmentRecords;
+import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
@@ -260,6 +261,11 @@ public final class SegmentJournal implements Journal {
         return maintenance.pinSegments();
     }
 
+    /** The limit for background I/O on this volume. Any thread. */
+    public BackgroundIoLimiter limiter() {
+        return maintenance.limiter();
+    }
+
     /** Whether a write {@linkplain DurabilityListener#waitsForSpace waits for disk space}. Any thread. */
     public boolean isWaitingForSpace() {
         return writer.isWaitingForSpace();
@@ -333,7 +339,7 @@ public final class SegmentJournal implements Journal {
         long first = catalog.firstRecord(index);
         boolean isNewest = index == catalog.count() - 1;
         long end = isNewest ? Math.max(first, syncedPosition()) : catalog.recordEnd(index);
-        return new SegmentRecords(directory, journalId, segment, first, end, damage);
+        return new SegmentRecords(directory, limiter(), journalId, segment, first, end, damage);
     }
 
     @Override

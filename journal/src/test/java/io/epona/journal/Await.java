@@ -5,12 +5,12 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** The one way in which tests wait. */
-final class Await {
+public final class Await {
     private static final long DEADLINE_NS = TimeUnit.SECONDS.toNanos(20);
 
     private Await() {}
 
-    static void await(BooleanSupplier condition, String what) {
+    public static void await(BooleanSupplier condition, String what) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - start > DEADLINE_NS) {

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.QuotaDisk.Fault;
+import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.OutOfSpaceException;
 import io.epona.journal.disk.WriteFailureClassifier;
@@ -141,6 +142,7 @@ class DiskQuotaTest {
     void shouldReportAnIoErrorOfTheReserveOnlyAfterThreeAttempts(int failureCount) {
         DiskFullSegmentReserve reserve = new DiskFullSegmentReserve(
                 directory,
+                new BackgroundIoLimiter(() -> false),
                 TestJournal.SEGMENT_LENGTH,
                 new SpareSegmentPool(List.of(), 0),
                 new JournalCapacity(directory, TestJournal.SEGMENT_LENGTH),

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.JournalSegmentRecycler;
 import io.epona.journal.segment.SegmentHeader;
@@ -23,8 +24,15 @@ class SegmentDropsTest {
 
     private final SimulatedDisk disk = new SimulatedDisk();
     private final SpareSegmentPool pool = new SpareSegmentPool(List.of(), 0);
-    private final JournalSegmentRecycler recycler =
-            new JournalSegmentRecycler(disk, SEGMENT_LENGTH, 1, pool, 0, position -> {}, JournalThreading.THREADED);
+    private final JournalSegmentRecycler recycler = new JournalSegmentRecycler(
+            disk,
+            new BackgroundIoLimiter(() -> false),
+            SEGMENT_LENGTH,
+            1,
+            pool,
+            0,
+            position -> {},
+            JournalThreading.THREADED);
 
     @BeforeEach
     void drop() throws IOException {
@@ -71,8 +79,15 @@ class SegmentDropsTest {
 
     @Test
     void shouldDeleteSegmentsNotRecycledInTime() throws IOException {
-        JournalSegmentRecycler late =
-                new JournalSegmentRecycler(disk, SEGMENT_LENGTH, 0, pool, 0, position -> {}, JournalThreading.THREADED);
+        JournalSegmentRecycler late = new JournalSegmentRecycler(
+                disk,
+                new BackgroundIoLimiter(() -> false),
+                SEGMENT_LENGTH,
+                0,
+                pool,
+                0,
+                position -> {},
+                JournalThreading.THREADED);
         late.add(new JournalSegmentRecycler.DroppedSegment(
                 0, SEGMENT_LENGTH, SEGMENT_LENGTH, 0, System.nanoTime() - TimeUnit.SECONDS.toNanos(2)));
 

@@ -1,6 +1,7 @@
 package io.epona.journal;
 
 import static io.epona.journal.Await.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.DiskFullSegmentReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -72,6 +74,31 @@ class WriterStallTest {
         }
     }
 
+    @Test
+    void shouldReadNoPageOfARecycledSegment() throws Exception {
+        try (TestJournal test = open()) {
+            directory.faultingWrites.clear();
+            SegmentJournal journal = test.journal();
+
+            for (int i = 0; i < 30; i++) {
+                test.appendGroup(100, LONG_GROUP);
+                test.flushAndAwait();
+                journal.dropBefore(journal.oldestEndPosition());
+                await(() -> journal.maintenance().spareCount() >= DiskFullSegmentReserve.COUNT, "reserve");
+            }
+
+            // A sparse file gets its size from a single byte, whose page has no content to read.
+            directory.faultingWrites.removeIf(write -> write.to() - write.from() == 1);
+            assertEquals(List.of(), directory.faultingWrites);
+            test.appended.removeIf(record -> record.position() < journal.oldestPosition());
+            assertEquals(
+                    test.appended,
+                    TestJournal.recover(disk.copy()).stream()
+                            .filter(record -> record.position() >= journal.oldestPosition())
+                            .toList());
+        }
+    }
+
     private TestJournal open() throws JournalOpenException {
         TestJournal test = TestJournal.open(directory);
         await(() -> test.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
@@ -92,6 +119,10 @@ class WriterStallTest {
     /** Records the writes of the writer thread, and can hold up fsyncs. */
     private final class ObservedDirectory implements StorageDirectory {
         private final List<Write> writes = new CopyOnWriteArrayList<>();
+
+        /** The writes of any thread that would read a page, if no file were cached when it is opened. */
+        private final List<Write> faultingWrites = new CopyOnWriteArrayList<>();
+
         private volatile CountDownLatch forceGate;
         private volatile boolean isForcing;
 
@@ -138,6 +169,7 @@ class WriterStallTest {
 
     private final class ObservedFile implements DiskFile {
         private final DiskFile file;
+        private final BitSet cachedPages = new BitSet();
 
         ObservedFile(DiskFile file) {
             this.file = file;
@@ -148,7 +180,16 @@ class WriterStallTest {
             if (Thread.currentThread().getName().equals("epona-journal-writer")) {
                 directory.writes.add(new Write(offset, offset + source.remaining()));
             }
+            long end = offset + source.remaining();
+            if (splitsUncachedPage(offset) || splitsUncachedPage(end)) {
+                directory.faultingWrites.add(new Write(offset, end));
+            }
+            cachedPages.set((int) (offset / PAGE_LENGTH), (int) ((end - 1) / PAGE_LENGTH) + 1);
             file.write(offset, source);
+        }
+
+        private boolean splitsUncachedPage(long offset) {
+            return offset % PAGE_LENGTH != 0 && !cachedPages.get((int) (offset / PAGE_LENGTH));
         }
 
         @Override

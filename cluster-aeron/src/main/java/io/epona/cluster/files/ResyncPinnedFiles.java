@@ -1,8 +1,10 @@
 package io.epona.cluster.files;
 
 import io.epona.broker.replica.ResyncPinnedJournal;
+import java.io.InputStream;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +21,19 @@ public record ResyncPinnedFiles(List<ResyncedNodeFile> files, long logEnd, Boole
                         .toList(),
                 0,
                 journal.release());
+    }
+
+    /** The same files, read through a {@linkplain ResyncPinnedJournal#limiter limiter}. */
+    public ResyncPinnedFiles limitedBy(UnaryOperator<InputStream> limiter) {
+        return new ResyncPinnedFiles(
+                files.stream()
+                        .map(file -> new ResyncedNodeFile(
+                                file.name(),
+                                file.length(),
+                                () -> limiter.apply(file.source().open())))
+                        .toList(),
+                logEnd,
+                release);
     }
 
     /** Both, with this one's end of the log. */

@@ -7,6 +7,7 @@ import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.Place;
+import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeDiskBudget;
@@ -161,9 +162,9 @@ public final class ClusterParticipation {
         if (current == null) {
             throw new IOException("node does not take part in the cluster");
         }
-        ResyncPinnedFiles journal = ResyncPinnedFiles.of(member.pinJournal());
+        ResyncPinnedJournal journal = member.pinJournal();
         try {
-            return raft.pin(current).and(journal);
+            return raft.pin(current).and(ResyncPinnedFiles.of(journal)).limitedBy(journal.limiter());
         } catch (IOException e) {
             journal.release().getAsBoolean();
             throw e;

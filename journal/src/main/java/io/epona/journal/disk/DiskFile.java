@@ -6,6 +6,9 @@ import java.nio.ByteBuffer;
 
 /** One open file. Reads and writes are at absolute offsets; threads that share a file write disjoint ranges. */
 public interface DiskFile extends Closeable {
+    /** A write to part of a page that is not in the page cache makes the kernel read that page first. */
+    int PAGE_LENGTH = 4096;
+
     /**
      * Reads up to the end of the file or until the buffer is full.
      *

@@ -1,5 +1,6 @@
 package io.epona.journal.segment;
 
+import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.OutOfSpaceException;
 import io.epona.journal.disk.StorageDirectory;
@@ -40,10 +41,10 @@ public final class DiskFullSegmentReserve {
     private static final long FILL_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int LOW_SEGMENTS = 4;
-    private static final int STEP_LENGTH = 1024 * 1024;
     private static final int ZEROS_LENGTH = 128 * 1024;
 
     private final StorageDirectory directory;
+    private final BackgroundIoLimiter limiter;
     private final int segmentLength;
     private final SpareSegmentPool pool;
     private final JournalCapacity capacity;
@@ -80,6 +81,7 @@ public final class DiskFullSegmentReserve {
      */
     public DiskFullSegmentReserve(
             StorageDirectory directory,
+            BackgroundIoLimiter limiter,
             int segmentLength,
             SpareSegmentPool pool,
             JournalCapacity capacity,
@@ -91,6 +93,7 @@ public final class DiskFullSegmentReserve {
         incompleteAtNs = threading.nanoTime() - FILL_DELAY_NS;
         this.isWholeFileLeft = isWholeFileLeft;
         this.directory = directory;
+        this.limiter = limiter;
         this.segmentLength = segmentLength;
         this.pool = pool;
         this.capacity = capacity;
@@ -194,14 +197,8 @@ public final class DiskFullSegmentReserve {
             filling = directory.open(PREPARED_FILE);
             filledLength = 0;
         }
-        int end = Math.min(filledLength + STEP_LENGTH, segmentLength);
-        while (filledLength < end) {
-            int length = Math.min(ZEROS_LENGTH, end - filledLength);
-            filling.write(filledLength, zeros.clear().limit(length));
-            filledLength += length;
-        }
-        // Sync in small steps, so that the writer's fsync never queues behind a whole segment.
-        filling.force();
+        int end = Math.min(filledLength + BackgroundIoLimiter.MAX_REQUEST_LENGTH, segmentLength);
+        limiter.run(end - filledLength, () -> fillTo(end));
         if (filledLength == segmentLength) {
             filling.close();
             filling = null;
@@ -213,6 +210,15 @@ public final class DiskFullSegmentReserve {
             errorCount = 0;
             lastFailure = null;
         }
+    }
+
+    private void fillTo(int end) throws IOException {
+        while (filledLength < end) {
+            int length = Math.min(ZEROS_LENGTH, end - filledLength);
+            filling.write(filledLength, zeros.clear().limit(length));
+            filledLength += length;
+        }
+        filling.force();
     }
 
     /** Keeps a full-size file for the next startup, when there may be no space for a new one. */

@@ -1,5 +1,6 @@
 package io.epona.journal.segment;
 
+import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.timing.JournalThreading;
@@ -18,7 +19,7 @@ import java.util.function.LongConsumer;
  */
 public final class JournalSegmentRecycler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalSegmentRecycler.class);
-    private static final int ZEROS_LENGTH = 1024 * 1024;
+    private static final int ZEROS_LENGTH = BackgroundIoLimiter.MAX_REQUEST_LENGTH;
 
     /** While removals are suspended, other files may fill the disk of an idle journal. */
     private static final long SPACE_CHECK_NS = TimeUnit.SECONDS.toNanos(1);
@@ -36,6 +37,7 @@ public final class JournalSegmentRecycler {
     private static final int SURPLUS_LIMIT = 3;
 
     private final StorageDirectory directory;
+    private final BackgroundIoLimiter limiter;
     private final int segmentLength;
     private final int spareSegments;
     private final SpareSegmentPool pool;
@@ -62,6 +64,7 @@ public final class JournalSegmentRecycler {
      */
     public JournalSegmentRecycler(
             StorageDirectory directory,
+            BackgroundIoLimiter limiter,
             int segmentLength,
             int spareSegments,
             SpareSegmentPool pool,
@@ -71,6 +74,7 @@ public final class JournalSegmentRecycler {
         this.logStart = logStart;
         this.threading = threading;
         this.directory = directory;
+        this.limiter = limiter;
         this.segmentLength = segmentLength;
         this.spareSegments = spareSegments;
         this.pool = pool;
@@ -218,9 +222,11 @@ public final class JournalSegmentRecycler {
     }
 
     private void recycle(DroppedSegment segment) throws IOException {
-        try (DiskFile file = directory.open(spareName)) {
+        try (DiskFile file = limiter.limit(directory.open(spareName))) {
             // The rest may be sparse, and a spare must be fully allocated. This also erases data from an earlier use.
-            clear(file, (int) (segment.recordEnd - segment.base), segment.length);
+            // The writer has zeroed the rest of the last record's page.
+            int recordsLength = (int) (segment.recordEnd - segment.base);
+            clear(file, (recordsLength + DiskFile.PAGE_LENGTH - 1) & -DiskFile.PAGE_LENGTH, segment.length);
         } catch (IOException e) {
             LOGGER.warn("spare segment cannot be written: directory={} file={}", directory, spareName, e);
             directory.delete(spareName);
@@ -237,7 +243,6 @@ public final class JournalSegmentRecycler {
         ByteBuffer zeros = ByteBuffer.allocate(Math.min(ZEROS_LENGTH, to - from));
         for (int offset = from; offset < to; offset += zeros.capacity()) {
             file.write(offset, zeros.clear().limit(Math.min(zeros.capacity(), to - offset)));
-            file.force();
         }
     }
 

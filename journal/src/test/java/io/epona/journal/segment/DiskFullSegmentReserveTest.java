@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.SimulatedDisk;
 import io.epona.journal.TestJournal;
+import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.WriteFailureClassifier;
 import io.epona.journal.timing.JournalThreading;
 import java.util.List;
@@ -17,6 +18,7 @@ class DiskFullSegmentReserveTest {
     private final SpareSegmentPool pool = new SpareSegmentPool(List.of(), 0);
     private final DiskFullSegmentReserve reserve = new DiskFullSegmentReserve(
             disk,
+            new BackgroundIoLimiter(() -> false),
             TestJournal.SEGMENT_LENGTH,
             pool,
             new JournalCapacity(disk, TestJournal.SEGMENT_LENGTH),

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Builds the index of a segment on a dedicated thread, throttled to an eighth of a CPU. The file is not synced: an
- * index damaged by a crash is rebuilt.
+ * Builds the index of a segment on a dedicated thread, throttled to an eighth of a CPU. An index that a crash has lost
+ * is rebuilt.
  */
 final class SegmentIndexWriter {
     /** A full table takes 1 MiB of memory and less than 10 ms to sort. */
@@ -54,7 +54,7 @@ final class SegmentIndexWriter {
 
     private void write() throws IOException {
         try (records;
-                DiskFile file = directory.open(JournalSegmentIndex.TEMPORARY_FILE)) {
+                DiskFile file = records.limiter().limit(directory.open(JournalSegmentIndex.TEMPORARY_FILE))) {
             JournalRecordView record = new JournalRecordView();
             for (int i = 1; records.next(record); i++) {
                 add(file, record);
