@@ -1,5 +1,7 @@
 package io.epona.perf.cli;
 
+import io.epona.perf.backlog.ColdBacklogBenchmark;
+import io.epona.perf.backlog.WrongDeliveryException;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.BrokerProcess;
 import jakarta.jms.BytesMessage;
@@ -16,6 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** The {@code backlog} command: measures a backlog that is paged to disk, beside one that stays in the heap. */
@@ -37,6 +40,8 @@ final class BacklogBenchmarkCommand implements Callable<Integer> {
     private static final long BASELINE_HEAP_PER_MESSAGE = 128;
 
     private static final long BASELINE_HEAP = 256L << 20;
+
+    private static final long COLD_MESSAGES = 1_000_000;
 
     @Spec
     private CommandSpec spec;
@@ -65,6 +70,19 @@ final class BacklogBenchmarkCommand implements Callable<Integer> {
             description = "Number of messages of the baseline (default: ${DEFAULT-VALUE}).")
     private long baselineMessages;
 
+    @Option(
+            names = "--cold",
+            description = "Instead, fill 50 queues in turn with a million messages of 1 KiB, or --messages, and drain"
+                    + " them after evicting the broker's files from the page cache. The baseline evicts nothing.")
+    private boolean isCold;
+
+    @Option(
+            names = "--rest",
+            paramLabel = "SECONDS",
+            defaultValue = "30",
+            description = "With --cold, the pause between filling and draining (default: ${DEFAULT-VALUE}).")
+    private int restS;
+
     @Mixin
     private OutputOptions output;
 
@@ -74,6 +92,16 @@ final class BacklogBenchmarkCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         if (messages < 1 || baselineMessages < 1) {
             throw new PerfCommandException(PerfExitCode.USAGE, "--messages and --baseline must be at least 1", null);
+        }
+        ParseResult given = spec.commandLine().getParseResult();
+        if (given.hasMatchedOption(isCold ? "--baseline" : "--rest")) {
+            throw new PerfCommandException(
+                    PerfExitCode.USAGE, "--rest requires --cold, which excludes --baseline", null);
+        } else if (restS < 0) {
+            throw new PerfCommandException(PerfExitCode.USAGE, "--rest must be at least 0", null);
+        } else if (isCold) {
+            measureCold(given.hasMatchedOption("--messages") ? messages : COLD_MESSAGES);
+            return PerfExitCode.DONE;
         }
         long baselineHeap = BASELINE_HEAP + BASELINE_HEAP_PER_MESSAGE * baselineMessages;
         try (BenchmarkTarget opened = target.open(UNPAGED, List.of("-Xmx" + baselineHeap))) {
@@ -88,11 +116,30 @@ final class BacklogBenchmarkCommand implements Callable<Integer> {
         return PerfExitCode.DONE;
     }
 
-    private void measure(String name, BenchmarkTarget opened, long count) throws Exception {
-        BrokerProcess broker = opened.broker()
+    private void measureCold(long count) throws Exception {
+        Map<String, Object> provider = Map.of();
+        for (boolean evicts : List.of(false, true)) {
+            try (BenchmarkTarget opened = target.open(Map.of(), List.of("-Xmx" + heap))) {
+                provider = opened.describe();
+                var benchmark = new ColdBacklogBenchmark(
+                        singleBroker(opened), opened.connector(false, "connectionsPerSocket=1"), evicts);
+                figures.putAll(benchmark.run(count, restS));
+            } catch (WrongDeliveryException e) {
+                throw new PerfCommandException(PerfExitCode.NOT_VERIFIED, e.getMessage(), e);
+            }
+        }
+        output.report("epona-perf-cold-backlog/1", spec, figures, provider, target.data());
+    }
+
+    private static BrokerProcess singleBroker(BenchmarkTarget opened) throws PerfCommandException {
+        return opened.broker()
                 .filter(started -> started.nodeCount() == 1)
                 .orElseThrow(() -> new PerfCommandException(
                         PerfExitCode.USAGE, "backlog requires a single broker started by the harness", null));
+    }
+
+    private void measure(String name, BenchmarkTarget opened, long count) throws Exception {
+        BrokerProcess broker = singleBroker(opened);
         figures.put(name + ": sent/s", fill(opened.connector(false).connect(), count));
         figures.put(name + ": start after a kill, ms", broker.restart(true));
         figures.put(name + ": start after a shutdown, ms", broker.restart(false));

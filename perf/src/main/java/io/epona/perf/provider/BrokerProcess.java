@@ -240,6 +240,11 @@ public final class BrokerProcess implements AutoCloseable {
         return nodes.get(0).pid();
     }
 
+    /** The directory with the broker's data and output. */
+    public Path directory() {
+        return directory;
+    }
+
     /** One process per node. */
     public List<ProcessHandle> processes() {
         return nodes.stream().map(ChildProcess::handle).toList();

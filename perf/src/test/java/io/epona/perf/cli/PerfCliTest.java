@@ -159,6 +159,26 @@ class PerfCliTest {
     }
 
     @Test
+    void shouldMeasureAColdBacklogBesideAWarmOne() {
+        int code = perf("backlog", "--cold", "--messages", "3001", "--rest", "0", "--data", directory.toString());
+
+        assertEquals(0, code, err.toString());
+        for (String figure : List.of(
+                "warm, one queue: messages/s",
+                "cold, selector: bytes read per byte",
+                "cold, all queues: bystander max")) {
+            assertTrue(out.toString().contains(figure), out.toString());
+        }
+    }
+
+    @Test
+    void shouldRejectBacklogOptionsThatWouldBeIgnored() {
+        assertEquals(2, perf("backlog", "--rest", "1"));
+        assertEquals(2, perf("backlog", "--cold", "--baseline", "1"));
+        assertEquals(2, perf("backlog", "--cold", "--rest", "-1"));
+    }
+
+    @Test
     void shouldMeasureDelaysBesideTheirBaseline() throws Exception {
         Path json = directory.resolve("delays.json");
 
