@@ -202,7 +202,7 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
     }
 
     /**
-     * Opens a sequential cursor that reads in large blocks and bypasses the cache of {@link #read}.
+     * Opens a sequential cursor, which reads in large blocks.
      *
      * @param position that of a record or of a segment boundary
      * @param limit no record at or beyond it is returned; at most {@link #appendPosition()}

@@ -15,7 +15,7 @@ import java.util.Objects;
  *     gets a segment that fits it
  * @param writeBufferLength the size of the append buffers; a larger record gets its own
  * @param hotTailLength how much of the log's tail stays in memory, to be read without a system call
- * @param readCacheLength the size of the cache for reads from files
+ * @param readCacheLength the size of the cache that the reader threads fill; allocated as it is used
  * @param saturationLength how much may wait for the disk before {@link Journal#isSaturated()} is true
  * @param spareSegments how many dropped segments are kept for reuse, which is faster than writing new files
  * @param clock the source of record timestamps
@@ -72,7 +72,7 @@ public record JournalConfig(
         private int segmentLength = 64 * MIB;
         private int writeBufferLength = MIB;
         private int hotTailLength = 8 * MIB;
-        private int readCacheLength = MIB;
+        private int readCacheLength = 16 * MIB;
         private int saturationLength = 32 * MIB;
         private int spareSegments = 2;
         private InstantSource clock = Clock.systemUTC();

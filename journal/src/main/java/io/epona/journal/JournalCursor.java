@@ -7,7 +7,7 @@ package io.epona.journal;
 public interface JournalCursor {
     /**
      * Whether {@link #next} would return or throw without waiting for the disk. If not, starts to load the following
-     * records, and the caller may {@linkplain JournalReads#park park}. Ends the validity of the last record's view.
+     * records, and the caller may {@linkplain JournalReads#park park}.
      */
     default boolean fetch() {
         return true;

@@ -1,5 +1,8 @@
 package io.epona.journal;
 
+import io.epona.journal.read.ReadStatistics;
+import io.epona.journal.timing.DurationHistogram;
+
 /**
  * Keeps a journal's owner from waiting for the disk. A reader first <em>fetches</em> what it needs. If that is not in
  * memory, reader threads load it, and the reader {@linkplain #park parks} and later tries again:
@@ -12,9 +15,9 @@ package io.epona.journal;
  * journal.read(position, view);
  * }</pre>
  *
- * <p>What a fetch has found stays in memory only until the owner's current task ends. The cache is bounded, so a reader
- * must make progress with one record at a time. A read without a fetch is correct too, but may block. Owner thread
- * only.
+ * <p>What a fetch has found stays in memory only until the owner flushes, or its current task ends. The cache is
+ * bounded, so a reader must make progress with one record at a time. A read without a fetch is correct too, but may
+ * block. Owner thread only.
  */
 public interface JournalReads {
     /** For a journal without files, in which every fetch succeeds. */
@@ -53,6 +56,16 @@ public interface JournalReads {
      */
     default boolean readAhead(long position, int expectedLength) {
         return false;
+    }
+
+    /** How many bytes one reader should read ahead at most. */
+    default int maxReadAheadLength() {
+        return 0;
+    }
+
+    /** The reads since the owner was attached. Any thread. */
+    default ReadStatistics statistics() {
+        return new ReadStatistics(new DurationHistogram(), 0, 0);
     }
 
     /**

@@ -1,68 +1,56 @@
 package io.epona.journal;
 
-import io.epona.buffer.NioBuffer;
 import io.epona.journal.segment.JournalDamageMonitor;
-import io.epona.journal.segment.JournalRecordChecksum;
-import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.JournalSegmentCatalog;
-import io.epona.journal.segment.SegmentBlockCache;
-import io.epona.journal.segment.SegmentHeader;
-import io.epona.journal.segment.SlidingFileWindow;
+import io.epona.journal.segment.JournalTailCache;
+import io.epona.journal.segment.JournalWriteBuffer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import org.agrona.DirectBuffer;
+import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 
-/** Reads durable records from their files and verifies their checksums. Owner thread only. */
+/** Reads records and opens cursors, as {@link Journal} describes it. Owner thread only. */
 final class JournalRecordReader {
+    private static final int RECORD_BLOCK_LENGTH = 64 * 1024;
+    private static final int CURSOR_BLOCK_LENGTH = 256 * 1024;
+
     private final JournalSegmentCatalog catalog;
-    private final SegmentBlockCache cache;
-    private final JournalRecordChecksum checksum;
+    private final JournalTailCache hotTail;
+    private final JournalRecordAppender appender;
+    private final SegmentReads reads;
+    private final long journalId;
     private final JournalDamageMonitor damage;
-    private final NioBuffer assembled = new NioBuffer();
-    private ByteBuffer assembledBytes;
+    private final RecordWindow window;
 
-    // The record that was read last. A caller may keep many values in it, and read it once for each.
-    private long lastPosition = -1;
-    private DirectBuffer lastBuffer;
-    private int lastOffset;
-
-    JournalRecordReader(JournalSegmentCatalog catalog, int cacheLength, long journalId, JournalDamageMonitor damage) {
-        this.damage = damage;
+    JournalRecordReader(
+            JournalSegmentCatalog catalog,
+            JournalTailCache hotTail,
+            JournalRecordAppender appender,
+            SegmentReads reads,
+            long journalId,
+            JournalDamageMonitor damage) {
         this.catalog = catalog;
-        cache = new SegmentBlockCache(catalog, cacheLength);
-        checksum = new JournalRecordChecksum(journalId);
-        allocate(SegmentBlockCache.BLOCK_LENGTH);
+        this.hotTail = hotTail;
+        this.appender = appender;
+        this.reads = reads;
+        this.journalId = journalId;
+        this.damage = damage;
+        window = new RecordWindow(catalog, reads, journalId, RECORD_BLOCK_LENGTH, damage::onDamaged);
     }
 
-    private void allocate(int length) {
-        assembledBytes = ByteBuffer.allocateDirect(length).order(ByteOrder.LITTLE_ENDIAN);
-        assembled.wrap(assembledBytes.duplicate());
-    }
-
-    void read(long position, JournalRecordView view, long durablePosition) {
-        if (position == lastPosition) {
-            view.point(lastBuffer, lastOffset, position);
+    void read(long position, JournalRecordView view) {
+        if (position < catalog.base(0) || position >= appender.appendPosition()) {
+            throw new IllegalArgumentException("position is outside the log: position=" + position + bounds());
+        }
+        JournalWriteBuffer buffer = hotTail.find(position);
+        if (buffer != null) {
+            view.point(buffer.view(), buffer.offset(position), position);
             return;
         }
-        lastPosition = -1;
-        int segment = catalog.indexOf(position);
-        if (segment < 0) {
-            throw new IllegalArgumentException("position lies in no segment: position=" + position);
-        }
-        try {
-            readFrom(segment, position, view, durablePosition);
-            if (lastBuffer != view.buffer()) {
-                // Skipping a redundant store avoids the garbage collector's write barrier.
-                lastBuffer = view.buffer();
-            }
-            lastOffset = view.offset() - JournalRecordFormat.HEADER_LENGTH;
-            lastPosition = position;
-        } catch (IOException e) {
-            throw new JournalFailedException(
-                    "cannot read a record: segment=" + SegmentHeader.fileName(catalog.base(segment)) + " position="
-                            + position,
-                    e);
+        window.read(position, view);
+        if (view.type() <= 0) {
+            throw window.noRecordAt(position);
         }
     }
 
@@ -77,80 +65,27 @@ final class JournalRecordReader {
         return bytes.array();
     }
 
-    private void readFrom(int segment, long position, JournalRecordView view, long durablePosition) throws IOException {
-        SegmentBlockCache.Block block = cache.get(segment, position, durablePosition);
-        int available = block.available(position);
-        if (available >= JournalRecordFormat.HEADER_LENGTH) {
-            int length = checkedLength(block.view(), block.offset(position), segment, position);
-            if (available >= length) {
-                verify(block.bytes(), block.offset(position), length, segment, position);
-                view.point(block.view(), block.offset(position), position);
-                return;
-            }
-        }
-        assemble(segment, position, JournalRecordFormat.HEADER_LENGTH, durablePosition);
-        int length = checkedLength(assembled, 0, segment, position);
-        if (length > assembledBytes.capacity()) {
-            allocate(SlidingFileWindow.grownCapacity(assembledBytes.capacity(), length));
-        }
-        if (length <= SegmentBlockCache.BLOCK_LENGTH) {
-            assemble(segment, position, length, durablePosition);
-        } else {
-            // Bypass the cache: this record would evict everything else.
-            assembledBytes.clear().limit(length);
-            catalog.read(segment, position - catalog.base(segment), assembledBytes);
-        }
-        verify(assembledBytes, 0, length, segment, position);
-        view.point(assembled, 0, position);
+    JournalCursor cursor(long position, long limit) {
+        return cursor(position, limit, hotTail::find, damage::onDamaged);
     }
 
-    private void assemble(int segment, long position, int length, long durablePosition) throws IOException {
-        int done = 0;
-        while (done < length) {
-            long at = position + done;
-            SegmentBlockCache.Block block = cache.get(segment, at, durablePosition);
-            int count = Math.min(length - done, block.available(at));
-            if (count == 0) {
-                throw damaged(
-                        position,
-                        "segment ends within a record: segment=" + SegmentHeader.fileName(catalog.base(segment))
-                                + " position=" + position);
-            }
-            assembled.putBytes(done, block.view(), block.offset(at), count);
-            done += count;
-        }
+    JournalCursor fileCursor(long position, long limit, LongSupplier durablePosition) {
+        reads.discard(position, limit);
+        return cursor(
+                position, limit, at -> at < durablePosition.getAsLong() ? null : hotTail.find(at), damage::onLatent);
     }
 
-    private int checkedLength(DirectBuffer buffer, int offset, int segment, long position) {
-        int bodyLength = JournalRecordFormat.bodyLength(buffer, offset);
-        long end = catalog.base(segment) + catalog.length(segment);
-        if (JournalRecordFormat.type(buffer, offset) <= 0
-                || !JournalRecordFormat.hasValidLength(buffer, offset)
-                || position + JournalRecordFormat.recordLength(bodyLength) > end) {
-            throw damaged(
-                    position,
-                    "no record starts at this position: segment=" + SegmentHeader.fileName(catalog.base(segment))
-                            + " position=" + position);
+    private JournalCursor cursor(
+            long position, long limit, LongFunction<JournalWriteBuffer> inMemory, BiConsumer<Long, String> onDamaged) {
+        if (position < catalog.base(0) || limit > appender.appendPosition()) {
+            throw new IllegalArgumentException(
+                    "range is outside the log: position=" + position + " limit=" + limit + bounds());
         }
-        return JournalRecordFormat.recordLength(bodyLength);
+        RecordWindow own = new RecordWindow(catalog, reads, journalId, CURSOR_BLOCK_LENGTH, onDamaged);
+        return new SegmentJournalCursor(catalog, inMemory, hotTail.transients(), reads, own, position, limit);
     }
 
-    private void verify(ByteBuffer bytes, int offset, int length, int segment, long position) {
-        bytes.clear();
-        int expected = bytes.getInt(offset + JournalRecordFormat.CRC_OFFSET);
-        int actual = checksum.compute(bytes, offset, length, position);
-        bytes.clear();
-        if (expected != actual) {
-            throw damaged(
-                    position,
-                    "checksum of a record does not match: segment="
-                            + SegmentHeader.fileName(catalog.base(segment)) + " position=" + position + " expected="
-                            + Integer.toHexString(expected) + " actual=" + Integer.toHexString(actual));
-        }
-    }
-
-    private JournalFailedException damaged(long position, String description) {
-        damage.onDamaged(position, description);
-        return JournalFailedException.damage(description);
+    private String bounds() {
+        return " oldestPosition=" + catalog.base(0) + " appendPosition=" + appender.appendPosition();
     }
 }

@@ -7,12 +7,10 @@ import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.JournalCapacity;
 import io.epona.journal.segment.JournalDamageMonitor;
-import io.epona.journal.segment.JournalRecordChecksum;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.journal.segment.JournalSegmentCatalog;
 import io.epona.journal.segment.JournalSegmentRecycler;
 import io.epona.journal.segment.JournalTailCache;
-import io.epona.journal.segment.JournalWriteBuffer;
 import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.journal.timing.DurationHistogram;
@@ -25,17 +23,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.LongFunction;
 import org.agrona.MutableDirectBuffer;
 
 /**
  * The file-based journal: segment files in one directory, which one journal locks at a time.
  *
- * <p>See {@link Journal} for threading, blocking and failure. The journal owns a writer thread, which parks when idle.
- * In the steady state, neither appending nor reading allocates.
+ * <p>See {@link Journal} for threading, blocking and failure. The journal owns a writer thread, which parks when idle,
+ * and reader threads while it needs them. In the steady state, neither appending nor reading the tail allocates.
  */
 public final class SegmentJournal implements Journal {
     private final JournalConfig config;
@@ -43,6 +39,7 @@ public final class SegmentJournal implements Journal {
     private final JournalSegmentCatalog catalog;
     private final JournalCapacity capacity;
     private final JournalRecordAppender appender;
+    private final SegmentReads reads;
     private final JournalRecordReader reader;
     private final JournalWriter writer;
     private final SegmentFileMaintenanceThread maintenance;
@@ -81,7 +78,9 @@ public final class SegmentJournal implements Journal {
         capacity = new JournalCapacity(directory, config.segmentLength());
         capacity.onSegmentsChanged(catalog);
         appender = new JournalRecordAppender(config, hotTail, catalog, capacity, recoveredJournal.endPosition());
-        reader = new JournalRecordReader(catalog, config.readCacheLength(), journalId, damage);
+        reads = new SegmentReads(
+                directory, catalog, hotTail, config.readCacheLength(), this::durablePosition, threading.clock());
+        reader = new JournalRecordReader(catalog, hotTail, appender, reads, journalId, damage);
         syncLatencyNs = new FsyncLatencyProbe(directory).run(config.level());
         maintenance = new SegmentFileMaintenanceThread(directory, config, recoveredJournal, capacity, threading);
         writer = new JournalWriter(config, recoveredJournal, maintenance, hotTail.newest(), listener, threading);
@@ -390,29 +389,12 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public JournalCursor cursor(long position, long limit) {
-        return cursor(position, limit, hotTail::find, damage::onDamaged);
+        return reader.cursor(position, limit);
     }
 
     @Override
     public JournalCursor fileCursor(long position, long limit) {
-        return cursor(position, limit, at -> at < writer.durablePosition() ? null : hotTail.find(at), damage::onLatent);
-    }
-
-    private JournalCursor cursor(
-            long position, long limit, LongFunction<JournalWriteBuffer> inMemory, BiConsumer<Long, String> onDamaged) {
-        if (position < oldestPosition() || limit > appendPosition()) {
-            throw new IllegalArgumentException("range is outside the log: position=" + position + " limit=" + limit
-                    + " oldestPosition=" + oldestPosition() + " appendPosition=" + appendPosition());
-        }
-        return new SegmentJournalCursor(
-                catalog,
-                inMemory,
-                hotTail.transients(),
-                new JournalRecordChecksum(journalId),
-                writer::durablePosition,
-                onDamaged,
-                position,
-                limit);
+        return reader.fileCursor(position, limit, writer::durablePosition);
     }
 
     @Override
@@ -522,16 +504,12 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public void read(long position, JournalRecordView view) {
-        if (position < oldestPosition() || position >= appender.appendPosition()) {
-            throw new IllegalArgumentException("position is outside the log: position=" + position + " oldestPosition="
-                    + oldestPosition() + " appendPosition=" + appendPosition());
-        }
-        JournalWriteBuffer buffer = hotTail.find(position);
-        if (buffer != null) {
-            view.point(buffer.view(), buffer.offset(position), position);
-        } else {
-            reader.read(position, view, writer.durablePosition());
-        }
+        reader.read(position, view);
+    }
+
+    @Override
+    public JournalReads reads() {
+        return reads;
     }
 
     @Override
@@ -563,6 +541,7 @@ public final class SegmentJournal implements Journal {
         }
         isClosed = true;
         writer.close();
+        reads.close();
         try {
             releaseFiles();
         } catch (IOException e) {

@@ -88,6 +88,13 @@ public final class JournalRecordFormat {
         return buffer.getShort(offset + TYPE_OFFSET);
     }
 
+    /** The size of a batch record, which readers skip; 0 for any other header. */
+    public static int internalLength(DirectBuffer buffer, int offset) {
+        boolean isInternal =
+                type(buffer, offset) == TYPE_BATCH && bodyLength(buffer, offset) == BatchEncoder.BLOCK_LENGTH;
+        return isInternal ? BATCH_LENGTH : 0;
+    }
+
     public static int version(DirectBuffer buffer, int offset) {
         return buffer.getShort(offset + VERSION_OFFSET) & 0xFFFF;
     }

@@ -8,6 +8,9 @@ import java.util.Arrays;
  * budget allows, for fast reads. Owner thread only; allocates only while it grows.
  */
 public final class JournalTailCache {
+    /** The buffer of a longer record is released at once, since the next one may need its memory. */
+    private static final int MAX_RETIRED_LENGTH = 1024 * 1024;
+
     private final int bufferLength;
     private final int budget;
     private final int spareLimit;
@@ -66,12 +69,27 @@ public final class JournalTailCache {
         return ring[oldest + count - 1 & ring.length - 1];
     }
 
+    /** The position from which all records are in memory. */
+    public long start() {
+        return ring[oldest].basePosition();
+    }
+
     /** The buffer that holds a position, or null if it is no longer, or not, in memory. */
     public JournalWriteBuffer find(long position) {
         for (int i = count - 1; i >= 0; i--) {
             JournalWriteBuffer buffer = ring[oldest + i & ring.length - 1];
             if (position >= buffer.basePosition()) {
                 return position < buffer.endPosition() ? buffer : null;
+            }
+        }
+        return retired.isEmpty() ? null : findRetired(position);
+    }
+
+    /** A reader may append between its fetch and its read. */
+    private JournalWriteBuffer findRetired(long position) {
+        for (JournalWriteBuffer buffer : retired) {
+            if (position >= buffer.basePosition() && position < buffer.endPosition()) {
+                return buffer;
             }
         }
         return null;
@@ -88,7 +106,7 @@ public final class JournalTailCache {
             oldest = oldest + 1 & ring.length - 1;
             count--;
             retainedLength -= buffer.capacity();
-            if (buffer.capacity() == bufferLength) {
+            if (buffer.capacity() == bufferLength || buffer.capacity() <= MAX_RETIRED_LENGTH) {
                 retired.add(buffer);
             } else if (buffer.capacity() > TransientRecordBuffers.MAX_KEPT_LENGTH) {
                 transients.add(buffer.view());
@@ -99,7 +117,7 @@ public final class JournalTailCache {
     /** Ends a batch, after which earlier reads are invalid and evicted buffers can be reused. */
     public void endBatch() {
         for (JournalWriteBuffer buffer = retired.poll(); buffer != null; buffer = retired.poll()) {
-            if (spares.size() < spareLimit) {
+            if (spares.size() < spareLimit && buffer.capacity() == bufferLength) {
                 spares.push(buffer);
             }
         }
