@@ -92,6 +92,7 @@ record BrokerConfig(
         long share = budgets().journalBuffers();
         return builder.saturationLength((int) Math.min(wanted.saturationLength(), share))
                 .hotTailLength((int) Math.min(wanted.hotTailLength(), share))
+                .readCacheLength((int) Math.min(wanted.readCacheLength(), share))
                 .build();
     }
 

@@ -71,6 +71,7 @@ public final class BrokerCore {
     private final MetricsHistorySampler metrics;
     private final ClientResumeGracePeriod gracePeriod;
     private final ClusterLeaderControl leadership;
+    private final Runnable attachReads;
     private final List<Runnable> startupTasks;
     private final LongFunction<JournalCorruptionScanner> scrubberFactory;
     private final SupervisedShard supervisedShard;
@@ -115,6 +116,7 @@ public final class BrokerCore {
         metrics = components.metrics;
         gracePeriod = components.gracePeriod;
         leadership = components.leadership;
+        attachReads = () -> journal.reads().attach(loop::schedule);
         startupTasks = components.startupTasks();
         scrubberFactory = components::newScrubber;
         supervisedShard = components.destinations.shards().supervised();
@@ -193,6 +195,7 @@ public final class BrokerCore {
      * period.
      */
     public void start() {
+        attachReads.run();
         gracePeriod.start();
         effects.versions().onServing(effects);
         activateFormat();

@@ -4,11 +4,7 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
-import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.QueueEntryFilter;
-import io.epona.broker.message.queue.QueueIterator;
-import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -16,9 +12,7 @@ import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
-import java.util.function.Consumer;
 
 /**
  * Serves the browsers of queues and durable subscriptions. Each request carries the cursor of the previous response, so
@@ -31,15 +25,16 @@ public final class QueueBrowseHandler {
 
     private static final int RETRY_MS = 5;
 
-    private static final int MAX_BYTES = 4 * 1024 * 1024;
-
     private final DestinationRegistry destinations;
     private final MessageNumberSequence numbers;
     private final DeliveryScheduler deliveries;
     private final BrokerEventLoop loop;
     private final ResponseSender responses;
-    private final ArrayDeque<Pending> pending = new ArrayDeque<>();
-    private final QueueScanBudget budget = new QueueScanBudget();
+    private final ArrayDeque<BrowsePage> pending = new ArrayDeque<>();
+
+    /** How many requests wait for a read. */
+    private int parkedCount;
+
     private boolean isScheduled;
 
     public QueueBrowseHandler(
@@ -60,26 +55,17 @@ public final class QueueBrowseHandler {
         BrokerSession session = connection.session(request.session());
         MessageSelector selector = responses.failureGuard().get(connection, () -> validate(connection, request));
         MessageQueue queue = source(connection, request);
-        if (pending.size() >= PENDING_LIMIT) {
+        if (pending.size() + parkedCount >= PENDING_LIMIT) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending browse requests: limit=" + PENDING_LIMIT);
         }
         long last = request.lastMessage() == 0 ? numbers.last() : request.lastMessage();
-        QueueIterator iterator = new QueueIterator(queue, last, request.priority(), request.afterMessage());
-        int generation = connection.generation();
-        session.afterDurable(socket -> enqueue(connection, generation, request, last, iterator, selector));
+        BrowsePage page = new BrowsePage(connection, request, queue, last, selector, deliveries, responses);
+        session.afterDurable(socket -> enqueue(page));
     }
 
-    private void enqueue(
-            BrokerConnection connection,
-            int generation,
-            BrowseRequest request,
-            long last,
-            QueueIterator iterator,
-            MessageSelector selector) {
-        Consumer<ClientSocket> respond = present -> responses.readOnly(
-                connection, request.request(), () -> respond(connection, present, request, last, iterator, selector));
-        pending.add(new Pending(connection, generation, request.session(), respond));
+    private void enqueue(BrowsePage page) {
+        pending.add(page);
         schedule(0);
     }
 
@@ -108,21 +94,6 @@ public final class QueueBrowseHandler {
                         .queue();
     }
 
-    private record Pending(BrokerConnection connection, int generation, int session, Consumer<ClientSocket> respond) {
-        /** Returns false if the client's socket is not writable. */
-        boolean tryRespond() {
-            ClientSocket socket = connection.clientSocket();
-            if (socket == null || connection.generation() != generation) {
-                return true;
-            }
-            boolean isWritable = socket.isWritable(session);
-            if (isWritable) {
-                respond.accept(socket);
-            }
-            return isWritable;
-        }
-    }
-
     private void schedule(long delayMs) {
         if (!isScheduled && !pending.isEmpty()) {
             isScheduled = true;
@@ -133,8 +104,8 @@ public final class QueueBrowseHandler {
     private void respondToNext() {
         isScheduled = false;
         for (int left = pending.size(); left > 0; left--) {
-            Pending next = pending.remove();
-            if (next.tryRespond()) {
+            BrowsePage next = pending.remove();
+            if (tryRespond(next)) {
                 schedule(0);
                 return;
             }
@@ -143,46 +114,32 @@ public final class QueueBrowseHandler {
         schedule(RETRY_MS);
     }
 
-    private void respond(
-            BrokerConnection connection,
-            ClientSocket socket,
-            BrowseRequest request,
-            long last,
-            QueueIterator iterator,
-            MessageSelector selector) {
-        long bytes = 0;
-        int count = 0;
-        QueueEntryFilter filter = deliveries.filter(selector);
-        budget.refill(1);
-        while (count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES) && iterator.next(budget)) {
-            if (filter != null && !filter.mayMatch(iterator.chunk(), iterator.index(), budget)) {
-                continue;
-            }
-            int length = iterator.chunk().length(iterator.index());
-            if (length > connection.maxReceivableLength()) {
-                continue;
-            } else if (length > Protocol.LARGE_FRAME_LENGTH && !socket.admitsLarge(iterator.number(), length)) {
-                iterator.stepBack();
-                if (count == 0) {
-                    int generation = connection.generation();
-                    loop.schedule(RETRY_MS, () -> enqueue(connection, generation, request, last, iterator, selector));
-                    return;
-                }
-                break;
-            }
-            budget.chargeMessage(length, filter == null ? 0 : filter.cost());
-            QueuedMessageReader message = deliveries.readForBrowsing(iterator.chunk(), iterator.index(), selector);
-            if (message != null) {
-                if (!connection.supportsCompression()) {
-                    message.decompress();
-                }
-                responses.frames().browsed(socket, request.request(), request.session(), iterator, message);
-                count++;
-                bytes += Math.max(length, message.length());
-            }
+    /** Returns false if the client's socket is not writable. */
+    private boolean tryRespond(BrowsePage page) {
+        ClientSocket socket = page.socket();
+        if (socket == null) {
+            return true;
         }
-        boolean isConfined = request.subscription() == null
-                && connection.authorizer().shards().isConfined(request.queue());
-        responses.frames().browseResponse(socket, request.request(), request.session(), iterator, last, isConfined);
+        boolean isWritable = socket.isWritable(page.request().session());
+        if (isWritable) {
+            responses.readOnly(page.connection(), page.request().request(), () -> respond(page, socket));
+        }
+        return isWritable;
+    }
+
+    private void respond(BrowsePage page, ClientSocket socket) {
+        BrowsePage.Progress progress = page.send(socket);
+        if (progress == BrowsePage.Progress.AWAITING_SOCKET) {
+            loop.schedule(RETRY_MS, () -> enqueue(page));
+        } else if (progress == BrowsePage.Progress.AWAITING_READ) {
+            parkedCount++;
+            deliveries.reader().park(() -> {
+                parkedCount--;
+                // Behind all other requests, the page could find its message evicted again.
+                if (!tryRespond(page)) {
+                    enqueue(page);
+                }
+            });
+        }
     }
 }

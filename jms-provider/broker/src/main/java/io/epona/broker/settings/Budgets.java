@@ -63,7 +63,7 @@ public record Budgets(long heap, long directMemory, int openFiles) {
         return directMemory / 8;
     }
 
-    /** Bytes for records that wait for the disk, and as many again for the cached end of the log. */
+    /** Bytes for records that wait for the disk, and at most as many each for the log's tail and the read cache. */
     public long journalBuffers() {
         return directMemory / 16;
     }

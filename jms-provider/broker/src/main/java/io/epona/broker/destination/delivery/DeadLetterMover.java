@@ -20,8 +20,10 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Moves messages to the dead-letter or expiry queue that their policy names. The copy and the removal are one record
@@ -32,6 +34,8 @@ public final class DeadLetterMover {
 
     /** The journal buffers records until they are durable, and one rollback can dead-letter a whole backlog. */
     private static final int MAX_PENDING_BYTES = 1024 * 1024;
+
+    private static final int READ_AHEAD_COUNT = 256;
 
     private final Journal journal;
     private final JournalEffectWriter effects;
@@ -46,6 +50,9 @@ public final class DeadLetterMover {
     private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final EncodedMessage encoded = new EncodedMessage();
     private final LongArrayList removed = new LongArrayList();
+
+    /** The queues whose next dead letter is being read. Their later ones wait too, which keeps the order. */
+    private final Set<MessageQueue> awaitingRead = new HashSet<>();
 
     /** How much was written since the moves were last known to be durable, and where the last of them starts. */
     private long pendingBytes;
@@ -101,7 +108,7 @@ public final class DeadLetterMover {
         TO_BE_DROPPED,
         /** The message stays: there is no room for it now, or it is corrupt and will be quarantined. */
         TO_BE_KEPT,
-        /** The message stays, undeliverable, until the mover is no longer {@linkplain #isSaturated saturated}. */
+        /** The message stays, undeliverable, while the mover {@linkplain #isSaturated is saturated} or reads. */
         TO_BE_DEFERRED
     }
 
@@ -125,6 +132,19 @@ public final class DeadLetterMover {
         return pendingBytes >= MAX_PENDING_BYTES;
     }
 
+    /** Whether a queue's moves must wait for a read, whose end starts a duty cycle. */
+    boolean isAwaitingRead(MessageQueue queue) {
+        return !awaitingRead.isEmpty() && awaitingRead.contains(queue);
+    }
+
+    private boolean fetch(MessageQueue queue, QueueEntryChunk chunk, int index) {
+        if (!isAwaitingRead(queue) && !reader.fetch(chunk, index, READ_AHEAD_COUNT)) {
+            awaitingRead.add(queue);
+            reader.park(() -> awaitingRead.remove(queue));
+        }
+        return !isAwaitingRead(queue);
+    }
+
     /**
      * Dead-letters a message that has expired, was rejected or reached its delivery limit. No consumer may still hold
      * it.
@@ -137,7 +157,7 @@ public final class DeadLetterMover {
         return deadLetter(queue, chunk, index, target, cause, nowMs);
     }
 
-    /** Moves a message that exceeds a limit to another queue; false if there is no room for it now. */
+    /** Moves a message that exceeds a limit to another queue; false if it stays for now. */
     boolean evict(MessageQueue queue, QueueEntryChunk chunk, int index, String target, long nowMs) {
         assert !target.isEmpty() : "a limit never discards by dead-lettering";
         return deadLetter(queue, chunk, index, target, DeadLetterCause.LIMIT, nowMs) == DeadLetterOutcome.MOVED;
@@ -161,7 +181,7 @@ public final class DeadLetterMover {
         if (effects.reserve().isDiskFull()) {
             return DeadLetterOutcome.TO_BE_KEPT;
         }
-        if (isSaturated()) {
+        if (isSaturated() || !fetch(queue, chunk, index)) {
             return DeadLetterOutcome.TO_BE_DEFERRED;
         }
         if (destinations.findQueue(target) == null

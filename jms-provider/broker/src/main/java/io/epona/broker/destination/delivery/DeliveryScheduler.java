@@ -11,6 +11,7 @@ import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueObserverView;
+import io.epona.broker.message.queue.QueueReadAhead;
 import io.epona.broker.message.queue.SuspectDispatch;
 import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.message.selector.MessageSelector;
@@ -34,6 +35,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -109,7 +111,7 @@ public final class DeliveryScheduler {
         this.hold = expiry.hold();
         this.leaving = new LeavingKeyHold(policies, message, loop, this::schedule);
         this.rates = new DeliveryRateLimiter(policies, loop, this::schedule);
-        this.recalls = new RecallSweeper(loop, clock, policies);
+        this.recalls = new RecallSweeper(loop, clock, policies, journal.reads());
         this.stages = new MessageStageLatencies(journal);
     }
 
@@ -241,14 +243,20 @@ public final class DeliveryScheduler {
      * no more.
      */
     private void endTurn(MessageQueue queue, long position) {
-        Deque<AfterTurnTask> tasks = afterTurnTasks.isEmpty() ? null : afterTurnTasks.get(queue);
+        if (!afterTurnTasks.isEmpty()) {
+            endTurn(queue, task -> task.appendPosition() <= position);
+        }
+    }
+
+    private void endTurn(MessageQueue queue, Predicate<AfterTurnTask> isServed) {
+        Deque<AfterTurnTask> tasks = afterTurnTasks.get(queue);
         if (tasks == null) {
             return;
         }
         // A task may add another, which needs a turn of its own.
         for (int left = tasks.size(); left > 0; left--) {
             AfterTurnTask next = tasks.remove();
-            if (next.appendPosition() <= position || !next.consumer().hasCreditAndRation()) {
+            if (isServed.test(next) || !next.consumer().hasCreditAndRation()) {
                 next.task().run();
             } else {
                 tasks.add(next);
@@ -316,6 +324,13 @@ public final class DeliveryScheduler {
                 case AT_HORIZON -> {
                     waitingForDisk.add(queue);
                     endTurn(queue, Long.MIN_VALUE);
+                }
+                case AWAITING_READ -> {
+                    message.park(() -> scheduled.add(queue));
+                    endTurn(
+                            queue,
+                            task -> task.appendPosition() <= durablePosition
+                                    && QueueReadAhead.needsNoRead(task.consumer(), turn));
                 }
                 case LIMIT -> {
                     scheduled.add(queue);

@@ -5,6 +5,10 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.runtime.BrokerEventLoop;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -34,6 +38,10 @@ public final class MessageDeadlineTimer {
     private final DeadLetterMover deadLetters;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
+
+    /** The due chunks of the queues that wait for a read, so that they do not delay the deadlines of other queues. */
+    private final Map<MessageQueue, Set<QueueEntryChunk>> parked = new LinkedHashMap<>();
+
     private BrokerEventLoop.Timer timer;
     private long timerMs = NO_TIMER;
     private boolean hasSpared;
@@ -55,22 +63,58 @@ public final class MessageDeadlineTimer {
 
     /** Processes a bounded number of due chunks. */
     public void release() {
-        if (deadlines.nextMs() == DeadlineHeap.NEVER || deadLetters.isSaturated()) {
+        if (deadlines.nextMs() == DeadlineHeap.NEVER && parked.isEmpty() || deadLetters.isSaturated()) {
             return;
         }
         long nowMs = clock.time();
-        QueueEntryChunk chunk = deadlines.pollDue(nowMs);
-        for (int left = PASS_LIMIT; chunk != null; left--) {
+        for (int left = PASS_LIMIT;
+                left > 0 && !deadLetters.isSaturated();
+                left = deadLetters.isDiskFull() ? 0 : left - 1) {
+            QueueEntryChunk chunk = nextDue(nowMs);
+            if (chunk == null) {
+                return;
+            }
             MessageQueue queue = MessageQueue.of(chunk);
             if (!queue.awaitedHolders().isEmpty()) {
                 QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
-            } else {
+            } else if (chunk.liveCount() > 0) {
                 process(queue, chunk, nowMs);
             }
-            chunk = left > 1 && !deadLetters.isSaturated() && !deadLetters.isDiskFull()
-                    ? deadlines.pollDue(nowMs)
-                    : null;
+            if (deadLetters.isAwaitingRead(queue)) {
+                park(chunk);
+            } else if (!parked.isEmpty()) {
+                parked.computeIfPresent(
+                        queue, (key, chunks) -> chunks.remove(chunk) && chunks.isEmpty() ? null : chunks);
+            }
         }
+    }
+
+    /** Returns null if there is none. A queue's chunks keep their order, also across a read. */
+    private QueueEntryChunk nextDue(long nowMs) {
+        QueueEntryChunk chunk = deadlines.pollDue(nowMs);
+        while (chunk != null && parked.containsKey(MessageQueue.of(chunk))) {
+            park(chunk);
+            chunk = deadlines.pollDue(nowMs);
+        }
+        return chunk == null ? nextResumed() : chunk;
+    }
+
+    private QueueEntryChunk nextResumed() {
+        if (parked.isEmpty()) {
+            return null;
+        }
+        for (Map.Entry<MessageQueue, Set<QueueEntryChunk>> each : parked.entrySet()) {
+            if (!deadLetters.isAwaitingRead(each.getKey())) {
+                return each.getValue().iterator().next();
+            }
+        }
+        return null;
+    }
+
+    private void park(QueueEntryChunk chunk) {
+        MessageQueue queue = MessageQueue.of(chunk);
+        parked.computeIfAbsent(queue, key -> new LinkedHashSet<>()).add(chunk);
+        deadlines.remove(chunk);
     }
 
     private void process(MessageQueue queue, QueueEntryChunk chunk, long nowMs) {
@@ -95,7 +139,7 @@ public final class MessageDeadlineTimer {
 
     /** Called at the end of a duty cycle. Ensures that another one starts when the next message is due. */
     public void arm() {
-        long nextMs = deadlines.nextMs();
+        long nextMs = nextResumed() == null ? deadlines.nextMs() : 0;
         if (nextMs == DeadlineHeap.NEVER || deadLetters.isSaturated()) {
             return;
         }

@@ -184,7 +184,7 @@ public final class QueueOverflowEvictor {
             } else {
                 target = target == null ? deadLetters.routes().overflowQueue(backlog.destination()) : target;
                 if (target.isEmpty() || !deadLetters.evict(owner.queue(), chunk, index, target, nowMs)) {
-                    return Result.STALLED;
+                    return deadLetters.isAwaitingRead(owner.queue()) ? Result.DEFERRED : Result.STALLED;
                 }
             }
             left--;
@@ -199,8 +199,9 @@ public final class QueueOverflowEvictor {
     }
 
     /** A due message that is released later may be the oldest, and would outlast newer ones that are evicted now. */
-    private static boolean isAwaitingRelease(DestinationBacklog backlog, long nowMs) {
-        return QueueEntryDeadlines.isReleasePending(backlog.owner().queue(), nowMs)
+    private boolean isAwaitingRelease(DestinationBacklog backlog, long nowMs) {
+        MessageQueue queue = backlog.owner().queue();
+        return (QueueEntryDeadlines.isReleasePending(queue, nowMs) || deadLetters.isAwaitingRead(queue))
                 && backlog.defer(nowMs) < MAX_DEFERRAL_MS;
     }
 

@@ -4,6 +4,7 @@ import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.queue.QueueReadAhead;
 import io.epona.broker.message.queue.RunVerifier;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.body.StoredBody;
@@ -15,6 +16,7 @@ import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
+import io.epona.journal.JournalReads;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.segment.JournalRecordFormat;
 import io.epona.protocol.MessageChecksum;
@@ -39,6 +41,7 @@ public final class QueuedMessageReader implements RunVerifier {
     private static final long NO_POSITION = Long.MIN_VALUE;
 
     private final Journal journal;
+    private final JournalReads reads;
     private final InMemoryMessageStore memory;
     private final ExternalBodyStore bodies;
     private final PendingCorruptionReports corruption;
@@ -59,6 +62,8 @@ public final class QueuedMessageReader implements RunVerifier {
     private long verifiedPosition = NO_POSITION;
     private long verifiedNumber;
 
+    private long missedPosition = NO_POSITION;
+
     public QueuedMessageReader(
             Journal journal,
             InMemoryMessageStore memory,
@@ -66,6 +71,7 @@ public final class QueuedMessageReader implements RunVerifier {
             PendingCorruptionReports corruption) {
         this.bodies = bodies;
         this.journal = journal;
+        this.reads = journal.reads();
         this.memory = memory;
         this.corruption = corruption;
     }
@@ -75,12 +81,30 @@ public final class QueuedMessageReader implements RunVerifier {
      * that follow it in its queue, and the caller may {@link #park}.
      */
     public boolean fetch(QueueEntryChunk chunk, int index) {
-        return chunk.position(index) < 0 || journal.reads().fetch(chunk.position(index), chunk.length(index));
+        return fetch(chunk, index, Integer.MAX_VALUE);
     }
 
-    /** See {@link io.epona.journal.JournalReads#park}. */
+    @Override
+    public boolean fetch(QueueEntryChunk chunk, int index, int aheadCount) {
+        long at = chunk.position(index);
+        if (at < 0 || reads.fetch(at, chunk.length(index) + USUAL_RECORD_OVERHEAD)) {
+            return true;
+        }
+        // A reader that has missed a record may try again several times before the read has even started.
+        if (at != missedPosition) {
+            missedPosition = at;
+            QueueReadAhead.visit(chunk, index, aheadCount, reads.maxReadAheadLength(), this::readAhead);
+        }
+        return false;
+    }
+
+    private boolean readAhead(long at, int messagesLength) {
+        return reads.readAhead(at, messagesLength + USUAL_RECORD_OVERHEAD);
+    }
+
+    /** See {@link JournalReads#park}. */
     public void park(Runnable resume) {
-        journal.reads().park(resume);
+        reads.park(resume);
     }
 
     /**
@@ -119,6 +143,7 @@ public final class QueuedMessageReader implements RunVerifier {
     /** Forgets what earlier dispatches have verified, since it may have been damaged meanwhile. */
     void beginDispatch() {
         verifiedPosition = NO_POSITION;
+        missedPosition = NO_POSITION;
     }
 
     @Override

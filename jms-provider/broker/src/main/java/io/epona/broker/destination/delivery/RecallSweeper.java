@@ -9,6 +9,7 @@ import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.message.recall.KeptGroup;
 import io.epona.broker.message.recall.PrefetchedDeliveries;
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.journal.JournalReads;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +36,7 @@ final class RecallSweeper {
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final DestinationPolicyResolver policies;
+    private final JournalReads reads;
     private final ArrayDeque<MessageQueue> listed = new ArrayDeque<>();
     private final ArrayDeque<Poll> polls = new ArrayDeque<>();
     private final QueueScanBudget budget = new QueueScanBudget();
@@ -56,7 +58,8 @@ final class RecallSweeper {
         }
     }
 
-    RecallSweeper(BrokerEventLoop loop, EpochClock clock, DestinationPolicyResolver policies) {
+    RecallSweeper(BrokerEventLoop loop, EpochClock clock, DestinationPolicyResolver policies, JournalReads reads) {
+        this.reads = reads;
         this.loop = loop;
         this.clock = clock;
         this.policies = policies;
@@ -71,11 +74,16 @@ final class RecallSweeper {
         }
     }
 
-    /** Sweeps a queue ahead of the timer, because a dispatch has had nothing for a consumer with demand. */
-    void sweepFor(QueueConsumer consumer) {
+    /**
+     * Sweeps a queue ahead of the timer, because a dispatch has had nothing for a consumer with demand.
+     *
+     * @return whether the sweep has stopped for a read
+     */
+    boolean sweepFor(QueueConsumer consumer) {
         if (consumer.demand().hasDemand() && !extraBudget.isSpent()) {
             sweep(consumer.queue(), extraBudget);
         }
+        return extraBudget.endScan();
     }
 
     /**
@@ -88,7 +96,14 @@ final class RecallSweeper {
         if (!consumer.demand().isPolling() || !queue.needsSweep()) {
             return false;
         }
-        sweepFor(consumer);
+        if (sweepFor(consumer)) {
+            reads.park(() -> {
+                if (!recallFor(consumer, task)) {
+                    task.run();
+                }
+            });
+            return true;
+        }
         Poll poll = new Poll(consumer, new PrefetchRecall(queue).beingRecalled(clock.time()), task);
         boolean isWaiting = poll.isWaiting(clock.time());
         if (isWaiting) {

@@ -19,6 +19,11 @@ record SelectorFilter(MessageSelector selector, SelectorIndexPrefilter prefilter
     }
 
     @Override
+    public boolean fetch(QueueEntryChunk chunk, int index, int aheadCount) {
+        return message.fetch(chunk, index, aheadCount);
+    }
+
+    @Override
     public boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
         return prefilter.mayMatch(chunk.position(index), chunk.length(index), budget);
     }

@@ -367,8 +367,8 @@ final class ConsumerDispatcher {
         if (turn.blockedBy() != null) {
             return turn.blockedBy();
         }
-        boolean isIndexBehind = cursors != null && !isEmpty() && cursors.isBehind();
-        return isIndexBehind || groups != null && groups.hasNewWork() ? DispatchStopReason.LIMIT : result;
+        result = cursors == null || isEmpty() ? result : cursors.resultWithIndex(result);
+        return groups != null && groups.hasNewWork() ? DispatchStopReason.LIMIT : result;
     }
 
     /** Restores priority order after consumers that found no matching message were rotated to the back. */
@@ -478,7 +478,7 @@ final class ConsumerDispatcher {
         if (consumer.isTooLong(chunk, index)) {
             skipTooLong(consumer, chunk.length(index));
             return true;
-        } else if (!turn.admitsDelivery(consumer.queue().horizon(), chunk, index)) {
+        } else if (!turn.admitsDelivery(consumer.queue().horizon(), chunk, index, consumer.room())) {
             // The consumer keeps its place at the head of the line, so it gets the next token.
             consumer.putBack(chunk, index);
             return true;

@@ -88,7 +88,9 @@ final class LaneIndexer {
     /** Offers the requeued and the new messages, as far as the budget lasts. */
     void update(QueueDispatchTurn turn, QueueScanBudget budget) {
         isHidden = false;
-        while (!budget.isSpent() && lane.findReadyIn(returned)) {
+        while (!budget.isSpent()
+                && lane.findReadyIn(returned)
+                && fetch(turn, lane.foundChunk(), lane.foundIndex(), budget)) {
             returned.removeThrough(returned.first());
             QueueEntryChunk chunk = lane.foundChunk();
             int index = lane.foundIndex();
@@ -102,10 +104,18 @@ final class LaneIndexer {
                 if (isHidden) {
                     turn.noteHidden();
                     return;
+                } else if (fetch(turn, chunk, index, budget)) {
+                    append(chunk, index, budget);
                 }
-                append(chunk, index, budget);
             }
         }
+    }
+
+    private static boolean fetch(QueueDispatchTurn turn, QueueEntryChunk chunk, int index, QueueScanBudget budget) {
+        if (!chunk.isGone(index) && !turn.verifier().fetch(chunk, index, Integer.MAX_VALUE)) {
+            budget.awaitRead();
+        }
+        return !budget.isAwaitingRead();
     }
 
     private void append(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
@@ -142,6 +152,14 @@ final class LaneIndexer {
         int index = chunk.indexAfter(keys.from()) - 1;
         if (chunk.isGone(index)) {
             keys.extendTo(chunk.number(index) - 1);
+            return true;
+        } else if (!turn.verifier().fetch(chunk, index, 0)) {
+            // Nobody waits for the backfill, so it continues in whichever turn comes next.
+            int first = 0;
+            while (first < index && (chunk.isGone(first) || turn.verifier().fetch(chunk, first, index - first))) {
+                first++;
+            }
+            budget.awaitRead();
             return true;
         }
         MessageKeys found = isHidden(turn, chunk, index) ? null : read(chunk, index, budget);

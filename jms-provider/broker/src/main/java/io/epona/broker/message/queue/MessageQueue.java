@@ -460,7 +460,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         }
         turn.withhold(releaseWithheld(turn.durablePosition()));
         DispatchStopReason result = dispatcher.dispatch(turn);
-        isCaughtUp = result != DispatchStopReason.LIMIT && !dispatcher.isEmpty();
+        isCaughtUp = !result.isUnfinished() && !dispatcher.isEmpty();
         return result;
     }
 

@@ -7,6 +7,9 @@ import java.util.function.LongUnaryOperator;
  * all queues.
  */
 public final class QueueDispatchTurn {
+    /** How many messages are read ahead beyond those that a consumer has room for now. */
+    private static final int EXTRA_READ_AHEAD = 32;
+
     private static final RunVerifier TRUSTING = new RunVerifier() {
         @Override
         public boolean verifyFirst(QueueEntryChunk chunk, int index) {
@@ -38,6 +41,8 @@ public final class QueueDispatchTurn {
     private boolean isHidden;
     private boolean isUnfinished;
     private boolean isExhausted;
+    private boolean isAwaitingRead;
+    private long number;
 
     /** Creates a turn that does not verify messages. */
     public QueueDispatchTurn() {
@@ -75,6 +80,8 @@ public final class QueueDispatchTurn {
         isHidden = false;
         isUnfinished = false;
         isExhausted = false;
+        isAwaitingRead = false;
+        number++;
         budget.refill(sharers);
         return this;
     }
@@ -95,17 +102,38 @@ public final class QueueDispatchTurn {
     }
 
     /**
-     * Called for a message that a consumer could take. Ends the turn unless the rate and the horizon allow it.
+     * Called for a message that a consumer could take. Ends the turn unless the rate and the horizon allow it,
+     * and it is in memory.
      *
      * @param horizon null if the queue has none
+     * @param room how many messages the consumer could take
      */
-    boolean admitsDelivery(DeliveryHorizon horizon, QueueEntryChunk chunk, int index) {
+    boolean admitsDelivery(DeliveryHorizon horizon, QueueEntryChunk chunk, int index, int room) {
         runLimit = horizon == null ? Long.MAX_VALUE : horizon.admit(chunk, index, durablePosition());
         if (allowance <= 0 || runLimit == 0) {
             blockedBy = allowance <= 0 ? DispatchStopReason.THROTTLED : DispatchStopReason.AT_HORIZON;
             limit = 0;
+        } else if (!verifier.fetch(
+                chunk, index, (int) Math.min(Integer.MAX_VALUE, Math.min(allowance, room) + EXTRA_READ_AHEAD))) {
+            awaitRead();
         }
         return blockedBy == null;
+    }
+
+    /** Ends the turn for all consumers, until the read has ended that the last fetch has missed. */
+    void awaitRead() {
+        blockedBy = DispatchStopReason.AWAITING_READ;
+        limit = 0;
+    }
+
+    /** Ends one consumer's scan. If that awaits a read, the other consumers still go on. */
+    void endScan() {
+        isAwaitingRead |= budget.endScan();
+    }
+
+    /** Distinguishes this turn from earlier ones. */
+    long number() {
+        return number;
     }
 
     DispatchStopReason blockedBy() {
@@ -188,13 +216,15 @@ public final class QueueDispatchTurn {
 
     /** Records that a scan stopped early. */
     void noteUnfinished() {
-        isUnfinished = true;
+        isUnfinished |= !budget.isAwaitingRead();
     }
 
     /** The result of the turn once no consumer accepts more. */
     DispatchStopReason result() {
         if (isUnfinished) {
             return DispatchStopReason.LIMIT;
+        } else if (isAwaitingRead) {
+            return DispatchStopReason.AWAITING_READ;
         }
         return isHidden ? DispatchStopReason.NOT_DURABLE : DispatchStopReason.DONE;
     }

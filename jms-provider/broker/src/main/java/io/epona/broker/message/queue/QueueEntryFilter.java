@@ -10,7 +10,15 @@ public interface QueueEntryFilter {
     /** Whether the consumer accepts this message. */
     boolean matches(QueueEntryChunk chunk, int index);
 
-    /** Returns false if the message can be ruled out without reading it. */
+    /** Whether {@link #matches} would not wait for the disk. See {@link RunVerifier#fetch}. */
+    default boolean fetch(QueueEntryChunk chunk, int index, int aheadCount) {
+        return true;
+    }
+
+    /**
+     * Returns false if the message can be ruled out without reading it. If the budget then {@linkplain
+     * QueueScanBudget#isAwaitingRead awaits a read}, the caller should ask again after that.
+     */
     default boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
         return true;
     }
@@ -52,6 +60,11 @@ public interface QueueEntryFilter {
             @Override
             public boolean mayMatch(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
                 return first.mayMatch(chunk, index, budget) && second.mayMatch(chunk, index, budget);
+            }
+
+            @Override
+            public boolean fetch(QueueEntryChunk chunk, int index, int aheadCount) {
+                return first.fetch(chunk, index, aheadCount) && second.fetch(chunk, index, aheadCount);
             }
 
             @Override

@@ -1,8 +1,8 @@
 package io.epona.broker.message.queue;
 
 /**
- * Limits how much one scan may examine before yielding. An entry costs 1. Evaluating its message, which may need a disk
- * read, costs more and grows with the size. The last operation may exceed the budget.
+ * Limits how much one scan may examine before yielding. An entry costs 1. Evaluating its message costs more, and that
+ * cost grows with the size. The last operation may exceed the budget.
  */
 public final class QueueScanBudget {
     private static final int MAX_BUDGET = 16_000;
@@ -37,6 +37,13 @@ public final class QueueScanBudget {
     /** Whether the scan's owner should park until a read has ended, instead of continuing in the next duty cycle. */
     public boolean isAwaitingRead() {
         return isAwaitingRead;
+    }
+
+    /** Lets another scan use the rest of the budget. Returns whether the last one awaits a read. */
+    public boolean endScan() {
+        boolean wasAwaiting = isAwaitingRead;
+        isAwaitingRead = false;
+        return wasAwaiting;
     }
 
     /** Charges for looking up this many keys in an index. */

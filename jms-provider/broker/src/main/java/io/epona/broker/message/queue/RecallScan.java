@@ -101,7 +101,7 @@ final class RecallScan implements InFlightDeliveries.Visitor {
     public boolean onDelivery(long deliveryId, QueueEntryChunk chunk, int index) {
         if (isMovable(deliveryId, MessageGroupKey.key(chunk.group(index))) && deliveryId > scannedTo) {
             wantedId = isWanted(chunk, index) ? deliveryId : wantedId;
-            scannedTo = deliveryId;
+            scannedTo = budget.isAwaitingRead() ? scannedTo : deliveryId;
             isComplete = !budget.isSpent();
         }
         return isComplete;
@@ -124,7 +124,8 @@ final class RecallScan implements InFlightDeliveries.Visitor {
                 return true;
             }
         }
-        if (takers.indexed.isEmpty()) {
+        if (takers.indexed.isEmpty()
+                || !fetch(takers.indexed.keySet().iterator().next().filter(), chunk, index)) {
             return false;
         }
         budget.chargeMessage(chunk.length(index), 0);
@@ -143,6 +144,13 @@ final class RecallScan implements InFlightDeliveries.Visitor {
             return true;
         }
         budget.chargeMessage(chunk.length(index), filter.cost());
-        return filter.matches(chunk, index);
+        return fetch(filter, chunk, index) && filter.matches(chunk, index);
+    }
+
+    private boolean fetch(QueueEntryFilter filter, QueueEntryChunk chunk, int index) {
+        if (!filter.fetch(chunk, index, holder.inFlightCount())) {
+            budget.awaitRead();
+        }
+        return !budget.isAwaitingRead();
     }
 }

@@ -175,6 +175,14 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
         }
     }
 
+    /** The result of a turn, given what is left to index. */
+    DispatchStopReason resultWithIndex(DispatchStopReason result) {
+        if (result == DispatchStopReason.LIMIT || !isBehind()) {
+            return result;
+        }
+        return budget.isAwaitingRead() ? DispatchStopReason.AWAITING_READ : DispatchStopReason.LIMIT;
+    }
+
     /** Whether the indexed cursors need another turn to learn of all messages. */
     boolean isBehind() {
         for (int priority = 0; priority < lanes.length && hasIndexed(); priority++) {
@@ -214,6 +222,7 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
         searching = cursor;
         boolean isFound = cursor.find(turn);
         searching = null;
+        turn.endScan();
         listIfSkipping(cursor);
         return isFound;
     }

@@ -14,6 +14,7 @@ final class SelectorPriorityCursor {
     private final QueueEntryFilter filter;
     private final LongPredicate isFree;
     private final MessageNumberRanges requeued = new MessageNumberRanges();
+    private final CandidateFetcher fetcher = new CandidateFetcher();
     /** Matching messages that were skipped because their groups were busy; null until the first one. */
     private BusyGroupSkippedMessages skipped;
 
@@ -24,7 +25,7 @@ final class SelectorPriorityCursor {
     private long lastScannedNumber;
     private QueueEntryChunk foundChunk;
     private int foundIndex;
-    /** Whether the last search stopped at a busy group, because there was no room to skip its message. */
+    /** Whether the last search stopped for a read, or at a busy group whose message there was no room to skip. */
     private boolean isBlocked;
     /** Whether the last search has reached the end of the lane, or of its index. */
     private boolean isAtEnd;
@@ -54,6 +55,7 @@ final class SelectorPriorityCursor {
 
     private void skipThrough(long number) {
         if (number > lastScannedNumber) {
+            fetcher.onJump();
             lastScannedNumber = number;
             chunk = null;
         }
@@ -209,9 +211,13 @@ final class SelectorPriorityCursor {
     }
 
     private boolean isWanted(QueueDispatchTurn turn, QueueEntryChunk candidate, int at) {
-        if (!isReady(candidate, at)
-                || turn.dropIfExpired(candidate, at)
-                || !filter.mayMatch(candidate, at, turn.budget())) {
+        if (!isReady(candidate, at) || turn.dropIfExpired(candidate, at)) {
+            return false;
+        } else if (!fetcher.fetch(filter, candidate, at, turn.budget())) {
+            if (turn.budget().isAwaitingRead()) {
+                requeued.add(candidate.number(at));
+                isBlocked = true;
+            }
             return false;
         }
         turn.budget().chargeMessage(candidate.length(at), filter.cost());

@@ -17,6 +17,7 @@ final class SelectorQueueCursor {
 
     private IntFunction<LaneIndexer> indexers;
     private boolean isIdle;
+    private long exhaustedTurn;
     private boolean isListedAsSkipping;
 
     /**
@@ -59,6 +60,7 @@ final class SelectorQueueCursor {
     }
 
     private void wake() {
+        exhaustedTurn = 0;
         if (isIdle) {
             isIdle = false;
             for (SelectorPriorityCursor cursor : cursors) {
@@ -93,7 +95,13 @@ final class SelectorQueueCursor {
             higher = cursors[priority];
         }
         isIdle = isIndexed() && isDrained();
+        exhaustedTurn = turn.number();
         return false;
+    }
+
+    /** Whether the cursor has examined all visible messages in this turn, as far as they are indexed. */
+    boolean isExhausted(QueueDispatchTurn turn) {
+        return isIdle || exhaustedTurn == turn.number();
     }
 
     private boolean isDrained() {

@@ -1,0 +1,127 @@
+package io.epona.broker.session;
+
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.message.queue.CandidateFetcher;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryFilter;
+import io.epona.broker.message.queue.QueueIterator;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.message.selector.MessageSelector;
+import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.protocol.Protocol;
+
+/** The messages that answer one browse request. They are sent in several steps if some must be read from the disk. */
+final class BrowsePage {
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
+
+    private final BrokerConnection connection;
+    private final int generation;
+    private final BrowseRequest request;
+    private final long last;
+    private final QueueIterator iterator;
+    private final MessageSelector selector;
+    private final QueueEntryFilter filter;
+    private final DeliveryScheduler deliveries;
+    private final ResponseSender responses;
+    private final CandidateFetcher candidates = new CandidateFetcher();
+
+    /** All steps share it, so that the client gets a response in time even if nothing matches. */
+    private final QueueScanBudget budget = new QueueScanBudget();
+
+    private long bytes;
+    private int count;
+
+    /** How a step has ended. */
+    enum Progress {
+        RESPONDED,
+        AWAITING_READ,
+        /** The socket has no room for the first message, which is large. */
+        AWAITING_SOCKET
+    }
+
+    /** @param last messages with higher numbers arrived after the browsing began */
+    BrowsePage(
+            BrokerConnection connection,
+            BrowseRequest request,
+            MessageQueue queue,
+            long last,
+            MessageSelector selector,
+            DeliveryScheduler deliveries,
+            ResponseSender responses) {
+        this.connection = connection;
+        this.generation = connection.generation();
+        this.request = request;
+        this.last = last;
+        this.iterator = new QueueIterator(queue, last, request.priority(), request.afterMessage());
+        this.selector = selector;
+        this.filter = deliveries.filter(selector);
+        this.deliveries = deliveries;
+        this.responses = responses;
+        budget.refill(1);
+    }
+
+    BrokerConnection connection() {
+        return connection;
+    }
+
+    BrowseRequest request() {
+        return request;
+    }
+
+    /** The socket on which the request arrived; null if the client has lost it. */
+    ClientSocket socket() {
+        return connection.generation() == generation ? connection.clientSocket() : null;
+    }
+
+    /** Sends further messages, and the response once the page is complete. */
+    Progress send(ClientSocket socket) {
+        while (count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES) && iterator.next(budget)) {
+            int length = iterator.chunk().length(iterator.index());
+            if (length > connection.maxReceivableLength() || !fetch()) {
+                continue;
+            } else if (length > Protocol.LARGE_FRAME_LENGTH && !socket.admitsLarge(iterator.number(), length)) {
+                iterator.stepBack();
+                if (count == 0) {
+                    budget.refill(1);
+                    return Progress.AWAITING_SOCKET;
+                }
+                break;
+            }
+            sendIfMatching(socket, length);
+        }
+        if (budget.endScan()) {
+            return Progress.AWAITING_READ;
+        }
+        boolean isConfined = request.subscription() == null
+                && connection.authorizer().shards().isConfined(request.queue());
+        responses.frames().browseResponse(socket, request.request(), request.session(), iterator, last, isConfined);
+        return Progress.RESPONDED;
+    }
+
+    /** Whether the current message may match, and is in memory. Steps back if it is being read. */
+    private boolean fetch() {
+        if (filter == null && !deliveries.reader().fetch(iterator.chunk(), iterator.index(), request.messages())) {
+            budget.awaitRead();
+        } else if (filter == null || candidates.fetch(filter, iterator.chunk(), iterator.index(), budget)) {
+            return true;
+        }
+        if (budget.isAwaitingRead()) {
+            iterator.stepBack();
+        }
+        return false;
+    }
+
+    private void sendIfMatching(ClientSocket socket, int length) {
+        budget.chargeMessage(length, filter == null ? 0 : filter.cost());
+        QueuedMessageReader message = deliveries.readForBrowsing(iterator.chunk(), iterator.index(), selector);
+        if (message != null) {
+            if (!connection.supportsCompression()) {
+                message.decompress();
+            }
+            responses.frames().browsed(socket, request.request(), request.session(), iterator, message);
+            count++;
+            bytes += Math.max(length, message.length());
+        }
+    }
+}
