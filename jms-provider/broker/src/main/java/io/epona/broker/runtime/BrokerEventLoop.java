@@ -35,6 +35,11 @@ public interface BrokerEventLoop {
         return System.nanoTime();
     }
 
+    /** Returns the duration of the longest duty cycle in the last one to two minutes. */
+    default long longestStallNs() {
+        return 0;
+    }
+
     /** Returns the sockets' usage of their budgets; all 0 for a loop without sockets. */
     default SocketUsage socketUsage() {
         return new SocketUsage(0, 0, 0, 0, GatewayUsage.NONE);

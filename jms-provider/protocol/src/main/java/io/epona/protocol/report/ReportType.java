@@ -21,6 +21,9 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             new ReportType<>("membership", MembershipRow.class, Sharding.ONE_BROKER);
     public static final ReportType<LatencyBucketRow> SYNCS =
             new ReportType<>("syncs", LatencyBucketRow.class, Sharding.ONE_BROKER);
+    public static final ReportType<LatencyBucketRow> READS =
+            new ReportType<>("reads", LatencyBucketRow.class, Sharding.ONE_BROKER);
+    public static final ReportType<WaitsRow> WAITS = new ReportType<>("waits", WaitsRow.class, Sharding.ONE_BROKER);
     public static final ReportType<StageLatencyRow> STAGES =
             new ReportType<>("stages", StageLatencyRow.class, Sharding.ONE_BROKER);
     public static final ReportType<MetricsSampleRow> METRICS_HISTORY =
@@ -82,6 +85,8 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             SITE,
             MEMBERSHIP,
             SYNCS,
+            READS,
+            WAITS,
             STAGES,
             METRICS_HISTORY,
             PROTOCOLS,

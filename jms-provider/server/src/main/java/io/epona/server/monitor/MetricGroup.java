@@ -6,6 +6,7 @@ import io.epona.protocol.report.QuotaRow;
 import io.epona.protocol.report.SiteRow;
 import io.epona.protocol.report.StatusRow;
 import io.epona.protocol.report.SubscriptionRow;
+import io.epona.protocol.report.WaitsRow;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Metric;
@@ -31,6 +32,7 @@ record MetricGroup<R extends Row>(String prefix, Class<R> rowClass) {
             new MetricGroup<>("epona_subscription_", SubscriptionRow.class);
     static final MetricGroup<BrokerTotalsRow> TOTALS = new MetricGroup<>("epona_", BrokerTotalsRow.class);
     static final MetricGroup<StatusRow> STATUS = new MetricGroup<>("epona_", StatusRow.class);
+    static final MetricGroup<WaitsRow> WAITS = new MetricGroup<>("epona_", WaitsRow.class);
     static final MetricGroup<ProtocolRow> PROTOCOL = new MetricGroup<>("epona_protocol_", ProtocolRow.class);
     static final MetricGroup<QuotaRow> QUOTA = new MetricGroup<>("epona_quota_", QuotaRow.class);
     static final MetricGroup<ShardMetricsRow> SHARD = new MetricGroup<>("epona_shard_", ShardMetricsRow.class);
@@ -47,6 +49,7 @@ record MetricGroup<R extends Row>(String prefix, Class<R> rowClass) {
             SUBSCRIPTION,
             TOTALS,
             STATUS,
+            WAITS,
             PROTOCOL,
             QUOTA,
             SHARD,

@@ -15,6 +15,7 @@ import io.epona.protocol.report.SiteRow;
 import io.epona.protocol.report.StageLatencyRow;
 import io.epona.protocol.report.StatusRow;
 import io.epona.protocol.report.SubscriptionRow;
+import io.epona.protocol.report.WaitsRow;
 import io.epona.server.shell.BrokerReports;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
@@ -37,6 +38,9 @@ import java.util.concurrent.TimeUnit;
 public final class PrometheusCollector {
     /** The histogram of journal sync latency. */
     public static final String SYNC_SECONDS = "epona_sync_seconds";
+
+    /** The histogram of journal read latency. */
+    public static final String READ_SECONDS = "epona_journal_read_seconds";
 
     /** The histograms of message latency between stages. */
     public static final String STAGE_SECONDS = "epona_message_stage_seconds";
@@ -79,6 +83,13 @@ public final class PrometheusCollector {
                 .name(SYNC_SECONDS)
                 .help("Time to write to the journal and fsync it")
                 .dataPoint(histogram(BrokerReports.list(admin, ReportType.SYNCS, ""), broker.syncNs(), shard))
+                .build());
+        WaitsRow waits = BrokerReports.list(admin, ReportType.WAITS, "").get(0);
+        snapshots.addAll(MetricGroup.WAITS.snapshots(List.of(waits), row -> shard));
+        snapshots.add(HistogramSnapshot.builder()
+                .name(READ_SECONDS)
+                .help("Time that a reader thread takes for one read")
+                .dataPoint(histogram(BrokerReports.list(admin, ReportType.READS, ""), waits.readNs(), shard))
                 .build());
         snapshots.add(stages(BrokerReports.list(admin, ReportType.STAGES, ""), shard));
         return snapshots;

@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 class MonitoringFilesTest {
     private static final Path MANUAL = Path.of("../../docs/reference/metrics.md");
     private static final Path FILES = Path.of("../../docs/operations/monitoring");
-    private static final List<String> HISTOGRAMS =
-            List.of(PrometheusCollector.SYNC_SECONDS, PrometheusCollector.STAGE_SECONDS);
+    private static final List<String> HISTOGRAMS = List.of(
+            PrometheusCollector.SYNC_SECONDS, PrometheusCollector.READ_SECONDS, PrometheusCollector.STAGE_SECONDS);
     private static final Pattern NAME = Pattern.compile("\\bepona_\\w+");
 
     @Test
@@ -49,7 +49,7 @@ class MonitoringFilesTest {
                         .toList());
     }
 
-    /** A new metric follows the one before it in its record. The two histograms are described in the manual itself. */
+    /** A new metric follows the one before it in its record. The histograms are described in the manual itself. */
     @BeforeAll
     static void updateManual() throws IOException {
         Predicate<String> isGenerated =

@@ -66,7 +66,9 @@ class ClusterMonitoringTest {
                 "epona_cluster_term " + term,
                 "epona_cluster_elections_total " + term,
                 "epona_cluster_member_healthy{member=\"2\"} 1",
-                "epona_disk_full 0");
+                "epona_disk_full 0",
+                "# TYPE epona_journal_read_seconds histogram",
+                "# TYPE epona_event_loop_longest_stall_seconds gauge");
     }
 
     @Test

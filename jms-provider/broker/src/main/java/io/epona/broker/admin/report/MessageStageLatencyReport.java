@@ -8,7 +8,7 @@ import io.epona.journal.timing.DurationHistogram;
 import io.epona.protocol.report.LatencyBucketRow;
 import io.epona.protocol.report.StageLatencyRow;
 
-/** Reports the latency histogram of each message stage, in the form of {@link FsyncLatencyReport}. */
+/** Reports the latency histogram of each message stage, in the form of {@link LatencyHistogramReport}. */
 final class MessageStageLatencyReport implements Report<StageLatencyRow> {
     private static final Stage[] STAGES = Stage.values();
 

@@ -9,6 +9,7 @@ import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.schedule.CronScheduler;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.security.access.EffectivePermissionReport;
@@ -21,9 +22,13 @@ import io.epona.broker.session.ConsumerReport;
 import io.epona.broker.session.ProtocolReport;
 import io.epona.broker.session.ShardConnections;
 import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.journal.JournalReads;
+import io.epona.journal.read.ReadStatistics;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardBacklogRow;
+import io.epona.protocol.report.WaitsRow;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.agrona.concurrent.EpochClock;
 
@@ -87,8 +92,6 @@ public final class ReportComponents {
         handler.with(
                 ReportType.MEMBERSHIP,
                 (page, about, after) -> leadership.membership().ifPresent(page::add));
-        handler.with(ReportType.SYNCS, new FsyncLatencyReport(journal.journal()));
-        handler.with(ReportType.STAGES, new MessageStageLatencyReport(deliveries.stages()));
         handler.with(ReportType.USERS, new UserListReport(access));
         handler.with(ReportType.PERMISSIONS, new EffectivePermissionReport(access));
         handler.with(ReportType.OWN_PERMISSIONS, new OwnPermissionsReport());
@@ -98,6 +101,20 @@ public final class ReportComponents {
         handler.with(ReportType.PROTOCOLS, new ProtocolReport(connections));
         handler.with(ReportType.SITE, site);
         handler.with(ReportType.PROMOTION, new PromotionReport(state.site()::state));
+    }
+
+    public void addLatencyReports(BrokerEventLoop loop) {
+        JournalReads reads = journal.journal().reads();
+        handler.with(ReportType.SYNCS, new LatencyHistogramReport(journal.journal()::syncTimes));
+        handler.with(
+                ReportType.READS,
+                new LatencyHistogramReport(() -> reads.statistics().times()));
+        handler.with(ReportType.STAGES, new MessageStageLatencyReport(deliveries.stages()));
+        handler.with(ReportType.WAITS, (page, about, after) -> {
+            ReadStatistics read = reads.statistics();
+            long stallMs = TimeUnit.NANOSECONDS.toMillis(loop.longestStallNs());
+            page.add(new WaitsRow(read.times().sumNs(), read.readBytes(), read.missCount(), stallMs));
+        });
     }
 
     public void addDestinationReports(CronScheduler scheduler) {

@@ -58,6 +58,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     private final Runnable durable = this::durable;
     private final BlockingWorkThread workThread = new BlockingWorkThread();
     private final DutyCycleScheduler cycles;
+    private final StallMeter stalls = new StallMeter(this::nanoTime);
     private final Budgets budgets;
     private final SocketResourceBudgets socketBudgets;
     private final DeliveryBackpressure backpressure;
@@ -261,6 +262,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
 
     @Override
     public void requestCycle() {
+        stalls.onWork();
         cycles.request();
     }
 
@@ -269,17 +271,28 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         return LoopClock.nanoTime(loop);
     }
 
+    @Override
+    public long longestStallNs() {
+        return stalls.longestNs();
+    }
+
+    StallMeter stalls() {
+        return stalls;
+    }
+
     private void durable() {
         isDurableScheduled.set(false);
         // A replicated journal can report progress while the core is still being built. Its first cycle reads the
         // position.
         if (core != null) {
+            stalls.onWork();
             guard(core::onDurable);
             cycles.end();
         }
     }
 
     private void endCycle() {
+        stalls.onWork();
         core.endCycle();
         flushPeers();
         backpressure.endCycle();
@@ -288,6 +301,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
             saturationChangedNs = nanoTime();
             peers.forEach(BufferedClientSocket::updateReading);
         }
+        stalls.onCycleEnded();
     }
 
     private void flushPeers() {
@@ -328,6 +342,7 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
     public Timer schedule(long delayMs, Runnable task) {
         Future<?> scheduled = loop.schedule(
                 () -> guard(() -> {
+                    stalls.onWork();
                     task.run();
                     requestCycle();
                 }),

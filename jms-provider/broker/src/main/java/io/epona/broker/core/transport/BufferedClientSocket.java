@@ -267,6 +267,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     public void onFrame(DirectBuffer buffer, int offset, int length) {
         try {
             if (transport.isRunning()) {
+                transport.stalls().onWork();
                 handler.onFrame(buffer, offset, length);
             }
         } catch (Throwable e) {

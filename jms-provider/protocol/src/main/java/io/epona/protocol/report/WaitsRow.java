@@ -1,0 +1,28 @@
+package io.epona.protocol.report;
+
+import io.epona.protocol.row.Metric;
+import io.epona.protocol.row.Row;
+
+/**
+ * The broker's waits for reads and for its event loop.
+ *
+ * @param readNs the sum of the durations in the report {@code reads}
+ */
+public record WaitsRow(
+        long readNs,
+
+        @Metric(
+                name = "journal_read_bytes_total",
+                help = "Bytes that the reader threads have read, from the disk or the page cache")
+        long readBytes,
+
+        @Metric(
+                name = "journal_cache_misses_total",
+                help = "Reads that a consumer or a background task had to wait for")
+        long cacheMisses,
+
+        @Metric(
+                name = "event_loop_longest_stall_seconds",
+                help = "Longest duty cycle of the event loop in the last one to two minutes; all clients wait for it")
+        long longestStallMs)
+        implements Row {}
