@@ -78,11 +78,17 @@ public final class SegmentJournal implements Journal {
         capacity = new JournalCapacity(directory, config.segmentLength());
         capacity.onSegmentsChanged(catalog);
         appender = new JournalRecordAppender(config, hotTail, catalog, capacity, recoveredJournal.endPosition());
-        reads = new SegmentReads(
-                directory, catalog, hotTail, config.readCacheLength(), this::durablePosition, threading.clock());
-        reader = new JournalRecordReader(catalog, hotTail, appender, reads, journalId, damage);
         syncLatencyNs = new FsyncLatencyProbe(directory).run(config.level());
         maintenance = new SegmentFileMaintenanceThread(directory, config, recoveredJournal, capacity, threading);
+        reads = new SegmentReads(
+                directory,
+                limiter(),
+                catalog,
+                hotTail,
+                config.readCacheLength(),
+                this::durablePosition,
+                threading.clock());
+        reader = new JournalRecordReader(catalog, hotTail, appender, reads, journalId, damage);
         writer = new JournalWriter(config, recoveredJournal, maintenance, hotTail.newest(), listener, threading);
         maintenance.start(writer::wake);
         writer.start();

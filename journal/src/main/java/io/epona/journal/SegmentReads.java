@@ -1,6 +1,7 @@
 package io.epona.journal;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.read.DiskRead;
 import io.epona.journal.read.LongRecordPreloader;
@@ -32,7 +33,7 @@ final class SegmentReads implements JournalReads {
             ByteBuffer.allocateDirect(HEADER_LENGTH).order(ByteOrder.LITTLE_ENDIAN);
     private final NioBuffer header = new NioBuffer();
 
-    private Function<Scheduler, ReadExecutor> executors = owner -> new ReaderThreads();
+    private Function<Scheduler, ReadExecutor> executors;
 
     // These are null until an owner is attached.
     private volatile PendingReads pending;
@@ -41,6 +42,7 @@ final class SegmentReads implements JournalReads {
 
     SegmentReads(
             StorageDirectory directory,
+            BackgroundIoLimiter limiter,
             JournalSegmentCatalog catalog,
             JournalTailCache hotTail,
             int cacheLength,
@@ -52,6 +54,7 @@ final class SegmentReads implements JournalReads {
         this.cacheLength = cacheLength;
         this.durablePosition = durablePosition;
         this.nanoTime = nanoTime;
+        executors = owner -> new ReaderThreads(limiter);
         header.wrap(headerBytes.duplicate());
     }
 

@@ -1,5 +1,6 @@
 package io.epona.journal.read;
 
+import io.epona.journal.disk.BackgroundIoLimiter;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -28,9 +29,11 @@ public final class ReaderThreads implements ReadExecutor {
             ReaderThreads::newThread,
             new ThreadPoolExecutor.DiscardPolicy());
 
+    private final BackgroundIoLimiter limiter;
     private boolean wasLastAwaited;
 
-    public ReaderThreads() {
+    public ReaderThreads(BackgroundIoLimiter limiter) {
+        this.limiter = limiter;
         threads.allowCoreThreadTimeOut(true);
     }
 
@@ -51,7 +54,7 @@ public final class ReaderThreads implements ReadExecutor {
     private void runNext() {
         DiskRead read = poll();
         if (read != null && read.claim()) {
-            read.run();
+            limiter.run(read.length(), read::run);
         }
     }
 
