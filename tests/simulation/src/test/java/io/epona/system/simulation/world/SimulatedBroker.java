@@ -17,6 +17,7 @@ import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SimulatedCrash;
+import io.epona.journal.SimulatedReaders;
 import io.epona.journal.SimulatedStore;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
@@ -25,6 +26,7 @@ import io.epona.protocol.shard.SupervisedShard;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
@@ -40,6 +42,9 @@ public final class SimulatedBroker {
     private static final long MAX_WRITER_STEP_NS = VirtualScheduler.ms(50);
 
     private static final long MAX_PIPELINE_DELAY_NS = VirtualScheduler.ms(20);
+
+    /** A read takes up to this many times as long as a write. */
+    private static final int MAX_READ_FACTOR = 8;
 
     private final VirtualScheduler scheduler;
     private final SimulatedNetwork network;
@@ -171,6 +176,8 @@ public final class SimulatedBroker {
         cluster = isCluster ? new SimulatedCluster(this::nowMs, scheduler::readClock) : null;
         for (int i = 0; i < (isCluster ? 2 : 1); i++) {
             nodes.add(new SimulatedStore(config, scheduler::readClock, this::onDiskOperation));
+            nodes.get(i).readers().delay(port + i, (int)
+                    TimeUnit.NANOSECONDS.toMillis(MAX_READ_FACTOR * diskLatencyNs));
         }
     }
 
@@ -190,6 +197,11 @@ public final class SimulatedBroker {
 
     private SimulatedStore store() {
         return nodes.get(node);
+    }
+
+    /** The reads of the disk in use. */
+    public SimulatedReaders readers() {
+        return store().readers();
     }
 
     public boolean isRunning() {

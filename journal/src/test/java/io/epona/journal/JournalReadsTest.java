@@ -1,0 +1,212 @@
+package io.epona.journal;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.journal.segment.SegmentHeader;
+import io.epona.testing.Seeds;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The real reader threads and cache, with the test's thread as the journal's owner. */
+class JournalReadsTest {
+    private final SimulatedDisk disk = new SimulatedDisk();
+    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+    private final AtomicInteger ownerReadCount = new AtomicInteger();
+    private final AtomicInteger failuresLeft = new AtomicInteger();
+    private TestJournal test;
+    private JournalReads reads;
+
+    @BeforeEach
+    void open() throws JournalOpenException {
+        test = TestJournal.open(disk);
+        reads = test.journal().reads();
+        reads.attach((delayMs, task) -> tasks.add(task));
+        Thread owner = Thread.currentThread();
+        disk.beforeEachRead(() -> {
+            if (Thread.currentThread() == owner) {
+                ownerReadCount.incrementAndGet();
+            } else if (failuresLeft.getAndDecrement() > 0) {
+                throw new IOException("Input/output error");
+            }
+        });
+    }
+
+    @AfterEach
+    void close() {
+        test.close();
+    }
+
+    @Test
+    void shouldServeMoreReadersThanTheCacheHoldsWhileTheLogGrows() throws InterruptedException {
+        Random random = new Random(Seeds.any());
+        List<Queue<ExpectedRecord>> readers = new ArrayList<>();
+        for (int round = 0; round < 40; round++) {
+            append(5, random.nextInt(1 << random.nextInt(4, 16)));
+            Queue<ExpectedRecord> wanted = new ArrayDeque<>();
+            test.appended.stream().filter(each -> random.nextInt(3) == 0).forEach(wanted::add);
+            readers.add(wanted);
+            readAll(wanted);
+            for (int left = tasks.size(); left > 0; left--) {
+                tasks.remove().run();
+            }
+        }
+
+        runUntil(() -> readers.stream().allMatch(Queue::isEmpty));
+
+        assertEquals(0, ownerReadCount.get());
+    }
+
+    @Test
+    void shouldReadOnlyThePagesOfScatteredRecords() throws InterruptedException {
+        append(200, 1_000);
+        Queue<ExpectedRecord> wanted = new ArrayDeque<>();
+        for (int i = 0; i < 200; i += 50) {
+            wanted.add(test.appended.get(i));
+        }
+
+        readAll(wanted);
+        runUntil(wanted::isEmpty);
+
+        assertTrue(reads.statistics().readBytes() <= 4 * 2 * 4096, reads.statistics()::toString);
+    }
+
+    @Test
+    void shouldMergeNeighbours() throws InterruptedException {
+        append(25, 1_000);
+        Queue<ExpectedRecord> wanted = new ArrayDeque<>(test.appended.subList(0, 25));
+        long before = disk.readCount();
+
+        readAll(wanted);
+        runUntil(wanted::isEmpty);
+
+        assertEquals(1, disk.readCount() - before);
+        assertEquals(1, reads.statistics().missCount());
+    }
+
+    @Test
+    void shouldScanWithoutReadingOnTheOwnersThread() throws InterruptedException {
+        append(300, 3_000);
+
+        assertEquals(test.appended, scan(test.journal().cursor(0, test.journal().appendPosition())));
+        assertEquals(0, ownerReadCount.get());
+    }
+
+    @Test
+    void shouldPreloadARecordThatExceedsTheCache() throws InterruptedException {
+        append(1, 600_000);
+
+        assertEquals(test.appended.get(0), fetchFirst());
+        assertTrue(reads.statistics().readBytes() > 600_000);
+    }
+
+    @Test
+    void shouldRepeatAFailedRead() throws InterruptedException {
+        append(1, 1_000);
+        failuresLeft.set(2);
+
+        assertEquals(test.appended.get(0), fetchFirst());
+        assertEquals(0, ownerReadCount.get());
+    }
+
+    @Test
+    void shouldReportALastingFailureAndThenTryAgain() throws InterruptedException {
+        append(1, 1_000);
+        failuresLeft.set(3);
+
+        assertFalse(assertThrows(JournalFailedException.class, this::fetchFirst).isDamage());
+        assertEquals(test.appended.get(0), fetchFirst());
+        assertEquals(0, ownerReadCount.get());
+    }
+
+    @Test
+    void shouldVerifyTheFileInsteadOfTheCache() throws InterruptedException, IOException {
+        append(1, 1_000);
+        long position = fetchFirst().position();
+        disk.open(SegmentHeader.fileName(0)).write(position + 100, ByteBuffer.allocate(1));
+
+        JournalCursor cursor = test.journal().fileCursor(position, position + 1);
+
+        assertTrue(
+                assertThrows(JournalFailedException.class, () -> scan(cursor)).isDamage());
+    }
+
+    @Test
+    void shouldResumeAReaderWhoseSegmentIsRecycled() throws InterruptedException {
+        append(10, 10_000);
+        AtomicBoolean isResumed = new AtomicBoolean();
+        assertFalse(reads.fetch(test.appended.get(0).position(), 10_000));
+        reads.park(() -> isResumed.set(true));
+
+        test.journal().dropBefore(test.journal().oldestEndPosition());
+        append(30, 10_000);
+        runUntil(isResumed::get);
+
+        long oldest = test.journal().oldestPosition();
+        test.appended.removeIf(each -> each.position() < oldest);
+        assertEquals(
+                test.appended, scan(test.journal().cursor(oldest, test.journal().appendPosition())));
+    }
+
+    /** Appends records, and then others that push them out of the tail's buffers. */
+    private void append(int count, int length) {
+        for (int i = 0; i < count; i++) {
+            test.appendGroup(length);
+        }
+        for (int i = 0; i < 3; i++) {
+            test.appendGroup(4_000);
+            test.flushAndAwait();
+        }
+    }
+
+    private void readAll(Queue<ExpectedRecord> wanted) {
+        for (; !wanted.isEmpty(); wanted.remove()) {
+            if (!reads.fetch(wanted.element().position(), 1_100)) {
+                wanted.forEach(each -> reads.readAhead(each.position(), 1_100));
+                reads.park(() -> readAll(wanted));
+                return;
+            }
+            assertEquals(wanted.element(), test.read(wanted.element().position()));
+        }
+    }
+
+    private ExpectedRecord fetchFirst() throws InterruptedException {
+        long position = test.appended.get(0).position();
+        runUntil(() -> reads.fetch(position, 0));
+        return test.read(position);
+    }
+
+    private List<ExpectedRecord> scan(JournalCursor cursor) throws InterruptedException {
+        List<ExpectedRecord> found = new ArrayList<>();
+        JournalRecordView view = new JournalRecordView();
+        for (runUntil(cursor::fetch); cursor.next(view); runUntil(cursor::fetch)) {
+            found.add(ExpectedRecord.of(view));
+        }
+        return found;
+    }
+
+    private void runUntil(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Runnable task = tasks.poll(30, TimeUnit.SECONDS);
+            assertNotNull(task, "no read ends");
+            task.run();
+        }
+    }
+}
