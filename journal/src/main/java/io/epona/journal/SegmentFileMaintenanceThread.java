@@ -38,6 +38,9 @@ final class SegmentFileMaintenanceThread {
 
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** On a saturated volume one batch may outlast {@link #BUSY_NS}, which is no pause to zero-fill in. */
+    private static final long SATURATED_BUSY_NS = TimeUnit.SECONDS.toNanos(1);
+
     /** Replaces the newest segment's base once its header is durable; no position is higher. */
     private static final long HEADER_DURABLE = Long.MAX_VALUE;
 
@@ -122,7 +125,7 @@ final class SegmentFileMaintenanceThread {
                 classifier,
                 journal.newest(),
                 () -> tasks.addFirst(this::prepareNext));
-        busyAtNs = threading.nanoTime() - BUSY_NS;
+        busyAtNs = threading.nanoTime() - SATURATED_BUSY_NS;
         thread.setDaemon(true);
     }
 
@@ -367,7 +370,8 @@ final class SegmentFileMaintenanceThread {
 
     /** Whether the next segment should be a sparse file rather than a zero-filled one. */
     private boolean isBusy() {
-        return next.awaitedHeader() == null && threading.nanoTime() - busyAtNs < BUSY_NS;
+        return next.awaitedHeader() == null
+                && threading.nanoTime() - busyAtNs < (load.isBusy() ? SATURATED_BUSY_NS : BUSY_NS);
     }
 
     private long prepareNext() {

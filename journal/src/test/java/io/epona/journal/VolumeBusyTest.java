@@ -3,6 +3,7 @@ package io.epona.journal;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.timing.JournalThreading;
 import io.epona.journal.timing.VolumeLoad;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,27 @@ class VolumeBusyTest {
             nowNs += 1000 * MS;
 
             assertFalse(journal.isVolumeBusy());
+        }
+    }
+
+    @Test
+    void shouldNotZeroFillDuringTheSlowFsyncOfAStream() throws Exception {
+        SimulatedDisk disk = new SimulatedDisk();
+        var threading = new JournalThreading(false, () -> nowNs);
+        JournalConfig config = TestJournal.config().segmentLength(MIB).build();
+        try (SegmentJournal journal =
+                SegmentJournal.open(config, disk, () -> {}, view -> {}, new TestJournal(), threading)) {
+            SegmentFileMaintenanceThread maintenance = journal.maintenance();
+            maintenance.onBatch(8 * MIB, nowNs);
+            maintenance.load().addRunningSyncs(1);
+
+            nowNs += 300 * MS;
+            maintenance.poll();
+            assertFalse(disk.list().contains(DiskFullSegmentReserve.PREPARED_FILE));
+
+            nowNs += 700 * MS;
+            maintenance.poll();
+            assertTrue(disk.list().contains(DiskFullSegmentReserve.PREPARED_FILE));
         }
     }
 

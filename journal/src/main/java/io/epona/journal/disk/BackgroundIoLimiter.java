@@ -10,8 +10,8 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Bounds the bytes that all I/O other than the log's own writes has in flight on the journal's volume. A volume serves
- * requests in order, so this bounds how long a commit queues behind them: 8 ms at 125 MiB/s, and half of that while
- * commits keep the volume busy. Requests are admitted in the order of their arrival, so none starves.
+ * requests in order, so this bounds how long a commit queues behind them: 8 ms at 125 MiB/s. While commits keep the
+ * volume busy, requests count double. They are admitted in the order of their arrival, so none starves.
  *
  * <p>Thread-safe. Requests block, so they are not for an event loop, and they must not be nested.
  */
@@ -54,7 +54,8 @@ public final class BackgroundIoLimiter {
     }
 
     private int acquire(int length) {
-        int cost = Math.min(length, MAX_REQUEST_LENGTH) * (isVolumeBusy.getAsBoolean() ? 2 : 1);
+        // No request takes the whole limit, or reads from the page cache would wait for a checkpoint's fsync.
+        int cost = (int) Math.min(MAX_REQUEST_LENGTH, length * (isVolumeBusy.getAsBoolean() ? 2L : 1L));
         try {
             return freeBytes.tryAcquire(cost, maxWaitMs, TimeUnit.MILLISECONDS) ? cost : 0;
         } catch (InterruptedException e) {

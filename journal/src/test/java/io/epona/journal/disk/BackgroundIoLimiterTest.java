@@ -41,29 +41,34 @@ class BackgroundIoLimiterTest {
     void shouldAdmitHalfAsMuchWhileTheVolumeIsBusy() {
         isBusy = true;
 
-        request(MAX_REQUEST_LENGTH - 1, 1, 1);
+        request(MAX_REQUEST_LENGTH / 2, MAX_REQUEST_LENGTH / 2 - 1, 1, 1);
 
-        assertEquals(2, admitted.size());
+        assertEquals(3, admitted.size());
     }
 
     @Test
-    void shouldNotLetShortRequestsStarveALongOne() {
+    void shouldNotLetShortRequestsOvertakeALongOne() {
+        request(MAX_REQUEST_LENGTH, 1, MAX_REQUEST_LENGTH, 2);
+
+        assertEquals(List.of(MAX_REQUEST_LENGTH, 1), admitted);
+    }
+
+    @Test
+    void shouldLeaveRoomBesideTheLongestRequest() {
         isBusy = true;
-        request(1, Integer.MAX_VALUE, 2);
 
-        completions.release();
+        request(Integer.MAX_VALUE, 1);
 
-        await(() -> admitted.size() > 1, "next request");
-        assertEquals(List.of(1, Integer.MAX_VALUE), admitted);
+        assertEquals(2, admitted.size());
     }
 
     @Test
     void shouldPassARequestThatHangs() {
         limiter = new BackgroundIoLimiter(() -> true, 1);
 
-        request(MAX_REQUEST_LENGTH, 1);
+        request(MAX_REQUEST_LENGTH, MAX_REQUEST_LENGTH, 1);
 
-        await(() -> admitted.size() == 2, "second request");
+        await(() -> admitted.size() == 3, "third request");
     }
 
     @Test
