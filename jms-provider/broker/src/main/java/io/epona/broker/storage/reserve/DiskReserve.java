@@ -144,8 +144,8 @@ public final class DiskReserve {
 
     private boolean fitsOutsideReserve(int records, long length) {
         if (length + COPY_MARGIN <= journal.segmentLength() && !journal.isFull()) {
-            // A disk that is not full has a whole segment left.
-            return true;
+            // A disk that is not full has a whole segment left, so an unused end does not matter.
+            return journal.hasRoomFor(length);
         } else if (journal.capacity() == Long.MAX_VALUE) {
             // The journal has no files.
             return true;
