@@ -190,6 +190,11 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
      */
     void dropBefore(long position);
 
+    /** Whether {@link #dropBefore} has all that it reads in memory. If not, the caller may park. */
+    default boolean fetchForDrop(long position) {
+        return true;
+    }
+
     /**
      * Keeps the files of the segments that are dropped after the record at a position was appended, so that an offline
      * reader can recover the state at that record. They are removed if the disk is nearly full. After a restart they

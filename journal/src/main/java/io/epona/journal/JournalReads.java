@@ -39,6 +39,9 @@ public interface JournalReads {
     /** Sets the owner, and forgets the parked tasks of a former one. Until then fetches succeed, and reads block. */
     default void attach(Scheduler owner) {}
 
+    /** Undoes {@link #attach}, and forgets the parked tasks. */
+    default void detach() {}
+
     /**
      * Whether {@link Journal#read} would return or throw without waiting for the disk. If not, starts to load the
      * record.

@@ -71,6 +71,13 @@ final class SegmentReads implements JournalReads {
         longRecords = new LongRecordPreloader(directory, pending, nanoTime);
     }
 
+    @Override
+    public void detach() {
+        close();
+        cache = null;
+        longRecords = null;
+    }
+
     boolean isAttached() {
         return cache != null;
     }

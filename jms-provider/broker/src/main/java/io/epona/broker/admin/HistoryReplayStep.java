@@ -14,6 +14,7 @@ import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.storage.reserve.DiskUse;
@@ -25,8 +26,6 @@ import io.epona.protocol.ErrorCode;
  * tasks. Pauses while the disk lags. Event loop only.
  */
 final class HistoryReplayStep implements ProducerThrottle.Waiter {
-    /** The bytes of log that one task reads. */
-    private static final int TASK_LENGTH = 256 * 1024;
 
     private static final long DISK_PAUSE_MS = 1;
 
@@ -127,12 +126,12 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
                     ErrorCode.ILLEGAL_STATE, "replay is incomplete: cause=" + e.getMessage()));
             return;
         }
-        taskCount++;
+        taskCount += history.isAwaitingRead() ? 0 : 1;
         if (history.isAtEnd() || taskCount == TASKS) {
             end();
             replays.onDone(request, parameters, count, history);
         } else {
-            schedule();
+            history.continueWith(this::run);
         }
     }
 
@@ -146,16 +145,16 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         if (destinations.findQueue(parameters.target()) == null) {
             throw new RequestRejectedException(
                     ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + parameters.target());
-        } else if (!effects.reserve().admit(DiskUse.MESSAGES, 2, TASK_LENGTH)) {
+        } else if (!effects.reserve().admit(DiskUse.MESSAGES, 2, JournalReadBudget.STEP_LENGTH)) {
             throw effects.reserve().rejection();
-        } else if (!throttle.heap().tryChargeBatch(HeapBudget.Use.STORAGE, TASK_LENGTH)) {
+        } else if (!throttle.heap().tryChargeBatch(HeapBudget.Use.STORAGE, JournalReadBudget.STEP_LENGTH)) {
             throw throttle.heap().reject(ErrorCode.RESOURCES_EXHAUSTED, ObjectSizeEstimates.ENTRY);
         }
         return destinations.target(parameters.target(), true, DestinationAuthorizer.BROKER);
     }
 
     private void publishSome(SendDestination destination) {
-        history.refill(TASK_LENGTH);
+        history.refill();
         while (history.next(last)) {
             StoredMessage copy =
                     copier.replayToQueue(history.message(), parameters.target(), history.dueMs(replays.nowMs()));

@@ -5,7 +5,6 @@ import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.history.search.StoredMessageSearch;
-import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
@@ -28,17 +27,14 @@ import java.util.List;
  * Locates messages that serve as start positions, and seeks durable subscriptions to a new position. Event loop only.
  */
 public final class SubscriptionSeekHandler {
-    /** The bytes of log that one task reads. */
-    private static final int TASK_LENGTH = 512 * 1024;
     /** The maximum number of tasks per request. The next request may have to reread a segment to find its position. */
-    private static final int TASKS = 512;
+    private static final int TASKS = 1024;
 
     private final DestinationRegistry destinations;
     private final MessageHistoryMetadata metadata;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final IndexedJournal journal;
     private final boolean isDurable;
-    private final BrokerEventLoop loop;
 
     /** @param isDurable whether there is a log on disk */
     public SubscriptionSeekHandler(
@@ -46,14 +42,12 @@ public final class SubscriptionSeekHandler {
             MessageHistoryMetadata metadata,
             SubscriptionCatchUpCoordinator catchUp,
             IndexedJournal journal,
-            boolean isDurable,
-            BrokerEventLoop loop) {
+            boolean isDurable) {
         this.destinations = destinations;
         this.metadata = metadata;
         this.catchUp = catchUp;
         this.journal = journal;
         this.isDurable = isDurable;
-        this.loop = loop;
     }
 
     /** Searches the log for a message, after the one with this number. */
@@ -127,7 +121,7 @@ public final class SubscriptionSeekHandler {
                                 journal, metadata, after, 0, MessageIndexQuery.messageId(messageId), this::mayHaveIt)
                         : search;
                 boolean isFound = !search.isLost() && find();
-                taskCount += search.isInRuns() ? 0 : 1;
+                taskCount += search.isInRuns() || search.isAwaitingRead() ? 0 : 1;
                 if (isFound || search.isLost() || search.isAtEnd() || taskCount == TASKS) {
                     search.close();
                     long number = isFound ? search.found() : search.number();
@@ -135,7 +129,7 @@ public final class SubscriptionSeekHandler {
                             BulkResult.ofHistory(isFound ? 1 : 0, number, number, isFound || taskCount < TASKS);
                     request.respond(socket -> AdminResponseEncoder.handled(socket, request.number(), result));
                 } else {
-                    loop.schedule(0, this::run);
+                    search.continueWith(this::run);
                 }
             } catch (JournalFailedException e) {
                 throw new RequestRejectedException(
@@ -149,7 +143,7 @@ public final class SubscriptionSeekHandler {
         }
 
         private boolean find() {
-            search.refill(TASK_LENGTH);
+            search.refill();
             while (search.next(Long.MAX_VALUE)) {
                 StoredMessage message = search.message();
                 if (encoded.wrap(message.buffer(), message.offset(), message.length())

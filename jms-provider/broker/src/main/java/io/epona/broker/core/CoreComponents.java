@@ -390,7 +390,7 @@ final class CoreComponents {
                         indexedJournal,
                         isDurable,
                         clock),
-                new SubscriptionSeekHandler(destinations, state.history(), catchUp, indexedJournal, isDurable, loop),
+                new SubscriptionSeekHandler(destinations, state.history(), catchUp, indexedJournal, isDurable),
                 new ScheduleRequestHandler(destinations, effects.versions(), numbers, scheduler),
                 reports(shardMaps),
                 new BrokerControlHandler(access, connections, leadership, loop),

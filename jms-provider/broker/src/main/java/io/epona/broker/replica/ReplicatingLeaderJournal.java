@@ -419,6 +419,11 @@ final class ReplicatingLeaderJournal implements Journal {
         return journal.isOldestRetained();
     }
 
+    @Override
+    public boolean fetchForDrop(long position) {
+        return !progress.batchIndex().lastBefore(position).equals(BatchId.START) || finder.fetchLastBefore(position);
+    }
+
     /** Followers drop their segments when the next batch reports this. */
     @Override
     public void dropBefore(long position) {

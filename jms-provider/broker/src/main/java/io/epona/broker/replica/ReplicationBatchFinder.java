@@ -19,11 +19,21 @@ final class ReplicationBatchFinder {
     private final JournalRecordView view = new JournalRecordView();
     private BatchId searched = BatchId.START;
 
+    // The segment that was searched last, its cursor until the search has ended, and the result.
+    private long searchedBase = -1;
+    private JournalCursor cursor;
+    private Optional<Found> result = Optional.empty();
+
     private record Found(BatchId batchId, long position) {}
 
     ReplicationBatchFinder(Journal journal, ReplicationProgress progress) {
         this.journal = journal;
         this.progress = progress;
+    }
+
+    /** Whether {@link #lastBefore} would return without waiting for the disk. If not, the caller may park. */
+    boolean fetchLastBefore(long position) {
+        return position <= journal.oldestPosition() || search(journal.segment(position - 1), false);
     }
 
     /** A batch that ends in the last segment before a position, or {@link BatchId#START}. */
@@ -58,23 +68,41 @@ final class ReplicationBatchFinder {
         searched = batchId.compareTo(searched) > 0 ? batchId : searched;
     }
 
-    /** The journal may begin with batches of an earlier cluster, whose ids mean nothing in this one. */
     private Optional<Found> firstIn(JournalSegment segment) {
-        long end = Math.min(segment.basePosition() + segment.length(), journal.appendPosition());
-        JournalCursor cursor = journal.cursor(segment.basePosition(), end);
+        search(segment, true);
+        // The newest segment may have another result later.
+        searchedBase = -1;
+        return result;
+    }
+
+    /** Begins or continues the search for a segment's first commit record, and returns whether it has ended. */
+    private boolean search(JournalSegment segment, boolean mayBlock) {
+        if (segment.basePosition() != searchedBase) {
+            searchedBase = segment.basePosition();
+            cursor = journal.cursor(searchedBase, Math.min(searchedBase + segment.length(), journal.appendPosition()));
+            result = Optional.empty();
+        }
         try {
-            while (cursor.next(view)) {
-                if (view.type() == ReplicationBatchCommitRecord.TYPE) {
-                    LastCommittedJournalBatch batch = commitRecord.read(view.buffer(), view.offset());
-                    boolean isOwn = batch.clusterId() != 0
-                            && batch.clusterId() == progress.head().clusterId();
-                    return isOwn ? Optional.of(new Found(batch.batchId(), view.position())) : Optional.empty();
+            while (cursor != null && (mayBlock || cursor.fetch())) {
+                if (!cursor.next(view)) {
+                    cursor = null;
+                } else if (view.type() == ReplicationBatchCommitRecord.TYPE) {
+                    result = ownBatch();
+                    cursor = null;
                 }
             }
-            return Optional.empty();
         } catch (JournalFailedException e) {
             // The journal has noted the damage. The segment is dropped with a later one.
-            return Optional.empty();
+            cursor = null;
         }
+        return cursor == null;
+    }
+
+    /** The journal may begin with batches of an earlier cluster, whose ids mean nothing in this one. */
+    private Optional<Found> ownBatch() {
+        LastCommittedJournalBatch batch = commitRecord.read(view.buffer(), view.offset());
+        boolean isOwn =
+                batch.clusterId() != 0 && batch.clusterId() == progress.head().clusterId();
+        return isOwn ? Optional.of(new Found(batch.batchId(), view.position())) : Optional.empty();
     }
 }

@@ -33,7 +33,7 @@ final class FetchResponder {
                         SiteProblem.Kind.OLDER_VERSION,
                         "primary=" + versions.active() + " standby=" + standby.effectsVersion());
             }
-            return Optional.of(shipper.fetch(fetch, standby, buffer));
+            return shipper.fetch(fetch, standby, buffer);
         });
     }
 
@@ -53,7 +53,9 @@ final class FetchResponder {
         } catch (SiteProblemException e) {
             refusal = e.problem();
         }
-        diagnosis.setStreamProblem(refusal);
+        if (refusal.exists() || !shipper.isAwaitingRead()) {
+            diagnosis.setStreamProblem(refusal);
+        }
         return new SiteResponse(status.get(), chunk, refusal);
     }
 }

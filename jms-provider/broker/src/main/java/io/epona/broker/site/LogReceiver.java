@@ -176,6 +176,7 @@ final class LogReceiver {
 
     /** Applies the next part of the spool that the cut allows. */
     void applySpooled() throws SiteProblemException {
+        retention.resume(neededLength > 0 && lacksRoom());
         long start = journal.appendPosition();
         try {
             while (journal.appendPosition() - start < APPLY_STEP_LENGTH && readSpooled()) {
@@ -206,8 +207,10 @@ final class LogReceiver {
             return false;
         }
         spooled.clear();
-        store.spool().read(next, journal, bytes -> spooled.addAll(ByteBuffer.wrap(bytes)));
-        if (!isReleased && spooled.hasEffects()) {
+        if (!store.spool().read(next, journal, bytes -> spooled.addAll(ByteBuffer.wrap(bytes)))) {
+            siteJournal.tickAfterRead();
+            return false;
+        } else if (!isReleased && spooled.hasEffects()) {
             withheldSequence = next;
             return false;
         }

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  * On the primary: reads the durable log for the standby, one bounded chunk at a time. Confined to the journal's owner.
  */
 final class LogShipper {
-    /** The lower limit of a chunk's size budget. It is small because clients wait while a chunk is read. */
+    /** The lower limit of a chunk's size budget. It is small because clients wait while a chunk is copied. */
     private static final int MIN_CHUNK_LENGTH = 128 * 1024;
 
     private static final int MAX_CHUNK_LENGTH = 1024 * 1024;
@@ -53,6 +53,7 @@ final class LogShipper {
     /** The log cursor, which is kept between chunks to reuse its read buffer; null once it has reached its limit. */
     private JournalCursor cursor;
 
+    private boolean isAwaitingRead;
     private long awaitedPosition = -1;
     private long awaitedNs;
 
@@ -76,8 +77,10 @@ final class LogShipper {
         this.incarnation = incarnation;
     }
 
-    /** Takes a standby's acknowledgement, and returns the first chunk that it lacks. */
-    LogChunk fetch(SiteRequest.Fetch fetch, SiteStatus standby, ShippedRecords records) throws SiteProblemException {
+    /** Takes a standby's acknowledgement, and returns the first chunk that it lacks; empty if a read is awaited. */
+    Optional<LogChunk> fetch(SiteRequest.Fetch fetch, SiteStatus standby, ShippedRecords records)
+            throws SiteProblemException {
+        isAwaitingRead = false;
         marks.resumeShipping();
         syncLastMark();
         seenAppended = journal.appendPosition();
@@ -88,6 +91,8 @@ final class LogShipper {
             progress.onBootstrapStarted();
             // The live records of the last dropped segment may have their only copies at the very end of the log.
             return read(start, journal.oldestPosition(), marks.request(), records);
+        } else if (!isContinued && !fetchMark(fetch.after())) {
+            return Optional.empty();
         }
         long position = isContinued ? fetch.received().position() : positionOf(fetch.after(), standby.markTimeMs());
         if (isBootstrap) {
@@ -99,15 +104,40 @@ final class LogShipper {
         return read(start, position, 0, records);
     }
 
-    /** The chunk after one that was just shipped; empty if its records have been dropped. */
+    /** The chunk after one that was just shipped; empty if its records have been dropped, or a read is awaited. */
     Optional<LogChunk> next(LogChunk previous, ShippedRecords records) throws SiteProblemException {
+        isAwaitingRead = false;
         return canContinue(previous.end())
-                ? Optional.of(read(
+                ? read(
                         new SiteRequest.Fetch(previous.start().after(), previous.end()),
                         previous.end().position(),
                         0,
-                        records))
+                        records)
                 : Optional.empty();
+    }
+
+    /** Whether the last call has returned no chunk because its first record is not in memory. */
+    boolean isAwaitingRead() {
+        return isAwaitingRead;
+    }
+
+    /** Parks a task if a read is awaited, and returns whether it has. */
+    boolean parkIfAwaitingRead(Runnable retry) {
+        if (!isAwaitingRead) {
+            return false;
+        }
+        isAwaitingRead = false;
+        journal.reads().park(retry);
+        return true;
+    }
+
+    private boolean fetchMark(MarkId mark) throws SiteProblemException {
+        try {
+            isAwaitingRead = !store.marks().fetch(mark.sequence(), journal);
+            return !isAwaitingRead;
+        } catch (JournalFailedException e) {
+            throw unreadable(e);
+        }
     }
 
     private boolean canContinue(LogOffset offset) {
@@ -146,19 +176,20 @@ final class LogShipper {
         }
     }
 
-    private LogChunk read(SiteRequest.Fetch start, long position, long bootstrapSequence, ShippedRecords records)
+    /** A chunk ends before the first record that is not in memory. */
+    private Optional<LogChunk> read(
+            SiteRequest.Fetch start, long position, long bootstrapSequence, ShippedRecords records)
             throws SiteProblemException {
         records.clear();
         boolean mayShip = marks.admitRead(siteJournal.durablePosition());
         long limit = mayShip ? siteJournal.durablePosition() : position;
         long length =
                 Math.min(MAX_CHUNK_LENGTH, MIN_CHUNK_LENGTH + RATE_FACTOR * (journal.appendPosition() - seenAppended));
-        seenAppended = journal.appendPosition();
         JournalCursor reading =
                 cursor != null && cursor.position() == position ? cursor : journal.cursor(position, limit);
         boolean hasNext = mayShip;
         try {
-            while (hasNext && reading.position() - position < length) {
+            while (hasNext && reading.position() - position < length && reading.fetch()) {
                 hasNext = reading.next(view);
                 if (hasNext && SiteStore.isShipped(view.type())) {
                     records.add(view);
@@ -173,16 +204,21 @@ final class LogShipper {
         }
         cursor = hasNext ? reading : null;
         long end = reading.position();
+        isAwaitingRead = hasNext && end == position;
+        if (isAwaitingRead) {
+            return Optional.empty();
+        }
+        seenAppended = journal.appendPosition();
         if (chunkEnds.add(end) && chunkEnds.size() > REMEMBERED_CHUNKS) {
             chunkEnds.remove(chunkEnds.iterator().next());
         }
-        return new LogChunk(
+        return Optional.of(new LogChunk(
                 start,
                 new LogOffset(incarnation, end),
                 bootstrapSequence,
                 records.view(),
                 LogChunk.checksumOf(records.view()),
-                end < limit);
+                end < limit));
     }
 
     /**

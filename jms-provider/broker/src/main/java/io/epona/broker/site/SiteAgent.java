@@ -15,6 +15,7 @@ import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
+import io.epona.journal.JournalReads;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.shard.ShardCut;
 import java.time.Instant;
@@ -56,6 +57,7 @@ public final class SiteAgent {
     private final PartnerSite partner;
     private final StandbyProgress progress;
     private final MarkWriter marks;
+    private final LogShipper shipper;
     private final FetchResponder responder;
     private final LogReceiver receiver;
     private final ShutdownSeal shutdownSeal;
@@ -107,7 +109,7 @@ public final class SiteAgent {
         progress = new StandbyProgress(journal, siteJournal, store, settings.maxLagBytes(), clock);
         marks = new MarkWriter(journal, store, effects, shards, progress, clock, nanoTime, incarnation);
         store.setMarkWriter(marks::write);
-        LogShipper shipper = new LogShipper(journal, siteJournal, store, marks, progress, nanoTime, incarnation);
+        shipper = new LogShipper(journal, siteJournal, store, marks, progress, nanoTime, incarnation);
         receiver = new LogReceiver(
                 journal,
                 siteJournal,
@@ -120,7 +122,7 @@ public final class SiteAgent {
                 shards, versions, branches, store, journal, siteJournal, recovery, cuts, shutdownSeal, nanoTime);
         dialed = new DialedSite(store, shard, nanoTime);
         startup = new SiteStartup(settings, recovery, journal, store, partner, dialed);
-        scrub = new StandbyScrub(journal, nanoTime);
+        scrub = new StandbyScrub(journal, nanoTime, siteJournal);
         drain = new LogDrain(store, siteJournal, marks, partner, journal.isReplicated());
         diagnosis = new SiteDiagnosis(store, partner, progress, shard, startup, scrub);
         responder = new FetchResponder(shipper, versions, diagnosis, this::status);
@@ -169,6 +171,8 @@ public final class SiteAgent {
         phaseNs = nanoTime.getAsLong();
         scrub.setEnabled(false);
         if (next == SitePhase.SERVING) {
+            // The rest of the recovery may block, and then the core attaches its event loop.
+            journal.reads().detach();
             diagnosis.setStreamProblem(SiteProblem.NONE);
             shard.beforeServing(clock.time());
             progress.recover();
@@ -385,6 +389,19 @@ public final class SiteAgent {
     /** Returns the response with the next chunk for the same request, which saves a round trip. */
     public SiteResponse nextResponse(LogChunk previous, ShippedRecords buffer) {
         return isShipping() ? responder.respondAfter(previous, buffer) : responder.respondWithoutChunk();
+    }
+
+    /**
+     * Returns whether the last response lacks its chunk because the log is still being read. The task then runs after
+     * that read, unless the journal's owner changes first, and should repeat the call.
+     */
+    public boolean parkIfAwaitingRead(Runnable retry) {
+        return shipper.parkIfAwaitingRead(retry);
+    }
+
+    /** Sets who runs the journal's tasks while no core does. A {@link #tick} must follow each task. */
+    public void attach(JournalReads.Scheduler owner) {
+        journal.reads().attach(owner);
     }
 
     /** Handles a response of the other site. */

@@ -5,8 +5,10 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.journal.JournalOpenException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -28,7 +30,9 @@ public final class SiteAgentRunner implements AutoCloseable {
 
     private final SiteAgent agent;
 
-    /** The calls that wait for the agent. Each caller blocks, so their number bounds the queue. */
+    /** The calls that wait for the disk, and are then repeated. */
+    private final Queue<PendingCall<?>> parked = new ConcurrentLinkedQueue<>();
+    /** The calls that wait for the agent. The blocked callers and the journal's pending reads bound the queue. */
     private final BlockingQueue<PendingCall<?>> calls = new LinkedBlockingQueue<>();
 
     /** Held by a thread other than the event loop while it owns the journal. */
@@ -50,14 +54,23 @@ public final class SiteAgentRunner implements AutoCloseable {
     }
 
     private record PendingCall<T>(Call<T> call, CompletableFuture<Optional<T>> result) {
-        void run(SiteAgent agent) {
+        /** Returns whether the call was parked. It has no result then, and the task runs once it can be repeated. */
+        boolean run(SiteAgent agent, Runnable retry) {
+            boolean isParked = false;
             try {
-                result.complete(Optional.of(call.on(agent)));
+                T value = call.on(agent);
+                isParked = agent.parkIfAwaitingRead(retry);
+                if (!isParked) {
+                    result.complete(Optional.of(value));
+                }
             } catch (RequestRejectedException e) {
                 result.completeExceptionally(e);
             } finally {
-                cancel();
+                if (!isParked) {
+                    cancel();
+                }
             }
+            return isParked;
         }
 
         void cancel() {
@@ -89,6 +102,8 @@ public final class SiteAgentRunner implements AutoCloseable {
             Thread.currentThread().interrupt();
             return Optional.empty();
         } finally {
+            pending.cancel();
+            parked.remove(pending);
             calls.remove(pending);
         }
     }
@@ -177,6 +192,9 @@ public final class SiteAgentRunner implements AutoCloseable {
         ownership.lock();
         try {
             if (!isClosed) {
+                // The journal forgets the tasks that the event loop has parked.
+                agent.attach(this::schedule);
+                retryParked();
                 first.run();
             }
             while (!isClosed && tick()) {
@@ -213,11 +231,35 @@ public final class SiteAgentRunner implements AutoCloseable {
      * @param pending null for none
      */
     private boolean run(PendingCall<?> pending) {
-        if (pending != null) {
-            pending.run(agent);
+        if (pending != null && !pending.result().isDone()) {
+            if (pending.run(agent, this::retryParked)) {
+                parked.add(pending);
+            }
             phase = agent.phase();
         }
         return pending != null;
+    }
+
+    private void retryParked() {
+        for (PendingCall<?> pending = parked.poll(); pending != null; pending = parked.poll()) {
+            calls.add(pending);
+        }
+        wakeUp.run();
+    }
+
+    /** Queues a task of the journal like a call for which nobody waits. */
+    private void schedule(long delayMs, Runnable task) {
+        Call<Boolean> call = ignored -> {
+            task.run();
+            return true;
+        };
+        Runnable add = () -> calls.add(new PendingCall<>(call, new CompletableFuture<>()));
+        if (delayMs == 0) {
+            add.run();
+        } else {
+            CompletableFuture.delayedExecutor(delayMs, TimeUnit.MILLISECONDS, Runnable::run)
+                    .execute(add);
+        }
     }
 
     /** Ends {@link #awaitServing} and {@link #finish} soon. Never blocks. */
@@ -231,6 +273,7 @@ public final class SiteAgentRunner implements AutoCloseable {
         abort();
         ownership.lock();
         ownership.unlock();
+        parked.forEach(PendingCall::cancel);
         calls.forEach(PendingCall::cancel);
     }
 }

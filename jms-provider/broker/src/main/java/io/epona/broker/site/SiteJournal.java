@@ -23,6 +23,8 @@ final class SiteJournal {
      */
     private static final int FREE_SEGMENTS = 3;
 
+    private static final Runnable WAKE_UP = () -> {};
+
     private final Journal journal;
     private final SiteStore store;
     private final Queue<Flushed> pending = new ArrayDeque<>();
@@ -68,6 +70,11 @@ final class SiteJournal {
         pending.add(new Flushed(
                 store.state(), store.lastMark(), store.storedMark(), store.cutState(), journal.appendPosition()));
         journal.flush(DurabilityLevel.FSYNC);
+    }
+
+    /** Parks after a fetch has failed while no core runs. The owner ticks the agent after every task. */
+    void tickAfterRead() {
+        journal.reads().park(WAKE_UP);
     }
 
     /** Notes the fsyncs that have completed. */

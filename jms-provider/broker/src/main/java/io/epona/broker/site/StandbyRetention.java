@@ -5,6 +5,7 @@ import io.epona.broker.storage.effect.JournalEffectSink;
 import io.epona.broker.storage.site.CutState;
 import io.epona.broker.storage.site.MarkIndex;
 import io.epona.broker.storage.site.SiteMark;
+import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.Journal;
 import java.util.Optional;
@@ -25,6 +26,8 @@ final class StandbyRetention {
      */
     private long followedSequence;
 
+    private boolean isAwaitingRead;
+
     StandbyRetention(Journal journal, SiteJournal siteJournal, SiteStore store, long historyMs) {
         this.journal = journal;
         this.siteJournal = siteJournal;
@@ -37,6 +40,7 @@ final class StandbyRetention {
      * is filling up or new records lack room. Called at a mark.
      */
     void dropUnneeded(boolean lacksRoom) {
+        isAwaitingRead = false;
         MarkIndex index = store.marks();
         for (Optional<MarkIndex.Entry> next = index.after(followedSequence);
                 next.isPresent();
@@ -53,9 +57,21 @@ final class StandbyRetention {
                 if (position > store.spool().startPosition()) {
                     return;
                 }
+                isAwaitingRead = !journal.fetchForDrop(position);
+                if (isAwaitingRead) {
+                    siteJournal.tickAfterRead();
+                    return;
+                }
                 drop(position, mark);
             }
             followedSequence = mark.sequence();
+        }
+    }
+
+    /** Repeats a drop that has waited for a read, since an idle primary sends no further mark. */
+    void resume(boolean lacksRoom) {
+        if (isAwaitingRead && store.role() == SiteRole.STANDBY) {
+            dropUnneeded(lacksRoom);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.epona.broker.site;
 
 import io.epona.broker.storage.effect.VerifyingJournalCursor;
+import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalSegment;
@@ -27,6 +28,11 @@ public final class StandbyScrub {
 
     private final Journal journal;
     private final LongSupplier nanoTime;
+    private final SiteJournal siteJournal;
+    private final JournalReadBudget budget = new JournalReadBudget();
+    /** The bytes verified since the last pause. */
+    private long unpacedLength;
+
     private long bytesPerSecond;
     private boolean isEnabled;
 
@@ -45,7 +51,8 @@ public final class StandbyScrub {
      */
     private long damagedPosition = -1;
 
-    StandbyScrub(Journal journal, LongSupplier nanoTime) {
+    StandbyScrub(Journal journal, LongSupplier nanoTime, SiteJournal siteJournal) {
+        this.siteJournal = siteJournal;
         this.journal = journal;
         this.nanoTime = nanoTime;
         validUntilNs = nanoTime.getAsLong();
@@ -95,15 +102,22 @@ public final class StandbyScrub {
             moveTo(journal.oldestPosition());
         }
         long start = cursor.position();
-        boolean hasMore = check(start + (isRequested ? STEP_LENGTH : Math.min(STEP_LENGTH, bytesPerSecond)));
+        budget.refill(isRequested ? STEP_LENGTH : (int) Math.min(STEP_LENGTH, bytesPerSecond));
+        boolean hasMore = check();
+        unpacedLength += cursor.position() - start;
+        if (budget.isAwaitingRead()) {
+            siteJournal.tickAfterRead();
+            return;
+        }
         long nowNs = nanoTime.getAsLong();
         if (!hasMore) {
             dueNs = nowNs + INTERVAL_NS;
             validUntilNs = isRequested ? nowNs + Math.min(INTERVAL_NS, VALIDITY_FACTOR * (nowNs - startedNs)) : nowNs;
             endPass();
         } else if (!isRequested) {
-            dueNs = nowNs + TimeUnit.SECONDS.toNanos(cursor.position() - start) / bytesPerSecond;
+            dueNs = nowNs + TimeUnit.SECONDS.toNanos(unpacedLength) / bytesPerSecond;
         }
+        unpacedLength = 0;
     }
 
     private void moveTo(long position) {
@@ -111,13 +125,15 @@ public final class StandbyScrub {
     }
 
     /**
-     * Verifies the records up to a position, and returns whether more follow. A damaged message in an intact record is
+     * Verifies the records of one step, and returns whether more follow. A damaged message in an intact record is
      * ignored, because the primary has the same damage and quarantines the message.
      */
-    private boolean check(long limit) {
+    private boolean check() {
         try {
-            while (cursor.position() < limit) {
+            while (!budget.isSpent() && budget.require(cursor.fetch())) {
+                long start = cursor.position();
                 VerifyingJournalCursor.StepResult found = cursor.next();
+                budget.charge(cursor.position() - start);
                 if (found == VerifyingJournalCursor.StepResult.END) {
                     return false;
                 } else if (found == VerifyingJournalCursor.StepResult.DAMAGED_RECORD) {

@@ -139,6 +139,7 @@ final class SimulatedSite implements DurabilityListener {
                 agent = recovery.openSite(
                         siteSettings, () -> effectsVersion, loop::nowNs, () -> random.nextLong(1, Long.MAX_VALUE));
                 agent.setConfiguration(configuration);
+                agent.attach(loop::schedule);
             }
             return true;
         });
@@ -295,7 +296,9 @@ final class SimulatedSite implements DurabilityListener {
         if (agent != null) {
             run(() -> {
                 call.accept(agent);
-                loop.requestCycle();
+                if (core != null) {
+                    loop.requestCycle();
+                }
                 return true;
             });
         }
@@ -370,17 +373,19 @@ final class SimulatedSite implements DurabilityListener {
         core.stop(ErrorCode.BROKER_CLOSING, "");
         core = null;
         loop.clear();
+        agent.attach(loop::schedule);
         agent.onCoreStopped();
     }
 
     private boolean tick(SitePhase before) throws JournalOpenException {
         long position = journal.appendPosition();
+        boolean hasRunTasks = loop.runDueTasks();
         agent.tick();
         if (agent.phase() == SitePhase.SERVING) {
             observer.run();
             startCore();
         }
-        return agent.phase() != before || journal.appendPosition() != position;
+        return hasRunTasks || agent.phase() != before || journal.appendPosition() != position;
     }
 
     private void reopen(SitePhase phase) {

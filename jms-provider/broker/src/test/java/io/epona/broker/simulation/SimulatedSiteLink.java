@@ -3,6 +3,7 @@ package io.epona.broker.simulation;
 import io.epona.broker.site.LinkFailure;
 import io.epona.broker.site.LogChunk;
 import io.epona.broker.site.ShippedRecords;
+import io.epona.broker.site.SiteAgent;
 import io.epona.broker.site.SiteRequest;
 import io.epona.broker.site.SiteResponse;
 import io.epona.broker.site.link.SiteCodecRoundTrip;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -121,14 +123,21 @@ final class SimulatedSiteLink {
             from.call(agent -> agent.onUnreachable(new LinkFailure(refusal.get(), "refused", respondingMs)));
             return;
         }
-        to.call(agent -> {
-            SiteResponse response = agent.onRequest(request);
-            send(response);
-            for (int left = random.nextInt(MAX_RESPONSES); left > 0 && hasMore(response); left--) {
-                response = agent.nextResponse(response.chunk().orElseThrow(), new ShippedRecords());
-                send(response);
-            }
-        });
+        to.call(agent -> respond(agent, () -> agent.onRequest(request), random.nextInt(MAX_RESPONSES)));
+    }
+
+    private void respond(SiteAgent agent, Supplier<SiteResponse> call, int furtherCount) {
+        SiteResponse response = call.get();
+        if (agent.parkIfAwaitingRead(() -> respond(agent, call, furtherCount))) {
+            return;
+        }
+        send(response);
+        if (furtherCount > 0 && hasMore(response)) {
+            respond(
+                    agent,
+                    () -> agent.nextResponse(response.chunk().orElseThrow(), new ShippedRecords()),
+                    furtherCount - 1);
+        }
     }
 
     private static boolean hasMore(SiteResponse response) {

@@ -30,7 +30,6 @@ import java.util.regex.Pattern;
  * with its own quotes doubled. Each page reads a bounded part of the log.
  */
 final class MessageHistoryReport implements Report<HistoryMessageRow> {
-    private static final int PIECE_LENGTH = 512 * 1024;
     private static final Pattern ARGUMENT =
             Pattern.compile("(?:\"((?:[^\"]++|\"\")*+)\"|([^ ]+)) ([^ ]+) ([^ ]+)(?: (.*))?", Pattern.DOTALL);
 
@@ -77,7 +76,7 @@ final class MessageHistoryReport implements Report<HistoryMessageRow> {
                     ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: about=" + about);
         }
         try {
-            search.storedMessageSearch().refill(PIECE_LENGTH);
+            search.storedMessageSearch().refill();
             while (!page.isFull() && search.storedMessageSearch().next(search.last())) {
                 add(page, search);
             }

@@ -15,7 +15,6 @@ import io.epona.protocol.report.TraceEventRow;
 
 /** Reports the lifecycle of one message, as far as the log records it. Each page reads a bounded part of the log. */
 final class MessageTraceReport implements Report<TraceEventRow> {
-    private static final int PIECE_LENGTH = 512 * 1024;
 
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
@@ -51,7 +50,7 @@ final class MessageTraceReport implements Report<TraceEventRow> {
                     ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: messageId=" + about);
         }
         try {
-            trace.read(PIECE_LENGTH, page);
+            trace.read(page);
         } catch (JournalFailedException e) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
         }

@@ -10,13 +10,13 @@ import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
+import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -25,26 +25,6 @@ import org.agrona.concurrent.EpochClock;
  * task, so the subscription switches to live messages without a gap.
  */
 final class CatchUpSubscription implements ProducerThrottle.Waiter {
-    /** How many journal bytes a task reads. */
-    private static final int TASK_LENGTH = 288 * 1024;
-
-    /** The smaller amount while other clients are active, which also need CPU outside the broker. */
-    private static final int SHORT_TASK_LENGTH = 72 * 1024;
-
-    /** The pause after each task while other clients are active. */
-    private static final long YIELD_PAUSE_MS = 4;
-
-    /** The reader pauses only after reading this multiple of what others appended, so that it still catches up. */
-    private static final int CATCH_UP_FACTOR = 2;
-
-    /**
-     * The limit of the bytes that must be read without a pause. The log may have grown by far more while the
-     * subscription waited for its client.
-     */
-    private static final int MAX_ARREARS = 4 * 1024 * 1024;
-
-    /** Other clients count as active if they have appended to the journal within this time. */
-    private static final long OTHERS_NS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final long DISK_PAUSE_MS = 1;
 
@@ -73,14 +53,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
 
     private MessageHistoryReader history;
     private long historyEnd;
-    /** The append position at the end of the last task, which may itself have appended. */
-    private long logEnd;
-    /** When appends by other clients were last seen. */
-    private long othersNs;
-    /** How many bytes must still be read without a pause. */
-    private long arrears;
 
-    private int taskLength = TASK_LENGTH;
     private int count;
     /** Whether history was lost since the last message. The next one then reports that to the subscriber. */
     private boolean isAfterGap;
@@ -109,7 +82,6 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         this.clock = clock;
         this.journal = journal;
         this.onEnd = onEnd;
-        this.othersNs = loop.nanoTime() - OTHERS_NS;
         this.queue = queue;
         this.topic = topic;
         this.history = history;
@@ -119,7 +91,6 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         this.keepsNumbers = !hasAgeLimit && !hasLaterMessage(queue, history.number());
         this.isReferring = keepsNumbers && !queue.isDurable();
         this.historyEnd = isReferring ? Long.MAX_VALUE : 0;
-        this.logEnd = journal.appendPosition();
     }
 
     /**
@@ -159,7 +130,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             end();
         } else if (queue.isDurable() && throttle.isDiskBusy()) {
             loop.schedule(DISK_PAUSE_MS, this::run);
-        } else if (!effects.reserve().admit(DiskUse.MESSAGES, 2, TASK_LENGTH) || !tryChargeHeap()) {
+        } else if (!effects.reserve().admit(DiskUse.MESSAGES, 2, JournalReadBudget.STEP_LENGTH) || !tryChargeHeap()) {
             loop.schedule(ROOM_PAUSE_MS, this::run);
         } else if (!throttle.mustWait(this)) {
             proceed();
@@ -170,15 +141,14 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     private boolean tryChargeHeap() {
         HeapBudget heap = throttle.heap();
         return (queue.messageCount() == 0 || !heap.isNear())
-                && heap.tryChargeBatch(HeapBudget.Use.DRAINING, TASK_LENGTH);
+                && heap.tryChargeBatch(HeapBudget.Use.DRAINING, JournalReadBudget.STEP_LENGTH);
     }
 
     private void proceed() {
-        trackOtherAppends();
         boolean isCaughtUp;
         try {
-            boolean reachesEnd = history.extend(TASK_LENGTH);
-            history.refill(taskLength);
+            boolean reachesEnd = history.extend();
+            history.refill();
             effects.deferrable(true).run(this::copySome);
             isCaughtUp = reachesEnd && history.isAtEnd();
         } catch (JournalFailedException e) {
@@ -189,28 +159,11 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         if (isCaughtUp) {
             switchToLive();
         } else {
+            history.continueWith(this::run);
             if (count > 0) {
                 notifyWaiters();
             }
-            scheduleNext();
         }
-    }
-
-    private void trackOtherAppends() {
-        long added = journal.appendPosition() - logEnd;
-        if (added > 0) {
-            othersNs = loop.nanoTime();
-            arrears = Math.min(MAX_ARREARS, arrears + CATCH_UP_FACTOR * added);
-        }
-    }
-
-    private void scheduleNext() {
-        logEnd = journal.appendPosition();
-        arrears = Math.max(0, arrears - taskLength);
-        // A subscription that copies messages yields to disk load instead.
-        boolean isPausing = isReferring && arrears == 0 && loop.nanoTime() - othersNs < OTHERS_NS;
-        taskLength = isPausing ? SHORT_TASK_LENGTH : TASK_LENGTH;
-        loop.schedule(isPausing ? YIELD_PAUSE_MS : 0, this::run);
     }
 
     /** Messages up to this number come from history, and are not marked as such in storage. */

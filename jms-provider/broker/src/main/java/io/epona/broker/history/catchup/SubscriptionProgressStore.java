@@ -31,8 +31,11 @@ final class SubscriptionProgressStore {
         return get(progress, queue);
     }
 
-    /** Journals a subscription's progress. */
+    /** Journals a subscription's progress, unless it is unchanged. */
     void record(SubscriptionCatchUpProgress progress, MessageQueue queue, long number) {
+        if (number == get(progress, queue)) {
+            return;
+        }
         effects.producerAdvanced(progress.producerOf(queue), number);
         duplicateDetector.advance(progress.producerOf(queue), number, effects.lastPosition());
     }

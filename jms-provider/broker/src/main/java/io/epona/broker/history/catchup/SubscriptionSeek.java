@@ -33,7 +33,6 @@ import org.agrona.concurrent.EpochClock;
  * messages throughout, but delivers nothing until the seek ends.
  */
 final class SubscriptionSeek {
-    private static final int TASK_LENGTH = 288 * 1024;
     private static final int SKIP_LIMIT = 1_000;
     private static final long DISK_PAUSE_MS = 1;
 
@@ -118,14 +117,14 @@ final class SubscriptionSeek {
             end();
             return;
         }
-        loop.schedule(0, this::run);
+        reader.continueWith(this::run);
     }
 
     /** The restored messages of one task and its progress are one record group. */
     private void read() {
         try (RecordGroup group = effects.openGroup()) {
             try {
-                reader.refill(TASK_LENGTH);
+                reader.refill();
                 merge();
                 isRead |= reader.isAtEnd();
             } catch (JournalFailedException e) {

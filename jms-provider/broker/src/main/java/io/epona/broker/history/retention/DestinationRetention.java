@@ -212,11 +212,14 @@ public final class DestinationRetention implements HistoryArchiver {
     }
 
     @Override
-    public boolean archiveOldest(long appendLimit, long copiedLength, boolean isDiskFilling) {
+    public boolean archiveOldest(long appendLimit, long copiedLength, boolean isDiskFilling, Runnable onCold) {
         if (pass == null && (archive.isEmpty() || !beginPass(isDiskFilling))) {
             return archive.isEmpty();
         }
         if (!pass.step(appendLimit, copiedLength, scanLength)) {
+            if (pass.isAwaitingRead()) {
+                onCold.run();
+            }
             return false;
         }
         // A large transaction that began in the segment may have been committed meanwhile.

@@ -7,7 +7,6 @@ import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.HistoryRunEncoder;
 import io.epona.broker.storage.effect.HistoryRunRecord;
 import io.epona.broker.storage.effect.JournalEffectWriter;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.storage.reserve.DiskUse;
@@ -20,13 +19,18 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
  * Writes runs at the end of the log: new ones from original records, and copies of existing ones. A run records the
- * current due times and omits cancelled messages, so it does not depend on the records that said so. Event loop only.
+ * current due times and omits cancelled messages, so it does not depend on the records that said so.
+ *
+ * <p>A run is collected one record at a time, and may wait for reads in between. Event loop only.
  */
 final class HistoryRunWriter {
     private static final AsyncLogger LOGGER = AsyncLogger.of(HistoryRunWriter.class);
 
     /** A record is never split, so runs are small enough to fill a segment well. */
     private static final int RUNS_PER_SEGMENT = 8;
+
+    /** How many original records are read at once. */
+    private static final int READ_AHEAD_COUNT = 64;
 
     private final Journal journal;
     private final DiskReserve reserve;
@@ -40,6 +44,14 @@ final class HistoryRunWriter {
 
     /** On a full disk, the log may grow up to this position. */
     private long fullDiskLimit;
+
+    // The originals that the encoder is collecting, or null, and the index of the next one.
+    private LongArrayList originals;
+    private int nextOriginal;
+
+    // The first and last of the runs that the encoder is merging. The first is null if it merges none.
+    private HistoryRun firstMerged;
+    private HistoryRun lastMerged;
 
     HistoryRunWriter(MessageHistoryMetadata history, JournalEffectWriter effects, Journal journal) {
         this.journal = journal;
@@ -67,20 +79,48 @@ final class HistoryRunWriter {
      * Writes the next run of a destination.
      *
      * @param messages pairs of message number and position, in number order
+     * @return false if a read is awaited, after which the same call continues
      */
-    void append(RetainedDestination destination, LongArrayList messages) {
-        long last = messages.getLong(messages.size() - 2);
-        encoder.clear();
-        for (int i = 0; i < messages.size(); i += 2) {
-            if (messages.getLong(i) > destination.start()
-                    && readOriginal(messages.getLong(i), messages.getLong(i + 1))) {
+    boolean append(RetainedDestination destination, LongArrayList messages, int averageLength) {
+        if (messages != originals) {
+            clear();
+            originals = messages;
+        }
+        for (; nextOriginal < messages.size(); nextOriginal += 2) {
+            long number = messages.getLong(nextOriginal);
+            if (number <= destination.start()) {
+                continue;
+            } else if (!fetchOriginal(averageLength)) {
+                return false;
+            } else if (readOriginal(number, messages.getLong(nextOriginal + 1))) {
                 encoded.wrap(original.buffer(), original.offset(), original.length());
-                add(messages.getLong(i), encoded.dueMs(), original.stored());
+                encoder.add(number, encoded.dueMs(), original.stored());
             }
         }
+        long last = messages.getLong(messages.size() - 2);
         if (last > destination.start()) {
             write(destination, destination.archivedUpTo(), last);
         }
+        return true;
+    }
+
+    private void clear() {
+        encoder.clear();
+        originals = null;
+        nextOriginal = 0;
+        firstMerged = null;
+    }
+
+    private boolean fetchOriginal(int length) {
+        if (journal.reads().fetch(originals.getLong(nextOriginal + 1), length)) {
+            return true;
+        }
+        int end = Math.min(originals.size(), nextOriginal + 2 * READ_AHEAD_COUNT);
+        int ahead = nextOriginal + 2;
+        while (ahead < end && journal.reads().readAhead(originals.getLong(ahead + 1), length)) {
+            ahead += 2;
+        }
+        return false;
     }
 
     /** @return false if the message is damaged */
@@ -89,25 +129,45 @@ final class HistoryRunWriter {
                 && original.seek(number);
     }
 
-    /** Copies a run, and merges the destination's following ones into it as far as they fit. */
-    void relocate(HistoryRun run) {
+    /**
+     * Copies a run, and merges the destination's following ones into it as far as they fit.
+     *
+     * @return false if a read is awaited, after which the same call continues
+     */
+    boolean relocate(HistoryRun run) {
         RetainedDestination destination = archive.find(run.destination());
-        encoder.clear();
-        if (!addMessagesOf(destination, run)) {
-            LOGGER.error(
-                    "retained messages are lost to corruption: destination={} position={}",
-                    destination.name(),
-                    run.position());
-            write(destination, run.last(), run.last());
-            return;
+        // A disk that has filled up meanwhile may have no room for the runs that were merged.
+        if (!run.equals(firstMerged) || journal.isFull()) {
+            clear();
+            if (!fetch(run)) {
+                return false;
+            } else if (!addMessagesOf(destination, run)) {
+                LOGGER.error(
+                        "retained messages are lost to corruption: destination={} position={}",
+                        destination.name(),
+                        run.position());
+                write(destination, run.last(), run.last());
+                return true;
+            }
+            firstMerged = run;
+            lastMerged = run;
         }
-        HistoryRun last = run;
-        for (HistoryRun next = destination.runAfter(last.last());
-                isMergeable(last, next) && addMessagesOf(destination, next);
-                next = destination.runAfter(last.last())) {
-            last = next;
+        for (HistoryRun next = destination.runAfter(lastMerged.last());
+                isMergeable(lastMerged, next);
+                next = destination.runAfter(lastMerged.last())) {
+            if (!fetch(next)) {
+                return false;
+            } else if (!addMessagesOf(destination, next)) {
+                break;
+            }
+            lastMerged = next;
         }
-        write(destination, Math.max(run.after(), destination.start()), last.last());
+        write(destination, Math.max(run.after(), destination.start()), lastMerged.last());
+        return true;
+    }
+
+    private boolean fetch(HistoryRun run) {
+        return journal.reads().fetch(run.position(), run.length());
     }
 
     private boolean isMergeable(HistoryRun run, HistoryRun next) {
@@ -125,7 +185,7 @@ final class HistoryRunWriter {
         copied.wrap(record);
         while (copied.next()) {
             if (copied.number() > destination.start()) {
-                add(copied.number(), copied.dueMs(), copied.message());
+                encoder.add(copied.number(), copied.dueMs(), copied.message());
             }
         }
         return true;
@@ -144,14 +204,12 @@ final class HistoryRunWriter {
         }
     }
 
-    private void add(long number, long formerDueMs, StoredMessage message) {
-        long dueMs = history.dueMs(number, formerDueMs);
-        if (dueMs != MessageHistoryMetadata.CANCELLED) {
-            encoder.add(number, dueMs, message);
-        }
-    }
-
     private void write(RetainedDestination destination, long after, long last) {
+        // While a read was awaited, the collected messages may have been rescheduled, cancelled or truncated.
+        encoder.updateDueTimes(
+                (number, dueMs) ->
+                        number > destination.start() ? history.dueMs(number, dueMs) : MessageHistoryMetadata.CANCELLED,
+                MessageHistoryMetadata.CANCELLED);
         int length = encoder.length();
         if (reserve.admit(DiskUse.COPY, 1, length)
                 && !(journal.isFull() && journal.appendPosition() + length > fullDiskLimit)) {

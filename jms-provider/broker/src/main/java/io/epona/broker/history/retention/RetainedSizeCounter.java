@@ -7,6 +7,7 @@ import io.epona.broker.storage.archive.HistoryArchive;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.logging.AsyncLogger;
@@ -40,6 +41,8 @@ final class RetainedSizeCounter {
     private final HistoryArchive archive;
     private final RetentionPolicyTracker policies;
     private final BrokerEventLoop loop;
+    private final JournalReadBudget budget = new JournalReadBudget();
+    private final Runnable requestCycle;
 
     /** The destination, number and length of each message that was appended since the last step. */
     private final LongArrayList noted = new LongArrayList();
@@ -67,6 +70,7 @@ final class RetainedSizeCounter {
         this.archive = history.archive();
         this.policies = policies;
         this.loop = loop;
+        this.requestCycle = loop::requestCycle;
     }
 
     /** The position before which all messages are counted. */
@@ -102,7 +106,7 @@ final class RetainedSizeCounter {
         }
         noted.clear();
         notedAfter = archive.isEmpty() ? NOT_NOTING : numbers.last();
-        return scanner != null && !isPaused;
+        return scanner != null && !isPaused && !budget.isAwaitingRead();
     }
 
     private void countNoted() {
@@ -136,14 +140,17 @@ final class RetainedSizeCounter {
         boolean isComplete = false;
         try {
             boolean reachesEnd = scanner.extend(length);
-            scanner.refill(length);
-            while (scanner.next(Long.MAX_VALUE)) {
+            budget.refill(length);
+            while (scanner.next(Long.MAX_VALUE, budget)) {
                 RetainedDestination destination = policies.destinationOf(scanner.message(), scanner.found());
                 if (destination != null) {
                     destination.count(
                             scanner.found(), scanner.message().stored().size(), journal.segmentLength());
                     wakeLater();
                 }
+            }
+            if (budget.isAwaitingRead()) {
+                journal.reads().park(requestCycle);
             }
             isComplete = reachesEnd && scanner.isAtEnd();
             scannedUpTo = Math.max(scannedUpTo, isComplete ? numbers.last() : scanner.number());

@@ -8,6 +8,7 @@ import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.HistoryRunEncoder;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.Journal;
@@ -34,6 +35,7 @@ final class SegmentArchivePass {
     private final HistoryArchive archive;
     private final RetentionPolicyTracker policies;
     private final HistoryRunWriter writer;
+    private final JournalReadBudget budget = new JournalReadBudget();
     private final long segmentEnd;
     private final long last;
     private final Map<RetainedDestination, PendingRun> pending = new LinkedHashMap<>();
@@ -41,13 +43,21 @@ final class SegmentArchivePass {
     /** Null if nothing is left to scan. Holds no pin between steps, which would stop the compaction that it serves. */
     private JournalMessageScanner scanner;
 
+    /** The run that takes no more messages, and is written next; null if there is none. */
+    private PendingRun closed;
+
     private int pendingCount;
     private boolean isFlushing;
 
     /** The messages for a destination's next run, as pairs of number and position. */
     private static final class PendingRun {
         private final LongArrayList messages = new LongArrayList();
+        private final RetainedDestination destination;
         private long length;
+
+        PendingRun(RetainedDestination destination) {
+            this.destination = destination;
+        }
     }
 
     /** @param last the messages up to this number cannot be read from the log once the oldest segment is dropped */
@@ -90,19 +100,36 @@ final class SegmentArchivePass {
      */
     boolean step(long appendLimit, long copiedLength, int scanLength) {
         writer.setCopiedLength(copiedLength);
-        while (mayAppend(appendLimit)) {
+        budget.refill(scanLength);
+        while (!budget.isSpent() && mayAppend(appendLimit)) {
             Iterator<HistoryRun> runs = archive.runsBefore(segmentEnd).iterator();
             if (runs.hasNext()) {
-                writer.relocate(runs.next());
+                relocateFirst(runs);
+            } else if (closed != null) {
+                writeClosed();
             } else if (!pending.isEmpty() && (isFlushing || scanner == null)) {
-                write(pending.keySet().iterator().next());
+                close(pending.keySet().iterator().next());
             } else if (scanner == null) {
                 return true;
-            } else if (!scan(appendLimit, scanLength)) {
-                return false;
+            } else {
+                scan(appendLimit);
             }
         }
         return false;
+    }
+
+    /** Whether the last step has stopped for a read. */
+    boolean isAwaitingRead() {
+        return budget.isAwaitingRead();
+    }
+
+    private void relocateFirst(Iterator<HistoryRun> runs) {
+        boolean isReadingAhead = !budget.require(writer.relocate(runs.next()));
+        for (long length = 0; isReadingAhead && runs.hasNext() && length < HistoryRunEncoder.MAX_LENGTH; ) {
+            HistoryRun run = runs.next();
+            isReadingAhead = journal.reads().readAhead(run.position(), run.length());
+            length += run.length();
+        }
     }
 
     /** A run that has no room is dropped, which takes a record too. */
@@ -111,15 +138,15 @@ final class SegmentArchivePass {
     }
 
     private boolean hasRunToWrite() {
-        return !pending.isEmpty() || archive.runsBefore(segmentEnd).iterator().hasNext();
+        return closed != null
+                || !pending.isEmpty()
+                || archive.runsBefore(segmentEnd).iterator().hasNext();
     }
 
-    /** @return whether the scan is at its end */
-    private boolean scan(long appendLimit, int length) {
+    private void scan(long appendLimit) {
         isFlushing = false;
         try {
-            scanner.refill(length);
-            while (!isFlushing && mayAppend(appendLimit) && nextMessage()) {
+            while (closed == null && !isFlushing && mayAppend(appendLimit) && nextMessage()) {
                 RetainedDestination destination = policies.destinationOf(scanner.message(), scanner.found());
                 if (destination != null && scanner.found() > destination.archivedUpTo()) {
                     add(
@@ -133,12 +160,11 @@ final class SegmentArchivePass {
             scanner.close();
         }
         scanner = scanner.isAtEnd() ? null : scanner;
-        return scanner == null;
     }
 
     private boolean nextMessage() {
         try {
-            return scanner.next(last);
+            return scanner.next(last, budget);
         } catch (JournalFailedException e) {
             if (!e.isDamage()) {
                 throw e;
@@ -152,18 +178,24 @@ final class SegmentArchivePass {
         int length = messageLength + HistoryRunEncoder.MESSAGE_OVERHEAD;
         PendingRun run = pending.get(destination);
         if (run != null && run.length + length > writer.runLength()) {
-            write(destination);
+            close(destination);
         }
-        run = pending.computeIfAbsent(destination, key -> new PendingRun());
+        run = pending.computeIfAbsent(destination, PendingRun::new);
         run.messages.addLong(number);
         run.messages.addLong(position);
         run.length += length;
         isFlushing = ++pendingCount >= PENDING_LIMIT;
     }
 
-    private void write(RetainedDestination destination) {
-        PendingRun run = pending.remove(destination);
-        pendingCount -= run.messages.size() / 2;
-        writer.append(destination, run.messages);
+    private void close(RetainedDestination destination) {
+        closed = pending.remove(destination);
+        pendingCount -= closed.messages.size() / 2;
+    }
+
+    private void writeClosed() {
+        int averageLength = (int) (closed.length / (closed.messages.size() / 2));
+        if (budget.require(writer.append(closed.destination, closed.messages, averageLength))) {
+            closed = null;
+        }
     }
 }

@@ -13,6 +13,7 @@ import io.epona.broker.storage.index.QueryIndexPrefilter;
 import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
+import io.epona.journal.JournalReads;
 import io.epona.journal.JournalRecordView;
 
 /**
@@ -26,6 +27,7 @@ final class HistoryRunScanner {
     private final IndexedJournal indexedJournal;
     private final MessageHistoryMetadata history;
     private final QueryIndexPrefilter prefilter;
+    private final boolean readsEveryRun;
     private final JournalRecordView record = new JournalRecordView();
     private final HistoryRunRecord messages = new HistoryRunRecord();
 
@@ -45,6 +47,7 @@ final class HistoryRunScanner {
     HistoryRunScanner(IndexedJournal indexedJournal, MessageHistoryMetadata history, MessageIndexQuery query) {
         this.indexedJournal = indexedJournal;
         this.history = history;
+        this.readsEveryRun = query == null;
         this.prefilter = new QueryIndexPrefilter(indexedJournal, query);
     }
 
@@ -112,9 +115,19 @@ final class HistoryRunScanner {
             throw skipGap(next.last());
         } else if (!prefilter.mayMatch(next.position(), budget)) {
             number = next.last();
-        } else if (!budget.isSpent()) {
+        } else if (!budget.isSpent() && budget.require(fetch(retained, next))) {
             load(next);
         }
+    }
+
+    private boolean fetch(RetainedDestination retained, HistoryRun next) {
+        JournalReads reads = indexedJournal.journal().reads();
+        boolean isFetched = reads.fetch(next.position(), next.length());
+        HistoryRun following = readsEveryRun ? retained.runAfter(next.last()) : null;
+        if (following != null) {
+            reads.readAhead(following.position(), following.length());
+        }
+        return isFetched;
     }
 
     private JournalFailedException skipGap(long end) {

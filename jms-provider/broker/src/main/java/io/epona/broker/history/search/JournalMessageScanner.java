@@ -3,6 +3,7 @@ package io.epona.broker.history.search;
 import io.epona.broker.effects.MessageHeaderDecoder;
 import io.epona.broker.effects.PendingCommittedDecoder;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.archive.SegmentMessageNumberRanges;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.MessageRole;
@@ -41,7 +42,6 @@ public final class JournalMessageScanner {
 
     private final Journal journal;
     private final MessageIndexQuery query;
-    private final JournalReadBudget budget = new JournalReadBudget();
     private final JournalRecordView record = new JournalRecordView();
     private final JournalMessageRecord message = new JournalMessageRecord();
     private final MessageHeaderDecoder header = new MessageHeaderDecoder();
@@ -64,6 +64,8 @@ public final class JournalMessageScanner {
 
     private boolean isAtEnd;
     private IndexedJournalScan scan;
+    /** Whether the scan waits at the start of the log, until the segment in which it begins has been found. */
+    private boolean isSeeking;
 
     /** Start positions of the large transactions that began after the first message, by transaction number. */
     private final Long2LongHashMap transactionStarts = new Long2LongHashMap(NONE);
@@ -102,8 +104,7 @@ public final class JournalMessageScanner {
         number = after;
         firstNumber = after;
         end = destination == ANY_DESTINATION ? journal.durablePosition() : journal.appendPosition();
-        anchor = history.segments().startFor(after);
-        scan = pin.walk(anchor, end, query);
+        beginSeek();
     }
 
     /**
@@ -124,7 +125,7 @@ public final class JournalMessageScanner {
             IndexedJournal indexedJournal, MessageHistoryMetadata history, long after) {
         JournalMessageScanner scanner = new JournalMessageScanner(indexedJournal, history, after, null);
         scanner.end = scanner.journal.appendPosition();
-        scanner.scan = scanner.pin.walk(scanner.anchor, scanner.end, null);
+        scanner.scan.extend(scanner.end);
         return scanner;
     }
 
@@ -147,10 +148,40 @@ public final class JournalMessageScanner {
         return committed.wrapAndApplyHeader(record.buffer(), record.offset(), header);
     }
 
-    /** Sets how many journal bytes may be read next, and renews the pin. */
-    public void refill(int length) {
+    /** Starts the scan of the current transaction, or else of the log, in the segment with its first message. */
+    private void beginSeek() {
+        long start = history.segments().startFor(soughtNumber());
+        isSeeking = start == SegmentMessageNumberRanges.AWAITING_READ;
+        startAt(isSeeking ? journal.oldestPosition() : start);
+    }
+
+    private long soughtNumber() {
+        return transaction == NONE ? firstNumber : transaction - 1;
+    }
+
+    /** Returns false if the seek awaits a read. A scan that has lost its messages meanwhile stays, and then fails. */
+    private boolean continueSeek() {
+        if (isLost()) {
+            isSeeking = false;
+        } else {
+            beginSeek();
+        }
+        return !isSeeking;
+    }
+
+    private void startAt(long position) {
+        if (transaction == NONE) {
+            anchor = position;
+            scan = pin.walk(position, end, query);
+        } else {
+            transactionStart = position;
+            scan = pin.walk(position, anchor, query);
+        }
+    }
+
+    /** Must be called before each step. */
+    public void renewPin() {
         pin.renew(transaction == NONE ? anchor : Math.min(anchor, transactionStart));
-        budget.refill(length);
     }
 
     /**
@@ -163,7 +194,7 @@ public final class JournalMessageScanner {
         if (end < journal.appendPosition() && end - scan.position() <= length) {
             end = journal.appendPosition();
             if (transaction == NONE) {
-                scan = pin.walk(scan.position(), end, query);
+                scan.extend(end);
                 isAtEnd = false;
             }
         }
@@ -178,16 +209,18 @@ public final class JournalMessageScanner {
      * @throws JournalFailedException if this part of the journal is unreadable or was dropped; the journal itself has
      *     not failed
      */
-    public boolean next(long last) {
+    public boolean next(long last, JournalReadBudget budget) {
         while (!isAtEnd && !budget.isSpent()) {
-            if (message.hasNext()) {
+            if (isSeeking && !budget.require(continueSeek())) {
+                break;
+            } else if (message.hasNext()) {
                 if (isNextInBatch(last)) {
                     return true;
                 }
                 continue;
             }
             long position = scan.position();
-            boolean isFound = nextRecord();
+            boolean isFound = nextRecord(budget);
             if (transaction == NONE && scan.passedNumber() > number) {
                 number = scan.passedNumber();
                 anchor = position;
@@ -206,7 +239,7 @@ public final class JournalMessageScanner {
     }
 
     /** After it has thrown for a damaged batch, the scan continues with the batch's unharmed messages. */
-    private boolean nextRecord() {
+    private boolean nextRecord(JournalReadBudget budget) {
         try {
             boolean isFound = scan.next(record, budget);
             recordPosition = isFound ? record.position() : recordPosition;
@@ -276,8 +309,11 @@ public final class JournalMessageScanner {
             returnPosition = scan.position();
             anchor = recordPosition;
             long start = transactionStarts.remove(transaction);
-            transactionStart = start == NONE ? history.segments().startFor(transaction - 1) : start;
-            scan = pin.walk(transactionStart, anchor, query);
+            if (start == NONE) {
+                beginSeek();
+            } else {
+                startAt(start);
+            }
         }
     }
 
@@ -377,6 +413,8 @@ public final class JournalMessageScanner {
 
     /** Whether the read position has been dropped from the journal. */
     public boolean isLost() {
-        return !isAtEnd && unreadPosition() < journal.oldestPosition();
+        return !isAtEnd
+                && unreadPosition() < journal.oldestPosition()
+                && (!isSeeking || history.segments().dropped() > soughtNumber());
     }
 }

@@ -38,7 +38,6 @@ public final class MessageHistoryReader {
     /** Null until then. */
     private JournalMessageScanner scanner;
 
-    private int taskLength;
     private long dueMs;
     /** Whether the current message is a gap by itself. */
     private boolean isBodyMissing;
@@ -119,19 +118,28 @@ public final class MessageHistoryReader {
         runsPin.release();
     }
 
-    /** Sets how many journal bytes may be read next, and renews the pin. */
-    public void refill(int length) {
-        taskLength = length;
+    /** Begins or continues a step, and renews the pin. */
+    public void refill() {
+        budget.refill(JournalReadBudget.STEP_LENGTH);
         if (runs == null && isOvertaken()) {
             scanner.close();
             open(scanner.number());
         }
         if (runs == null) {
-            scanner.refill(length);
+            scanner.renewPin();
         } else {
-            budget.refill(length);
             runsPin.renew(journal.journal().oldestPosition());
         }
+    }
+
+    /** Whether the step is interrupted until a read has ended. */
+    public boolean isAwaitingRead() {
+        return budget.isAwaitingRead();
+    }
+
+    /** See {@link IndexedJournal#continueWith}. */
+    public void continueWith(Runnable step) {
+        journal.continueWith(budget, step);
     }
 
     /** Whether compaction has archived the next messages, because the pin had expired or the disk was filling up. */
@@ -176,9 +184,8 @@ public final class MessageHistoryReader {
             return true;
         } else if (runs != null && runs.isAtEnd()) {
             openOriginals(runs.number());
-            scanner.refill(taskLength);
         }
-        return runs == null && scanner.next(last);
+        return runs == null && scanner.next(last, budget);
     }
 
     private boolean isWanted(StoredMessage message) {
@@ -219,8 +226,8 @@ public final class MessageHistoryReader {
     }
 
     /** See {@link JournalMessageScanner#extend}. */
-    public boolean extend(int length) {
-        return runs == null && scanner.extend(length);
+    public boolean extend() {
+        return runs == null && scanner.extend(JournalReadBudget.STEP_LENGTH);
     }
 
     /** Pins the log until {@link #close}, however long the reader is idle. */

@@ -114,9 +114,14 @@ public final class MessageTracer {
         return !scan.isAtEnd() && scan.position() < journal.journal().oldestPosition();
     }
 
-    /** Reads up to this many bytes of log, and adds the message's events to the page. */
-    public void read(int length, ReportPageBuilder<TraceEventRow> page) {
-        budget.refill(length);
+    /** Whether the step is interrupted until a read has ended. */
+    public boolean isAwaitingRead() {
+        return budget.isAwaitingRead();
+    }
+
+    /** Begins or continues a step, and adds the message's events to the page. */
+    public void read(ReportPageBuilder<TraceEventRow> page) {
+        budget.refill(JournalReadBudget.STEP_LENGTH);
         readArchive();
         while (archive.isAtEnd() && !page.isFull() && !isAtEnd()) {
             if (!rows.isEmpty()) {

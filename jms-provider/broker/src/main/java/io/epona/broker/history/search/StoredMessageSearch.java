@@ -17,6 +17,7 @@ import java.util.function.Predicate;
  * destination, and then the rest of the log, including compaction's copies of live messages. Event loop only.
  */
 public final class StoredMessageSearch {
+    private final IndexedJournal journal;
     private final ArchivedMessageSearch archived;
     private final JournalMessageScanner scanner;
     private final JournalReadBudget budget = new JournalReadBudget();
@@ -53,14 +54,25 @@ public final class StoredMessageSearch {
             long copiesAfter,
             MessageIndexQuery query,
             Predicate<RetainedDestination> isWanted) {
+        this.journal = journal;
         archived = new ArchivedMessageSearch(journal, history, after, query, isWanted);
         scanner = new JournalMessageScanner(journal, history, after, query).includeCopies(copiesAfter);
     }
 
-    /** Sets how many journal bytes may be read next, and renews the pin. */
-    public void refill(int length) {
-        budget.refill(length);
-        scanner.refill(length);
+    /** Begins or continues a step, and renews the pin. */
+    public void refill() {
+        budget.refill(JournalReadBudget.STEP_LENGTH);
+        scanner.renewPin();
+    }
+
+    /** Whether the step is interrupted until a read has ended. */
+    public boolean isAwaitingRead() {
+        return budget.isAwaitingRead();
+    }
+
+    /** See {@link IndexedJournal#continueWith}. */
+    public void continueWith(Runnable step) {
+        journal.continueWith(budget, step);
     }
 
     /**
@@ -75,7 +87,7 @@ public final class StoredMessageSearch {
             noteReturned();
             return true;
         }
-        while (archived.isAtEnd() && scanner.next(last)) {
+        while (archived.isAtEnd() && scanner.next(last, budget)) {
             if (!wasReturned()) {
                 return true;
             }

@@ -23,10 +23,11 @@ public interface HistoryArchiver {
      * @param appendLimit the step ends once the log has grown to this position
      * @param copiedLength how much compaction has copied for this segment so far
      * @param isDiskFilling whether the oldest history must give way to new messages
+     * @param onCold is called if the step stops for a read, for which the caller must park
      * @return whether the segment may be dropped in this duty cycle
      * @throws io.epona.journal.JournalFailedException if the log cannot be read
      */
-    boolean archiveOldest(long appendLimit, long copiedLength, boolean isDiskFilling);
+    boolean archiveOldest(long appendLimit, long copiedLength, boolean isDiskFilling, Runnable onCold);
 
     /** Whether too little of the log is garbage for compaction alone to make room on the disk. */
     boolean isHistoryInTheWay();

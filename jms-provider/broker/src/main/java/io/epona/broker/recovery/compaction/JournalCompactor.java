@@ -258,7 +258,11 @@ public final class JournalCompactor {
                     && bodyCompactor.step(before + limit, this::hasRoomFor, () -> isAwaitingRead = true)
                     && (logStart.isDropped(segmentEnd)
                             || hasRoomFor(history.archive().maxTruncationLength()))
-                    && retention.archiveOldest(before + limit, copiedLength + journal.appendPosition() - before)
+                    && fetchForDrop()
+                    && retention.archiveOldest(
+                            before + limit,
+                            copiedLength + journal.appendPosition() - before,
+                            () -> isAwaitingRead = true)
                     && (logStart.isDropped(segmentEnd) || rewriteState());
             copiedLength += journal.appendPosition() - before;
             copiedRecordsLength += effects.writtenLength() - writtenBefore;
@@ -483,6 +487,11 @@ public final class JournalCompactor {
         compactedSize.add(start, journal.appendPosition());
         isOutOfRoom = budget.isOutOfRoom();
         return !budget.hasRefused() && hasRoomFor(0);
+    }
+
+    private boolean fetchForDrop() {
+        isAwaitingRead = !history.segments().fetch(segmentEnd) || !journal.fetchForDrop(segmentEnd);
+        return !isAwaitingRead;
     }
 
     private void drop() {

@@ -140,8 +140,8 @@ public final class JournalRetention {
     }
 
     /** See {@link HistoryArchiver#archiveOldest}. */
-    boolean archiveOldest(long appendLimit, long copiedLength) {
-        return !isArchiving() || archiver.archiveOldest(appendLimit, copiedLength, isOldestAbandoned());
+    boolean archiveOldest(long appendLimit, long copiedLength, Runnable onCold) {
+        return !isArchiving() || archiver.archiveOldest(appendLimit, copiedLength, isOldestAbandoned(), onCold);
     }
 
     /**

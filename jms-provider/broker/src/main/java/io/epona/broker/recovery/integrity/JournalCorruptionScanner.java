@@ -3,6 +3,7 @@ package io.epona.broker.recovery.integrity;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
 import io.epona.broker.storage.effect.VerifyingJournalCursor;
+import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalSegment;
@@ -21,14 +22,16 @@ public final class JournalCorruptionScanner {
     private static final long FIRST_DELAY_MS = 5_000;
 
     private static final long INTERVAL_MS = TimeUnit.DAYS.toMillis(1);
-    /** The size that a cursor reads in one system call. */
-    private static final int STEP_LENGTH = 256 * 1024;
 
     private final Journal journal;
     private final PendingCorruptionReports reports;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final long bytesPerSecond;
+    private final JournalReadBudget budget = new JournalReadBudget();
+    /** The bytes verified since the last pause. */
+    private long unpacedLength;
+
     private VerifyingJournalCursor cursor;
     private long end;
     private long startedNs;
@@ -69,11 +72,15 @@ public final class JournalCorruptionScanner {
             moveTo(journal.oldestPosition());
         }
         long start = cursor.position();
-        boolean hasMore = check(start + Math.min(STEP_LENGTH, bytesPerSecond));
-        long length = cursor.position() - start;
-        reports.addScrubbed(length);
-        if (hasMore) {
-            loop.schedule(Math.max(1, TimeUnit.SECONDS.toMillis(length) / bytesPerSecond), this::step);
+        budget.refill((int) Math.min(JournalReadBudget.STEP_LENGTH, bytesPerSecond));
+        boolean hasMore = check();
+        reports.addScrubbed(cursor.position() - start);
+        unpacedLength += cursor.position() - start;
+        if (budget.isAwaitingRead()) {
+            journal.reads().park(this::step);
+        } else if (hasMore) {
+            loop.schedule(Math.max(1, TimeUnit.SECONDS.toMillis(unpacedLength) / bytesPerSecond), this::step);
+            unpacedLength = 0;
         } else {
             cursor = null;
             reports.onScrubComplete(clock.time());
@@ -82,11 +89,13 @@ public final class JournalCorruptionScanner {
         }
     }
 
-    /** Returns whether the pass continues after the limit. */
-    private boolean check(long limit) {
+    /** Returns whether the pass continues after this step. */
+    private boolean check() {
         try {
-            while (cursor.position() < limit) {
+            while (!budget.isSpent() && budget.require(cursor.fetch())) {
+                long start = cursor.position();
                 VerifyingJournalCursor.StepResult found = cursor.next();
+                budget.charge(cursor.position() - start);
                 if (found == VerifyingJournalCursor.StepResult.END) {
                     return false;
                 } else if (found.isDamage()) {

@@ -21,6 +21,9 @@ import java.util.function.LongSupplier;
  * new number bounds all earlier ones. The clock is not used, because numbers may be ahead of it. Event loop only.
  */
 public final class SegmentMessageNumberRanges {
+    /** The result of a search whose caller must park, and then search again. */
+    public static final long AWAITING_READ = -2;
+
     private static final AsyncLogger LOGGER = AsyncLogger.of(SegmentMessageNumberRanges.class);
     private static final long UNKNOWN = -1;
 
@@ -28,6 +31,9 @@ public final class SegmentMessageNumberRanges {
     private final LongSupplier lastNumber;
     /** Cached bounds, by segment base position. */
     private final TreeMap<Long, Long> bounds = new TreeMap<>();
+
+    /** Where the search for a bound continues after a read, by segment base position. */
+    private final TreeMap<Long, Long> probed = new TreeMap<>();
 
     private final JournalRecordView record = new JournalRecordView();
     private final JournalMessageRecord message = new JournalMessageRecord();
@@ -52,22 +58,44 @@ public final class SegmentMessageNumberRanges {
         if (markedEnd != UNKNOWN && effects.versions().allows(EffectType.SEGMENTS_DROPPED)) {
             effects.require(Durability.OS).run(() -> effects.numbersGiven(lastNumber.getAsLong(), 0));
         }
+        // The starts of the new segments are still in memory, so their bounds cost no read now.
+        for (long at = markedEnd; at != UNKNOWN && at < journal.appendPosition(); at = endOf(segmentAt(at))) {
+            before(at, false);
+        }
         markedEnd = endOf(segmentAt(journal.appendPosition()));
     }
 
-    /** An upper bound of the message numbers before the segment with this position. Blocks for one read per segment. */
+    /**
+     * Whether the bounds of the segment with this position and of the next one are in memory. If not, the caller may
+     * park. Compaction calls this before the log starts there, so that {@link #dropped} does not block afterwards.
+     */
+    public boolean fetch(long position) {
+        return before(position, false) != AWAITING_READ && before(endOf(segmentAt(position)), false) != AWAITING_READ;
+    }
+
+    /**
+     * An upper bound of the message numbers before the segment with this position. Blocks once for a segment that
+     * predates this incarnation and has not been fetched.
+     */
     public long before(long position) {
+        return before(position, true);
+    }
+
+    private long before(long position, boolean mayBlock) {
         JournalSegment segment = segmentAt(position);
         Long known =
                 segment.basePosition() == 0 ? Long.valueOf(droppedBeforeStart) : bounds.get(segment.basePosition());
         if (known != null) {
             return known;
         }
-        long bound = boundFrom(segment);
-        if (bound == UNKNOWN) {
+        long bound = boundFrom(segment, mayBlock);
+        if (bound == AWAITING_READ) {
+            return bound;
+        } else if (bound == UNKNOWN) {
             return lastNumber.getAsLong();
         }
         bounds.headMap(journal.oldestPosition()).clear();
+        probed.headMap(journal.oldestPosition()).clear();
         bounds.put(segmentAt(position).basePosition(), bound);
         return bound;
     }
@@ -78,17 +106,19 @@ public final class SegmentMessageNumberRanges {
      */
     public void setDroppedElsewhere(long number) {
         if (number > 0 && journal.oldestPosition() == 0) {
-            long bound = boundFrom(segmentAt(0));
+            long bound = boundFrom(segmentAt(0), true);
             droppedBeforeStart = bound == UNKNOWN ? number : Math.min(bound, number);
         }
     }
 
-    private long boundFrom(JournalSegment first) {
+    private long boundFrom(JournalSegment first, boolean mayBlock) {
         JournalSegment segment = first;
-        long bound = probe(segment);
+        long bound = probe(segment, mayBlock);
         while (bound == UNKNOWN && endOf(segment) < journal.appendPosition()) {
             segment = journal.segment(endOf(segment));
-            bound = bounds.containsKey(segment.basePosition()) ? bounds.get(segment.basePosition()) : probe(segment);
+            bound = bounds.containsKey(segment.basePosition())
+                    ? bounds.get(segment.basePosition())
+                    : probe(segment, mayBlock);
         }
         return bound;
     }
@@ -98,14 +128,21 @@ public final class SegmentMessageNumberRanges {
         return before(journal.oldestPosition());
     }
 
-    /** The start of the last segment that no higher-numbered message precedes, or the start of the journal. */
+    /**
+     * The start of the last segment that no higher-numbered message precedes, or the start of the journal.
+     *
+     * @return {@link #AWAITING_READ} if that is not known yet
+     */
     public long startFor(long number) {
         long low = journal.oldestPosition();
         long high = segmentAt(journal.appendPosition()).basePosition();
         while (low < high) {
             long middle = segmentAt(Math.max(endOf(segmentAt(low)), (low + high) >>> 1))
                     .basePosition();
-            if (before(middle) <= number) {
+            long bound = before(middle, false);
+            if (bound == AWAITING_READ) {
+                return bound;
+            } else if (bound <= number) {
                 low = middle;
             } else {
                 high = segmentAt(middle - 1).basePosition();
@@ -122,19 +159,29 @@ public final class SegmentMessageNumberRanges {
         return segment.basePosition() + segment.length();
     }
 
-    private long probe(JournalSegment segment) {
-        JournalCursor cursor =
-                journal.cursor(segment.basePosition(), Math.min(endOf(segment), journal.appendPosition()));
-        long bound = UNKNOWN;
+    private long probe(JournalSegment segment, boolean mayBlock) {
+        long base = segment.basePosition();
+        long end = Math.min(endOf(segment), journal.appendPosition());
+        JournalCursor cursor = journal.cursor(probed.getOrDefault(base, base), end);
         try {
-            while (bound == UNKNOWN && cursor.next(record)) {
-                bound = boundOfRecord();
+            while (mayBlock || cursor.fetch()) {
+                if (!cursor.next(record)) {
+                    probed.put(base, end);
+                    return UNKNOWN;
+                }
+                long bound = boundOfRecord();
+                if (bound != UNKNOWN) {
+                    return bound;
+                }
             }
+            probed.put(base, cursor.position());
+            return AWAITING_READ;
         } catch (JournalFailedException e) {
             // The next segment's bound holds for this one, too.
             LOGGER.warn("segment cannot be read: segment={} cause={}", segment.file(), e.getMessage());
+            probed.put(base, end);
+            return UNKNOWN;
         }
-        return bound;
     }
 
     private long boundOfRecord() {

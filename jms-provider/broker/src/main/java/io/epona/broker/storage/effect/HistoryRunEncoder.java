@@ -6,6 +6,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.buffer.NioBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongBinaryOperator;
 import org.agrona.MutableDirectBuffer;
 
 /** Collects retained messages of one destination and journals them as a run. Reusable, and not thread-safe. */
@@ -54,6 +55,20 @@ public final class HistoryRunEncoder {
         }
         entries.add(new Entry(number, dueMs, kept));
         messagesLength += message.length();
+    }
+
+    /**
+     * Replaces the due times, after the last message has been added.
+     *
+     * @param dueTimes maps a message's number and due time to its new due time
+     * @param omitted the due time of the messages to leave out
+     */
+    public void updateDueTimes(LongBinaryOperator dueTimes, long omitted) {
+        entries.replaceAll(entry ->
+                new Entry(entry.number(), dueTimes.applyAsLong(entry.number(), entry.dueMs()), entry.message()));
+        entries.removeIf(entry -> entry.dueMs() == omitted);
+        messagesLength =
+                entries.stream().mapToInt(entry -> entry.message().length()).sum();
     }
 
     /** The approximate size of the run in the log. */

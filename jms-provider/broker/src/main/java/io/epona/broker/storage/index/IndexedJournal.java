@@ -131,6 +131,15 @@ public final class IndexedJournal implements Closeable {
         return lastBackupMs;
     }
 
+    /** Runs a reader's next step: once the read that it awaits has ended, or else after the tasks that are due. */
+    public void continueWith(JournalReadBudget budget, Runnable step) {
+        if (budget.isAwaitingRead()) {
+            journal.reads().park(step);
+        } else {
+            loop.schedule(0, step);
+        }
+    }
+
     IndexedJournalScan walk(long position, long limit, MessageIndexQuery query) {
         return new IndexedJournalScan(journal, this::find, onDamage, position, limit, query);
     }
@@ -144,27 +153,37 @@ public final class IndexedJournal implements Closeable {
         return !indexed.isEmpty();
     }
 
-    /** Returns null if the segment has to be scanned. */
-    IndexMatches find(JournalSegment segment, MessageIndexQuery query) {
-        long base = segment.basePosition();
-        boolean isWhole = indexed.containsKey(base);
-        if (!isWhole && !hasPartialIndex(base)) {
-            return null;
+    /** Starts to query the index of a segment, if it has one. */
+    IndexLookup find(JournalSegment segment, MessageIndexQuery query) {
+        IndexLookup lookup = new IndexLookup(segment);
+        boolean isWhole = indexed.containsKey(segment.basePosition());
+        if (isWhole || hasPartialIndex(segment.basePosition())) {
+            lookup.start(journal.reads(), () -> read(segment, query, isWhole), cause -> rebuild(segment, cause));
         }
+        return lookup;
+    }
+
+    /** Runs on a reader thread. */
+    private IndexMatches read(JournalSegment segment, MessageIndexQuery query, boolean isWhole) throws IOException {
         try (JournalSegmentIndex index = JournalSegmentIndex.open(storageDirectory, segment.file(), null)) {
-            IndexMatches matches = index.find(query, base);
-            return isWhole && matches != null ? matches.upTo(base + segment.length()) : matches;
-        } catch (IOException e) {
-            LOGGER.warn("rebuilding index: segment={} cause={}", segment.file(), e.toString());
-            if (isWhole) {
-                indexed.remove(base);
-                missing.add(base);
-            } else {
-                partiallyIndexed = null;
-            }
-            schedule();
-            return null;
+            IndexMatches matches = index.find(query, segment.basePosition());
+            return isWhole && matches != null ? matches.upTo(segment.basePosition() + segment.length()) : matches;
         }
+    }
+
+    private void rebuild(JournalSegment segment, IOException cause) {
+        long base = segment.basePosition();
+        if (base < journal.oldestPosition()) {
+            // The index was deleted with its segment during the lookup.
+            return;
+        }
+        LOGGER.warn("rebuilding index: segment={} cause={}", segment.file(), cause.toString());
+        if (indexed.remove(base) != null) {
+            missing.add(base);
+        } else if (hasPartialIndex(base)) {
+            partiallyIndexed = null;
+        }
+        schedule();
     }
 
     private boolean hasPartialIndex(long base) {

@@ -16,23 +16,27 @@ import java.util.function.LongConsumer;
  * the others. Event loop only.
  */
 public final class IndexedJournalScan {
-    /** The cost of an index lookup, as the number of log bytes that could be read in the same time. */
-    static final int INDEX_COST = 32 * 1024;
-
-    /** The cost of reading one record at a random position, in the same unit. */
+    /** The cost of a record at a random position, as the number of log bytes that could be scanned in the same time. */
     private static final int RECORD_COST = 2 * 1024;
+    /** How many of an index's candidates are read at once. */
+    private static final int READ_AHEAD_COUNT = 32;
 
     private final Journal journal;
-    private final BiFunction<JournalSegment, MessageIndexQuery, IndexMatches> index;
+    private final BiFunction<JournalSegment, MessageIndexQuery, IndexLookup> index;
     private final LongConsumer onDamage;
     private final JournalMessageRecord message = new JournalMessageRecord();
     private final MessageIndexQuery query;
-    private final long limit;
+    private long limit;
     private long position;
     /** The position up to which the current cursor or index result applies. */
     private long knownEnd;
     /** Null while an index result is followed. */
     private JournalCursor cursor;
+
+    /** The lookup for the segment that was entered last; null before the first, and without a query. */
+    private IndexLookup lookup;
+    /** The size of the last candidate, as an estimate for the next ones. */
+    private int candidateLength = RECORD_COST;
 
     private IndexMatches matches;
     private int next;
@@ -41,7 +45,7 @@ public final class IndexedJournalScan {
 
     IndexedJournalScan(
             Journal journal,
-            BiFunction<JournalSegment, MessageIndexQuery, IndexMatches> index,
+            BiFunction<JournalSegment, MessageIndexQuery, IndexLookup> index,
             LongConsumer onDamage,
             long position,
             long limit,
@@ -72,11 +76,37 @@ public final class IndexedJournalScan {
             } else if (position >= knownEnd) {
                 enter(budget);
             }
-            if (nextIntact(view, budget)) {
+            if (!budget.isAwaitingRead() && budget.require(fetch()) && nextIntact(view, budget)) {
                 return true;
             }
         }
         return false;
+    }
+
+    /** Moves the end of the scan to a later position. */
+    public void extend(long newLimit) {
+        limit = newLimit;
+        knownEnd = position;
+        cursor = null;
+    }
+
+    private boolean fetch() {
+        if (cursor != null) {
+            return cursor.fetch();
+        } else if (!isCandidate(next) || journal.reads().fetch(matches.positions()[next], candidateLength)) {
+            return true;
+        }
+        int ahead = next + 1;
+        while (ahead < next + READ_AHEAD_COUNT
+                && isCandidate(ahead)
+                && journal.reads().readAhead(matches.positions()[ahead], candidateLength)) {
+            ahead++;
+        }
+        return false;
+    }
+
+    private boolean isCandidate(int match) {
+        return match < matches.positions().length && matches.positions()[match] < knownEnd;
     }
 
     private boolean nextIntact(JournalRecordView view, JournalReadBudget budget) {
@@ -107,17 +137,15 @@ public final class IndexedJournalScan {
     }
 
     private void enter(JournalReadBudget budget) {
-        matches = null;
-        knownEnd = limit;
-        if (query != null) {
-            JournalSegment segment = journal.segment(position);
-            knownEnd = Math.min(limit, segment.basePosition() + segment.length());
-            matches = index.apply(segment, query);
-            budget.charge(INDEX_COST);
+        if (query != null && (lookup == null || !lookup.isFor(position))) {
+            lookup = index.apply(journal.segment(position), query);
+            budget.charge(IndexLookup.COST);
         }
-        if (matches != null && matches.end() <= position) {
-            matches = null;
+        if (lookup != null && !budget.require(lookup.fetch())) {
+            return;
         }
+        matches = lookup != null && lookup.covers(position) ? lookup.matches() : null;
+        knownEnd = lookup == null ? limit : Math.min(limit, lookup.segmentEnd());
         if (matches != null) {
             knownEnd = Math.min(knownEnd, matches.end());
             cursor = null;
@@ -137,14 +165,14 @@ public final class IndexedJournalScan {
     }
 
     private boolean lookUp(JournalRecordView view, JournalReadBudget budget) {
-        long[] positions = matches.positions();
-        if (next == positions.length || positions[next] >= knownEnd) {
+        if (!isCandidate(next)) {
             position = knownEnd;
             // The index may extend beyond the limit, and a reader may continue from there later.
             passedNumber = knownEnd == matches.end() ? matches.lastNumber() : passedNumber;
             return false;
         }
-        journal.read(positions[next], view);
+        journal.read(matches.positions()[next], view);
+        candidateLength = view.recordLength();
         next++;
         position = view.position() + view.recordLength();
         budget.charge(RECORD_COST + view.recordLength());

@@ -1,8 +1,6 @@
 package io.epona.broker.storage.index;
 
-import io.epona.broker.storage.index.JournalSegmentIndex.IndexMatches;
 import io.epona.journal.JournalSegment;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -14,8 +12,10 @@ public final class QueryIndexPrefilter {
     private final IndexedJournal journal;
     private final MessageIndexQuery query;
 
-    /** By the base position of the segment; a null value if it has no usable index. */
-    private final Map<Long, IndexMatches> results = new HashMap<>();
+    /** The lookups that have ended, by the base position of the segment. */
+    private final Map<Long, IndexLookup> results = new HashMap<>();
+    /** Null unless a lookup is under way. */
+    private IndexLookup pending;
 
     private int cachedCount;
 
@@ -25,27 +25,32 @@ public final class QueryIndexPrefilter {
         this.query = query;
     }
 
-    /** Whether the record at a position may match and has to be read. Blocks during an index lookup. */
+    /** Whether the record at a position may match and has to be read. True while the budget awaits the index. */
     public boolean mayMatch(long position, JournalReadBudget budget) {
         if (query == null) {
             return true;
         }
         JournalSegment segment = journal.journal().segment(position);
-        if (!results.containsKey(segment.basePosition())) {
-            lookUp(segment);
-            budget.charge(IndexedJournalScan.INDEX_COST);
-        }
-        IndexMatches matches = results.get(segment.basePosition());
-        return matches == null || position >= matches.end() || Arrays.binarySearch(matches.positions(), position) >= 0;
+        boolean isKnown = results.containsKey(segment.basePosition()) || lookUp(segment, budget);
+        return !isKnown || results.get(segment.basePosition()).mayMatch(position);
     }
 
-    private void lookUp(JournalSegment segment) {
+    /** Returns whether the lookup has ended. */
+    private boolean lookUp(JournalSegment segment, JournalReadBudget budget) {
+        if (pending == null || !pending.isFor(segment.basePosition())) {
+            pending = journal.find(segment, query);
+            budget.charge(IndexLookup.COST);
+        }
+        if (!budget.require(pending.fetch())) {
+            return false;
+        }
         if (cachedCount > CACHE_LIMIT) {
             results.clear();
             cachedCount = 0;
         }
-        IndexMatches matches = journal.find(segment, query);
-        results.put(segment.basePosition(), matches);
-        cachedCount += 1 + (matches == null ? 0 : matches.positions().length);
+        results.put(segment.basePosition(), pending);
+        cachedCount += 1 + (pending.matches() == null ? 0 : pending.matches().positions().length);
+        pending = null;
+        return true;
     }
 }

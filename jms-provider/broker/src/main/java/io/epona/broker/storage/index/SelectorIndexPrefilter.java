@@ -2,9 +2,7 @@ package io.epona.broker.storage.index;
 
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.message.selector.MessageSelector;
-import io.epona.broker.storage.index.JournalSegmentIndex.IndexMatches;
 import io.epona.journal.JournalSegment;
-import java.util.Arrays;
 
 /**
  * Uses the segment indexes to rule out messages that a selector cannot match, without reading them. Caches the result
@@ -25,10 +23,10 @@ public final class SelectorIndexPrefilter {
     private final IndexedJournal journal;
     private final MessageSelector selector;
 
-    /** The cached index result, which applies from {@link #matchesBase} on; null if there is none. */
-    private IndexMatches matches;
-
-    private long matchesBase;
+    /** The last lookup that had a result; null if there is none. */
+    private IndexLookup known;
+    /** Null unless a lookup is under way. */
+    private IndexLookup pending;
 
     // The segment whose messages pass unfiltered for lack of an index result, and the bytes left until a lookup.
     private long readBase;
@@ -41,20 +39,26 @@ public final class SelectorIndexPrefilter {
     }
 
     /**
-     * Whether a message may match and has to be read. Blocks during an index lookup.
+     * Whether a message may match and has to be read. True while the index is being read: the budget then awaits
+     * that read, and the caller asks again afterwards.
      *
      * @param position the position of its record, negative for a message in memory
      * @param budget is charged for index lookups
      */
     public boolean mayMatch(long position, int length, QueueScanBudget budget) {
-        if (position >= 0 && !isKnown(position) && isWorthLookup(position, length)) {
-            lookUp(position, budget);
+        if (pending == null && position >= 0 && !isKnown(position) && isWorthLookup(position, length)) {
+            lookUp(position);
         }
-        return !isKnown(position) || Arrays.binarySearch(matches.positions(), position) >= 0;
+        if (pending != null && pending.fetch()) {
+            takeResult(budget);
+        } else if (pending != null && pending.isFor(position) && !isKnown(position)) {
+            budget.awaitRead();
+        }
+        return known == null || known.mayMatch(position);
     }
 
     private boolean isKnown(long position) {
-        return matches != null && position >= matchesBase && position < matches.end();
+        return known != null && known.covers(position);
     }
 
     private boolean isWorthLookup(long position, int length) {
@@ -71,16 +75,18 @@ public final class SelectorIndexPrefilter {
         return leftLength < 0;
     }
 
-    private void lookUp(long position, QueueScanBudget budget) {
+    private void lookUp(long position) {
         leftLength = AGAIN_LENGTH;
         // Properties may have been declared since the last time.
         MessageIndexQuery query = journal.queryFor(selector);
-        IndexMatches found =
-                query == null ? null : journal.find(journal.journal().segment(position), query);
-        if (found != null) {
-            budget.chargeMessage(FIRST_LENGTH, found.positions().length);
-            matches = found;
-            matchesBase = readBase;
+        pending = query == null ? null : journal.find(journal.journal().segment(position), query);
+    }
+
+    private void takeResult(QueueScanBudget budget) {
+        if (pending.matches() != null) {
+            budget.chargeMessage(FIRST_LENGTH, pending.matches().positions().length);
+            known = pending;
         }
+        pending = null;
     }
 }

@@ -8,6 +8,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalRecordView;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -33,6 +34,11 @@ public final class LogSpool {
 
     private MarkId last = MarkId.NONE;
     private int shard = SiteMark.NO_SHARD;
+
+    // The mark whose records are being read, or 0, with their cursor and the fragments that it has passed.
+    private long readSequence;
+    private JournalCursor cursor;
+    private final List<byte[]> passed = new ArrayList<>();
 
     public boolean isEmpty() {
         return index.isEmpty();
@@ -92,13 +98,22 @@ public final class LogSpool {
 
     /**
      * Reads the spooled records from the previous mark up to the mark with this sequence, which the spool must have.
+     *
+     * @return false if a read is awaited, after which the same call continues. No fragment is passed on until then
      */
-    public void read(long sequence, Journal journal, Consumer<byte[]> fragments) {
+    public boolean read(long sequence, Journal journal, Consumer<byte[]> fragments) {
         JournalRecordView view = new JournalRecordView();
         LogSpooledDecoder effect = new LogSpooledDecoder();
         MessageHeaderDecoder header = new MessageHeaderDecoder();
-        JournalCursor cursor = journal.cursor(index.floorEntry(sequence).getValue(), journal.appendPosition());
-        while (cursor.next(view)) {
+        if (sequence != readSequence) {
+            endRead();
+            readSequence = sequence;
+            cursor = journal.cursor(index.floorEntry(sequence).getValue(), journal.appendPosition());
+        }
+        while (cursor.fetch()) {
+            if (!cursor.next(view)) {
+                throw new IllegalStateException("spool lacks a mark: sequence=" + sequence);
+            }
             if (view.type() == TYPE
                     && effect.wrapAndApplyHeader(view.buffer(), view.offset(), header)
                                     .sequence()
@@ -106,18 +121,27 @@ public final class LogSpool {
                 index.putIfAbsent(sequence, view.position());
                 byte[] fragment = new byte[effect.recordsLength()];
                 effect.getRecords(fragment, 0, fragment.length);
-                fragments.accept(fragment);
+                passed.add(fragment);
                 if (view.endsGroup()) {
-                    return;
+                    passed.forEach(fragments);
+                    endRead();
+                    return true;
                 }
             }
         }
-        throw new IllegalStateException("spool lacks a mark: sequence=" + sequence);
+        return false;
+    }
+
+    private void endRead() {
+        readSequence = 0;
+        cursor = null;
+        passed.clear();
     }
 
     /** Forgets the records up to a mark. */
     void removeThrough(long sequence) {
         if (sequence >= last.sequence()) {
+            endRead();
             index.clear();
             last = MarkId.NONE;
             shard = SiteMark.NO_SHARD;

@@ -16,6 +16,10 @@ public final class MarkIndex {
 
     private Entry last = Entry.NONE;
 
+    // The mark that was last searched for, or 0, and the position that the search has reached.
+    private long soughtSequence;
+    private long soughtPosition;
+
     /** A mark and its position in this node's log. */
     public record Entry(SiteMark mark, long position) {
         public static final Entry NONE = new Entry(SiteMark.NONE, 0);
@@ -67,29 +71,58 @@ public final class MarkIndex {
         return dropped;
     }
 
+    /** Whether {@link #find} would return without waiting for the disk. If not, the caller may park. */
+    public boolean fetch(long sequence, Journal journal) {
+        if (!isBetweenIndexed(sequence)) {
+            return true;
+        }
+        JournalRecordView view = new JournalRecordView();
+        JournalCursor cursor = search(sequence, journal);
+        while (cursor.fetch()) {
+            if (!cursor.next(view) || markOf(view).sequence() == sequence) {
+                return true;
+            }
+            soughtSequence = sequence;
+            soughtPosition = cursor.position();
+        }
+        return false;
+    }
+
     /**
      * Finds a mark in the log, by reading from the indexed one before it. Empty if it was dropped, or never written.
      */
     public Optional<Entry> find(long sequence, Journal journal) {
-        Entry from = sequence == last.mark().sequence() ? last : floor(sequence);
-        if (from.equals(Entry.NONE) || sequence > last.mark().sequence()) {
-            return Optional.empty();
-        }
-        if (from.mark().sequence() == sequence) {
-            return Optional.of(from).filter(found -> found.position() >= journal.oldestPosition());
+        if (!isBetweenIndexed(sequence)) {
+            return Optional.ofNullable(sequence == last.mark().sequence() ? last : entries.get(sequence))
+                    .filter(found -> !found.equals(Entry.NONE) && found.position() >= journal.oldestPosition());
         }
         JournalRecordView view = new JournalRecordView();
-        JournalCursor cursor = journal.cursor(
-                Math.max(from.position(), journal.oldestPosition()),
-                after(sequence).orElse(last).position());
+        JournalCursor cursor = search(sequence, journal);
         while (cursor.next(view)) {
-            SiteMark mark =
-                    view.type() == SiteMark.TYPE ? SiteMark.decode(view.buffer(), view.offset()) : SiteMark.NONE;
+            SiteMark mark = markOf(view);
             if (mark.sequence() == sequence) {
                 return Optional.of(new Entry(mark, view.position()));
             }
         }
         return Optional.empty();
+    }
+
+    private boolean isBetweenIndexed(long sequence) {
+        return sequence < last.mark().sequence()
+                && entries.lowerKey(sequence) != null
+                && !entries.containsKey(sequence);
+    }
+
+    /** A cursor over the records in which a mark may still be found. */
+    private JournalCursor search(long sequence, Journal journal) {
+        long start = Math.max(floor(sequence).position(), sequence == soughtSequence ? soughtPosition : 0);
+        return journal.cursor(
+                Math.max(start, journal.oldestPosition()),
+                after(sequence).orElse(last).position());
+    }
+
+    private static SiteMark markOf(JournalRecordView view) {
+        return view.type() == SiteMark.TYPE ? SiteMark.decode(view.buffer(), view.offset()) : SiteMark.NONE;
     }
 
     /** The entries that a checkpoint must repeat. */

@@ -16,18 +16,26 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.DestinationSettings;
 import io.epona.broker.settings.Limits;
+import io.epona.broker.storage.archive.MessageHistoryMetadata;
+import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder;
 import io.epona.broker.storage.effect.GeneratedMessageEncoder.MessageContent;
+import io.epona.broker.storage.effect.HistoryRunRecord;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.users.Users;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalReads;
+import io.epona.journal.JournalRecordView;
 import io.epona.journal.SegmentJournal;
 import io.epona.protocol.Durability;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -162,6 +170,52 @@ class RetainedSizeCounterTest {
 
         assertEquals(invoices, countedLength("invoices"));
         assertEquals(orders, countedLength("orders"));
+    }
+
+    @Test
+    void shouldNotArchiveACountedMessageThatIsCancelledWhileItsRunAwaitsARead() throws Exception {
+        LongArrayList messages = new LongArrayList();
+        for (int i = 0; i < 2; i++) {
+            send("orders", 1);
+            messages.addLong(state.numbers().last());
+            messages.addLong(state.effects().lastPosition());
+        }
+        settle();
+        RetainedDestination orders = state.history().archive().after(0);
+        HistoryRunWriter writer = new HistoryRunWriter(state.history(), state.effects(), withColdSecondRecord());
+        assertFalse(writer.append(orders, messages, 1));
+
+        try (RecordGroup group = state.effects().openGroup()) {
+            state.history()
+                    .onRescheduled(
+                            new LongArrayList(new long[] {messages.getLong(0)}, 1, 0),
+                            MessageHistoryMetadata.CANCELLED);
+            group.end();
+        }
+        assertTrue(writer.append(orders, messages, 1));
+
+        JournalRecordView record = new JournalRecordView();
+        journal.read(orders.runAfter(0).position(), record);
+        HistoryRunRecord run = new HistoryRunRecord();
+        assertTrue(run.wrap(record) && run.next());
+        assertEquals(messages.getLong(2), run.number());
+        assertFalse(run.next());
+    }
+
+    private Journal withColdSecondRecord() {
+        JournalReads reads = new JournalReads() {
+            private int count;
+
+            @Override
+            public boolean fetch(long position, int expectedLength) {
+                return ++count != 2;
+            }
+        };
+        return (Journal) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Journal.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("reads") ? reads : method.invoke(journal, arguments));
     }
 
     private void retain(String name) throws Exception {

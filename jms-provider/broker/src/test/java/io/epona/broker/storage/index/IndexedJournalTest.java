@@ -1,6 +1,8 @@
 package io.epona.broker.storage.index;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.effects.MessageAddedEncoder;
@@ -13,6 +15,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
 import io.epona.journal.JournalConfig;
+import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.SegmentJournal;
@@ -304,6 +307,46 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
             assertTrue(prefilter.mayMatch(position, 100, new QueueScanBudget()), "position=" + position);
         }
         assertTrue(prefilter.mayMatch(-1, 100, new QueueScanBudget()), "a message in memory");
+    }
+
+    @Test
+    void shouldInterruptASelectorUntilAReaderThreadHasQueriedTheIndex() throws Exception {
+        append();
+        awaitIndexes();
+        long position = positions("customer = 0").get(0);
+        journal.reads().attach(this::schedule);
+        SelectorIndexPrefilter prefilter = indexedJournal.prefilterFor(MessageSelector.parse("customer = 2"));
+        QueueScanBudget budget = new QueueScanBudget();
+
+        assertTrue(prefilter.mayMatch(position, SEGMENT_LENGTH, budget));
+        assertTrue(budget.isAwaitingRead());
+        awaitRead();
+
+        assertFalse(prefilter.mayMatch(position, SEGMENT_LENGTH, budget));
+    }
+
+    @Test
+    void shouldFailAScanWhoseSegmentIsDroppedDuringTheIndexLookup() {
+        append();
+        awaitIndexes();
+        journal.reads().attach(this::schedule);
+        IndexedJournalScan scan = indexedJournal.walk(0, journal.appendPosition(), MessageIndexQuery.messageId("ID:1"));
+        JournalReadBudget budget = new JournalReadBudget();
+        budget.refill(JournalReadBudget.STEP_LENGTH);
+        assertFalse(scan.next(new JournalRecordView(), budget));
+        assertTrue(budget.isAwaitingRead());
+
+        journal.dropBefore(journal.oldestEndPosition());
+        awaitRead();
+
+        budget.refill(JournalReadBudget.STEP_LENGTH);
+        assertThrows(JournalFailedException.class, () -> scan.next(new JournalRecordView(), budget));
+    }
+
+    private void awaitRead() {
+        boolean[] isResumed = {false};
+        journal.reads().park(() -> isResumed[0] = true);
+        await(() -> isResumed[0]);
     }
 
     @Test

@@ -75,9 +75,14 @@ public final class SimulatedSite {
                 () -> EffectsSchemaVersions.SUPPORTED,
                 scheduler::readClock,
                 () -> scheduler.random().nextLong(1, Long.MAX_VALUE));
+        attach();
         tickDueNs = Long.MAX_VALUE;
         tickAfter(0);
         onOpened.accept(started);
+    }
+
+    private void attach() {
+        agent.attach((delayMs, task) -> process.after(VirtualScheduler.ms(delayMs), () -> dispatch(own -> task.run())));
     }
 
     /** Like {@link #call}, and reports why the command was rejected. */
@@ -153,6 +158,7 @@ public final class SimulatedSite {
         } else if (phase == SitePhase.STOPPING) {
             broker.stopCore();
             if (process.isAlive()) {
+                attach();
                 agent.onCoreStopped();
             }
         } else if (phase.isFinal()) {
@@ -164,6 +170,7 @@ public final class SimulatedSite {
     public void shutDown() {
         process.after(0, () -> {
             broker.stopCore();
+            attach();
             agent.onCoreStopped();
             tick();
         });

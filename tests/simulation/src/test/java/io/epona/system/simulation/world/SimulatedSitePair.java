@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A broker or shard at two sites, and the link on which each polls the other. The link carries objects instead of
@@ -142,20 +143,28 @@ public final class SimulatedSitePair {
             if (!partner.broker().isRunning()) {
                 transmit(() -> end(own, false, agent -> agent.onUnreachable(LinkFailure.silence("refused"))));
             }
-            partner.call(agent -> {
-                SiteResponse last = agent.onRequest(request);
-                List<SiteResponse> responses = new ArrayList<>(List.of(last));
-                while (responses.size() < MAX_CHUNKS
-                        && last.chunk().filter(LogChunk::hasMore).isPresent()) {
-                    last = agent.nextResponse(last.chunk().orElseThrow(), new ShippedRecords());
-                    responses.add(last);
-                }
-                if (isDisturbed()) {
-                    responses.add(last);
-                }
-                responses.replaceAll(SimulatedSitePair.this::mayDamage);
-                transmit(() -> end(own, hasRecords(responses.get(0)), asking -> responses.forEach(asking::onResponse)));
-            });
+            partner.call(agent -> respond(own, agent, () -> agent.onRequest(request), new ArrayList<>()));
+        }
+
+        private void respond(long own, SiteAgent agent, Supplier<SiteResponse> call, List<SiteResponse> responses) {
+            SiteResponse last = call.get();
+            if (agent.parkIfAwaitingRead(() -> partner.call(same -> respond(own, agent, call, responses)))) {
+                return;
+            }
+            responses.add(last);
+            if (responses.size() < MAX_CHUNKS
+                    && last.chunk().filter(LogChunk::hasMore).isPresent()) {
+                respond(
+                        own,
+                        agent,
+                        () -> agent.nextResponse(last.chunk().orElseThrow(), new ShippedRecords()),
+                        responses);
+                return;
+            } else if (isDisturbed()) {
+                responses.add(last);
+            }
+            responses.replaceAll(SimulatedSitePair.this::mayDamage);
+            transmit(() -> end(own, hasRecords(responses.get(0)), asking -> responses.forEach(asking::onResponse)));
         }
 
         private void end(long own, boolean isBusy, Consumer<SiteAgent> outcome) {
