@@ -54,7 +54,7 @@ final class JournalMaintenance {
             maintain();
         }
         reserve.resume(loop.nanoTime());
-        if ((reserve.hasPaused() || compactor.isOutOfRoom()) && !isPollScheduled) {
+        if ((reserve.hasPaused() || compactor.isWaiting()) && !isPollScheduled) {
             isPollScheduled = true;
             loop.schedule(SPACE_POLL_MS, () -> isPollScheduled = false);
         }

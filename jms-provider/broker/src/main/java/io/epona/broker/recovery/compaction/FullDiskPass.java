@@ -36,6 +36,12 @@ final class FullDiskPass {
     /** An early pass itself needs room for the segment that it copies, and for a dropped one that awaits removal. */
     private static final int WORKING_SEGMENTS = 2;
 
+    /** Ample room is this fraction of the live data, which an early pass can still copy by slowing clients down. */
+    private static final int AMPLE_ROOM_DIVISOR = 4;
+
+    /** With less room than this, history, backups and standbys would soon have to give way. */
+    private static final int MIN_AMPLE_SEGMENTS = 4;
+
     /** The share of its initial room that an early pass releases only as it advances. */
     private static final double PACED_SHARE = 0.75;
 
@@ -90,6 +96,12 @@ final class FullDiskPass {
         return unremoved > Math.max(0, journal.freeLength() - journal.reserveLength() - journal.segmentLength());
     }
 
+    /** Whether an early pass over this much live data could start later, and still keep the disk from filling. */
+    boolean hasAmpleRoom(long liveLength) {
+        long needed = Math.max(liveLength / AMPLE_ROOM_DIVISOR, (long) MIN_AMPLE_SEGMENTS * journal.segmentLength());
+        return !journal.isFull() && room() >= needed && !awaitsRemovals();
+    }
+
     private long room() {
         return journal.roomUntilFull() - (long) WORKING_SEGMENTS * journal.segmentLength();
     }
@@ -103,8 +115,9 @@ final class FullDiskPass {
      *
      * @param keptLength the size of all that compaction keeps, besides queued messages
      * @param pinnedLength the size of the end of the log that cannot be compacted for now
+     * @param isYielding whether an early pass should give way to the clients
      */
-    boolean needsOldest(long keptLength, long pinnedLength) {
+    boolean needsOldest(long keptLength, long pinnedLength, boolean isYielding) {
         long estimate = journal.logLength() - journal.liveLength() - keptLength;
         if (journal.oldestPosition() >= errorEnd) {
             error = -Math.min(journal.liveLength(), OVERESTIMATE_PER_ENTRY * journal.totalReferenceCount());
@@ -118,14 +131,14 @@ final class FullDiskPass {
         long minimum = segmentLength / MIN_GARBAGE_DIVISOR;
         long worthwhile = Math.min(segmentLength / MAX_GARBAGE_DIVISOR, reserve.roomForRequests() / 2);
         boolean isFull = journal.isFull();
-        if (end != NONE && isEarly && (isFull || garbage < room() / 2)) {
+        if (end != NONE && isEarly && (isFull || isYielding || garbage < room() / 2)) {
             end = NONE;
             // The pass has left garbage behind, which must not be taken for an error of the estimate.
             isUndisturbed = false;
         }
         if (garbage < minimum) {
             end = NONE;
-        } else if (end == NONE && (isFull ? garbage >= worthwhile : isWorthStartingEarly(garbage - pinnedLength))) {
+        } else if (end == NONE && (isFull ? garbage >= worthwhile : !isYielding && isWorthStartingEarly(garbage - pinnedLength))) {
             isEarly = !isFull;
             start = journal.oldestPosition();
             end = journal.appendPosition();

@@ -48,6 +48,9 @@ public final class JournalCompactor {
     /** The log may grow to this multiple of its live data, plus one segment. */
     private static final int LENGTH_FACTOR = 2;
 
+    /** The same while commits saturate a volume that has ample room. */
+    private static final int BUSY_LENGTH_FACTOR = 4;
+
     /** State to rewrite counts as large if it exceeds this fraction of a segment. */
     private static final int LARGE_STATE_DIVISOR = 64;
 
@@ -136,6 +139,8 @@ public final class JournalCompactor {
     private long reportedNs;
     /** Whether the last step found no disk space for its copies. */
     private boolean isOutOfRoom;
+    /** Whether the last step left the volume's bandwidth to the clients. */
+    private boolean isYielding;
     /** Whether the last step needs a record that is still being read. */
     private boolean isAwaitingRead;
     /** What that step may still append. */
@@ -223,9 +228,14 @@ public final class JournalCompactor {
         }
     }
 
-    /** Whether compaction waits for disk space or a replica, of which nothing notifies it. */
-    public boolean isOutOfRoom() {
-        return isOutOfRoom;
+    /** Whether compaction waits for disk space, bandwidth or a replica, of which nothing notifies it. */
+    public boolean isWaiting() {
+        return isOutOfRoom || isYielding;
+    }
+
+    /** Whether the log can take more garbage without any risk of filling the disk. */
+    boolean hasAmpleRoom() {
+        return pass.hasAmpleRoom(journal.liveLength() + bodies.pinnedLength() + retention.length());
     }
 
     /** Whether the oldest segment was dropped before the broker stopped, but its file was not removed. */
@@ -238,6 +248,7 @@ public final class JournalCompactor {
         history.segments().markNewSegment(effects);
         isOutOfRoom = false;
         isAwaitingRead = false;
+        isYielding = false;
         long backlogLimit = pass.isBehind() ? CATCH_UP_BACKLOG_LIMIT : BACKLOG_LIMIT;
         if (isSuspended || journal.appendPosition() - journal.durablePosition() > backlogLimit) {
             return false;
@@ -265,6 +276,7 @@ public final class JournalCompactor {
                             () -> isAwaitingRead = true)
                     && (logStart.isDropped(segmentEnd) || rewriteState());
             copiedLength += journal.appendPosition() - before;
+            journal.discountCopies(journal.appendPosition() - before);
             copiedRecordsLength += effects.writtenLength() - writtenBefore;
             if (event != null) {
                 event.addCopied(journal.appendPosition() - before);
@@ -335,12 +347,12 @@ public final class JournalCompactor {
         boolean isStateLarge = stateLength > journal.segmentLength() / LARGE_STATE_DIVISOR;
         long spareLength = (isStateLarge ? 1L + LARGE_STATE_EXTRA_SEGMENTS : 1L) * journal.segmentLength();
         long keptLength = bodies.pinnedLength() + retention.length() + stateLength;
-        long lengthLimit = LENGTH_FACTOR * (journal.liveLength() + keptLength) + spareLength;
-        boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart);
+        boolean mustCopy = journal.isOldestRetained() || retention.isInOldest() || bodyCompactor.isOldestNeeded();
+        isYielding = mustCopy && journal.isVolumeBusy() && hasAmpleRoom();
+        long lengthLimit = (isYielding ? BUSY_LENGTH_FACTOR : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
+        boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart, isYielding);
         boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition()))
-                && !journal.isOldestRetained()
-                && !retention.isInOldest()
-                && !bodyCompactor.isOldestNeeded();
+ && !mustCopy;
         boolean isDue = isFree || retainedStart - journal.oldestPosition() > lengthLimit;
         isOnlyForEarlyPass = !isDue && pass.isEarly();
         return isDue || isInPass;
