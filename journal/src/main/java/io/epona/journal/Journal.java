@@ -242,6 +242,11 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
         return false;
     }
 
+    /** Whether a replica lags so much that optional copies should wait. That ends like {@link #shouldDeferCopies}. */
+    default boolean isReplicaBehind() {
+        return false;
+    }
+
     /** How much can be appended now, the reserve included. Negative while appended records wait for disk space. */
     default long freeLength() {
         return Long.MAX_VALUE;

@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
 
 /** Configures and starts an {@link EponaBroker}. Not thread-safe. */
 public final class BrokerBuilder {
+    private static final long DEFAULT_SORT_DELAY_MS = 2_000;
     private static final long DEFAULT_SCRUB_RATE = 4 * 1024 * 1024;
 
     /** Any other text would never match what a browser sends. */
@@ -61,6 +62,7 @@ public final class BrokerBuilder {
     private Boolean isAnonymousAllowed;
     private boolean verifiesSenders;
     private CoreSettings.XaSettings xa = CoreSettings.XaSettings.DEFAULT;
+    private long sortDelayMs = DEFAULT_SORT_DELAY_MS;
     private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
 
@@ -219,6 +221,7 @@ public final class BrokerBuilder {
                         isShardRequired,
                         durability,
                         scrubRate,
+                        sortDelayMs,
                         journalSettings,
                         site,
                         siteSettingHashes),
@@ -404,6 +407,15 @@ public final class BrokerBuilder {
      */
     public BrokerBuilder transactionOutcomeRetention(Duration retention) {
         xa = new CoreSettings.XaSettings(xa.timeoutMs(), retention.toMillis());
+        return this;
+    }
+
+    /** Sets how long a scattered backlog must stand before it is sorted by queue; 0 for never. The default is 2 s. */
+    public BrokerBuilder sortDelay(Duration delay) {
+        if (delay.isNegative()) {
+            throw new IllegalArgumentException("sort delay is negative: delay=" + delay);
+        }
+        sortDelayMs = delay.toMillis();
         return this;
     }
 

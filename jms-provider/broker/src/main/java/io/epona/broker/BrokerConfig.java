@@ -50,6 +50,7 @@ record BrokerConfig(
             boolean isShardRequired,
             Durability durability,
             long scrubRate,
+            long sortDelayMs,
             UnaryOperator<JournalConfig.Builder> journalSettings,
             SiteSettings site,
             Map<String, Integer> siteSettingHashes) {}

@@ -10,6 +10,7 @@ import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.recovery.ConsistencyCheck;
+import io.epona.broker.recovery.compaction.BacklogSorter;
 import io.epona.broker.recovery.compaction.Checkpointer;
 import io.epona.broker.recovery.integrity.JournalCorruptionScanner;
 import io.epona.broker.replica.Agreement;
@@ -65,6 +66,7 @@ public final class BrokerCore {
     private final DeliveryScheduler deliveries;
     private final DutyCycle dutyCycle;
     private final IdleDestinationSweeper sweeper;
+    private final BacklogSorter sorter;
     private final Checkpointer checkpoints;
     private final ConsistencyCheck check;
     private final HandoverSource handover;
@@ -110,6 +112,7 @@ public final class BrokerCore {
         deliveries = components.deliveries;
         dutyCycle = components.dutyCycle;
         sweeper = components.sweeper;
+        sorter = dutyCycle.maintenance().sorter();
         checkpoints = components.checkpoints;
         check = components.check;
         handover = components.handover;
@@ -254,6 +257,10 @@ public final class BrokerCore {
 
     public MessageNumberSequence numbers() {
         return numbers;
+    }
+
+    public BacklogSorter sorter() {
+        return sorter;
     }
 
     public DiskReserve diskReserve() {

@@ -58,6 +58,7 @@ import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.ConsistencyCheck;
+import io.epona.broker.recovery.compaction.BacklogSorter;
 import io.epona.broker.recovery.compaction.Checkpointer;
 import io.epona.broker.recovery.compaction.JournalCompactor;
 import io.epona.broker.recovery.compaction.JournalRetention;
@@ -340,10 +341,19 @@ final class CoreComponents {
         JournalRetention journalRetention = new JournalRetention(journal, policies, clock);
         journalRetention.keepFor(
                 indexedJournal.pins()::oldest, state.site(), state.large(), state.history(), retention);
-        JournalCompactor compactor =
-                new JournalCompactor(journal, state, recorded, journalRetention, loop::nanoTime, clock);
+        JournalCompactor compactor = new JournalCompactor(
+                journal, state, recorded, journalRetention, settings.heapBudget(), loop::nanoTime, clock);
+        BacklogSorter sorter = new BacklogSorter(journal, state, compactor, settings.heapBudget(), loop, clock);
         return new JournalMaintenance(
-                settings, loop, indexedJournal, retention, compactor, checkpoints, gracePeriod, effects.reserve());
+                settings,
+                loop,
+                indexedJournal,
+                retention,
+                compactor,
+                sorter,
+                checkpoints,
+                gracePeriod,
+                effects.reserve());
     }
 
     /** Builds the handlers for all client and administrator requests. */

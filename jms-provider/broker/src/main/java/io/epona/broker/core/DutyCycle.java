@@ -101,6 +101,10 @@ final class DutyCycle {
         beforeFlush = task;
     }
 
+    JournalMaintenance maintenance() {
+        return maintenance;
+    }
+
     void run() {
         effects.requireNoGroup();
         numbers.endCycle();

@@ -1,6 +1,7 @@
 package io.epona.broker.core;
 
 import io.epona.broker.history.retention.DestinationRetention;
+import io.epona.broker.recovery.compaction.BacklogSorter;
 import io.epona.broker.recovery.compaction.Checkpointer;
 import io.epona.broker.recovery.compaction.JournalCompactor;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -20,6 +21,7 @@ final class JournalMaintenance {
     private final IndexedJournal journal;
     private final DestinationRetention retention;
     private final JournalCompactor compactor;
+    private final BacklogSorter sorter;
     private final Checkpointer checkpoints;
     private final ClientResumeGracePeriod gracePeriod;
     private final DiskReserve reserve;
@@ -32,6 +34,7 @@ final class JournalMaintenance {
             IndexedJournal journal,
             DestinationRetention retention,
             JournalCompactor compactor,
+            BacklogSorter sorter,
             Checkpointer checkpoints,
             ClientResumeGracePeriod gracePeriod,
             DiskReserve reserve) {
@@ -41,8 +44,13 @@ final class JournalMaintenance {
         this.journal = journal;
         this.retention = retention;
         this.compactor = compactor;
+        this.sorter = sorter;
         this.checkpoints = checkpoints;
         this.gracePeriod = gracePeriod;
+    }
+
+    BacklogSorter sorter() {
+        return sorter;
     }
 
     void step() {
@@ -64,8 +72,9 @@ final class JournalMaintenance {
         journal.endCycle();
         boolean isRetentionDue = retention.step();
         boolean isReclaimDue = compactor.step();
+        boolean isSortDue = !gracePeriod.isActive() && sorter.step();
         boolean isCheckpointDue = !gracePeriod.isActive() && checkpoints.step();
-        if ((isRetentionDue || isReclaimDue || isCheckpointDue) && !isUpkeepScheduled) {
+        if ((isRetentionDue || isReclaimDue || isSortDue || isCheckpointDue) && !isUpkeepScheduled) {
             isUpkeepScheduled = true;
             loop.schedule(UPKEEP_PAUSE_MS, () -> isUpkeepScheduled = false);
         }

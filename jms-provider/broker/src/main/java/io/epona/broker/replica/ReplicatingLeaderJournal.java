@@ -472,6 +472,11 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     @Override
+    public boolean isReplicaBehind() {
+        return !consensus.hasLogRoomForCopies();
+    }
+
+    @Override
     public boolean shouldDeferCopies() {
         return space.shouldDeferCopies();
     }

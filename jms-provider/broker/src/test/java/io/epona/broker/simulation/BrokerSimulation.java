@@ -247,6 +247,7 @@ final class BrokerSimulation implements FaultDriver {
                 memory.compactor().compactionCount() > broker.site().recoveryCompactionCount();
         coverage.isPagedOutAfterRecovery |= broker.site().recoveryPageCount() > 0;
         coverage.isPagedIn |= memory.isPaged() && memory.pager().readCount() > 0;
+        coverage.hasSortedBacklog |= broker.core().sorter().copiedLength() > 0;
         coverage.hasKeyIndex |= memory.keyIndexBudget().usedBytes() > 0;
         List<String> discrepancies = broker.core().audit();
         ModelViolation.unless(discrepancies.isEmpty(), "audit fails", discrepancies::toString);

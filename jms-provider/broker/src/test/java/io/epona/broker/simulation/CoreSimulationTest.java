@@ -124,6 +124,7 @@ class CoreSimulationTest {
         assertTrue(coverage.isCompactedInRecovery, "no sparse chunk was compacted during recovery");
         assertTrue(coverage.isPagedOutAfterRecovery, "no recovery left a chunk on disk");
         assertTrue(coverage.isPagedIn, "no chunk was paged in");
+        assertTrue(coverage.hasSortedBacklog, "no scattered backlog was sorted");
         assertTrue(coverage.hasKeyIndex, "no queue indexed its messages for selectors");
     }
 

@@ -91,6 +91,10 @@ final class FullDiskScenario {
         return new SimulatedSettings(defaults.core(), journal, defaults.diskLatencyNs(), 1 + random.nextInt(4));
     }
 
+    BrokerSimulation simulation() {
+        return simulation;
+    }
+
     Journal journal() {
         return simulation.broker.journal();
     }

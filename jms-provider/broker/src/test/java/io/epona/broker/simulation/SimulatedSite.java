@@ -39,6 +39,9 @@ import org.agrona.concurrent.EpochClock;
  * like a {@code BrokerNode}.
  */
 final class SimulatedSite implements DurabilityListener {
+    /** So short that backlogs are sorted between the operations of a test. */
+    static final long SORT_DELAY_MS = 10;
+
     final SimulatedLoop loop = new SimulatedLoop();
     private final SimulatedSettings settings;
     private final EpochClock clock;
@@ -154,6 +157,7 @@ final class SimulatedSite implements DurabilityListener {
             core.changeUsers(settings.core().users());
             onDone.accept(null);
         });
+        core.sorter().setDelay(SORT_DELAY_MS);
         core.start();
         loop.requestCycle();
     }

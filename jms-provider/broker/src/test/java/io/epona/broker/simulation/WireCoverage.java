@@ -42,6 +42,8 @@ final class WireCoverage {
     boolean isPagedIn;
     boolean hasKeyIndex;
 
+    boolean hasSortedBacklog;
+
     /** The types of the records that were seen in a journal. */
     final Set<Integer> recordTypes = new TreeSet<>();
 

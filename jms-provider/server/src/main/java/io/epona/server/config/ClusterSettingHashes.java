@@ -86,6 +86,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.QUEUE_CACHE,
             ConfigKey.MAX_MESSAGE_SIZE,
             ConfigKey.SCRUB_RATE,
+            ConfigKey.SORT_DELAY_MS,
             ConfigKey.VERIFY_SENDER,
             ConfigKey.SHARD_REQUIRED,
             ConfigKey.HTTP_CLIENT_CERTIFICATES,

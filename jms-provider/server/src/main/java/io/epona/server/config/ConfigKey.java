@@ -391,6 +391,12 @@ public enum ConfigKey {
             "4194304",
             ConfigValueRule.number(0, 1L << 30, "bytes"),
             "maximum read rate per second of the daily [scrub](../operations/integrity.md#scrub); 0: disabled"),
+    /** Sorting. */
+    SORT_DELAY_MS(
+            "journal.sortDelayMs",
+            "2000",
+            ConfigValueRule.number(0, 86_400_000, "ms"),
+            "how long a scattered backlog must stand before it is [sorted](storage.md#sorting-a-backlog); 0: never"),
     /** Saturation. */
     SATURATION_LENGTH(
             "journal.saturationLength",

@@ -387,7 +387,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     }
 
     /** The chunk of a priority that contains or would contain a number, or null. */
-    QueueEntryChunk chunkAt(int priority, long messageNumber) {
+    public QueueEntryChunk chunkAt(int priority, long messageNumber) {
         return lanes[priority] == null ? null : lanes[priority].chunks().chunkAt(messageNumber);
     }
 

@@ -138,7 +138,8 @@ final class FullDiskPass {
         }
         if (garbage < minimum) {
             end = NONE;
-        } else if (end == NONE && (isFull ? garbage >= worthwhile : !isYielding && isWorthStartingEarly(garbage - pinnedLength))) {
+        } else if (end == NONE
+                && (isFull ? garbage >= worthwhile : !isYielding && isWorthStartingEarly(garbage - pinnedLength))) {
             isEarly = !isFull;
             start = journal.oldestPosition();
             end = journal.appendPosition();

@@ -1,32 +1,25 @@
 package io.epona.broker.recovery.compaction;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.MessageRelocator;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.recovery.compaction.SegmentCopier.Progress;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectSink;
 import io.epona.broker.storage.effect.JournalEffectWriter;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
-import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
 import io.epona.broker.storage.effect.RewriteBudget;
-import io.epona.broker.storage.effect.VerifyingJournalCursor;
-import io.epona.broker.storage.effect.VerifyingJournalCursor.StepResult;
 import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
-import io.epona.broker.transaction.large.LargeTransaction;
-import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.timing.FlightRecorderDetector;
 import io.epona.logging.AsyncLogger;
-import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -68,9 +61,6 @@ public final class JournalCompactor {
 
     private static final int MAX_STEP_LENGTH = 1024 * 1024;
 
-    /** How many bytes of the segment one step scans. */
-    private static final int SCAN_LENGTH = 1024 * 1024;
-
     /** How many bytes of state other than messages one step rewrites. */
     private static final int REWRITE_LENGTH = 256 * 1024;
 
@@ -86,14 +76,13 @@ public final class JournalCompactor {
     private static final int CATCH_UP_BACKLOG_LIMIT = BACKLOG_LIMIT + CATCH_UP_STEPS * MAX_STEP_LENGTH;
 
     /** Every task of the event loop is followed by a duty cycle, which performs the next step. */
-    private static final Runnable WAKE_UP = () -> {};
+    static final Runnable WAKE_UP = () -> {};
 
     private static final long REPORT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Journal journal;
     private final MessageHistoryMetadata history;
     private final PendingCorruptionReports reports;
-    private final LargeTransactionStore largeTransactions;
     private final SentMessageRouter router;
     private final DestinationRegistry destinations;
     private final List<JournaledState> recorded;
@@ -104,15 +93,11 @@ public final class JournalCompactor {
     private final SiteStore site;
     private final DiskReserve reserve;
     private final FullDiskPass pass;
-    private final MessageRelocator relocator;
+    private final SegmentCopier copier;
     private final ExternalBodyStore bodies;
     private final ExternalBodyCompactor bodyCompactor;
-    /** The damaged positions in the segment. */
-    private final LongArrayList damaged = new LongArrayList();
-
     private final CompactedStateSizeTracker compactedSize = new CompactedStateSizeTracker();
 
-    private VerifyingJournalCursor cursor;
     private JournalCompactionEvent event;
     private long segmentEnd;
 
@@ -161,6 +146,7 @@ public final class JournalCompactor {
             BrokerState state,
             List<JournaledState> recorded,
             JournalRetention retention,
+            long heapBudget,
             LongSupplier nanoTime,
             EpochClock clock) {
         this.nanoTime = nanoTime;
@@ -168,7 +154,6 @@ public final class JournalCompactor {
         this.journal = journal;
         this.history = state.history();
         this.reports = state.corruption();
-        this.largeTransactions = state.large();
         this.router = state.router();
         this.destinations = state.destinations();
         this.recorded = recorded;
@@ -177,8 +162,8 @@ public final class JournalCompactor {
         site = state.site();
         reserve = effects.reserve();
         pass = new FullDiskPass(journal, reserve, retention);
-        relocator = new MessageRelocator(
-                router.lookup(), effects, state.references(), state.origins(), state.flags(), clock);
+        copier = new SegmentCopier(
+                journal, state, clock, SortBuffer.capacityFor(heapBudget), this::hasRoomFor, (record, queue) -> true);
         bodies = state.bodies();
         bodyCompactor = new ExternalBodyCompactor(journal, state, retention, clock);
         seenAppended = journal.appendPosition();
@@ -209,8 +194,8 @@ public final class JournalCompactor {
         writtenAfterStep = effects.writtenLength();
         liveAfterStep = journal.liveLength();
         reserveRoomForState();
-        long copied = cursor == null ? 0 : Math.min(copiedLength, segmentEnd - journal.oldestPosition());
-        boolean isPaced = pass.pacesReserve() && !isSuspended && (cursor != null || isNeeded());
+        long copied = !copier.isOpen() ? 0 : Math.min(copiedLength, segmentEnd - journal.oldestPosition());
+        boolean isPaced = pass.pacesReserve() && !isSuspended && (copier.isOpen() || isNeeded());
         reserve.onCompactionStep(copied, isPaced ? pass.withheldLength(journal.oldestPosition() + copied) : 0);
         return isMoreDue;
     }
@@ -256,7 +241,7 @@ public final class JournalCompactor {
         long limit = unspentLength > 0 ? unspentLength : stepLength();
         unspentLength = 0;
         // A reader may have pinned the segment since its compaction began.
-        if (cursor == null ? !begin() : retention.start() < segmentEnd) {
+        if (!copier.isOpen() ? !begin() : retention.start() < segmentEnd) {
             return false;
         } else if (defersCopies()) {
             isOutOfRoom = true;
@@ -290,13 +275,13 @@ public final class JournalCompactor {
             // An unreadable segment must not be dropped, since it may become readable again. The broker keeps running.
             isSuspended = true;
             LOGGER.error(
-                    "compaction suspended, the log will grow: position={} cause={}", cursor.position(), e.toString());
+                    "compaction suspended, the log will grow: position={} cause={}", copier.position(), e.toString());
         }
         return !isSuspended
                 && !isAwaitingQuarantine
                 && !isOutOfRoom
                 && !isAwaitingRead
-                && (cursor != null || isNeeded());
+                && (copier.isOpen() || isNeeded());
     }
 
     /**
@@ -349,10 +334,10 @@ public final class JournalCompactor {
         long keptLength = bodies.pinnedLength() + retention.length() + stateLength;
         boolean mustCopy = journal.isOldestRetained() || retention.isInOldest() || bodyCompactor.isOldestNeeded();
         isYielding = mustCopy && journal.isVolumeBusy() && hasAmpleRoom();
-        long lengthLimit = (isYielding ? BUSY_LENGTH_FACTOR : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
+        long lengthLimit =
+                (isYielding ? BUSY_LENGTH_FACTOR : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
         boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart, isYielding);
-        boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition()))
- && !mustCopy;
+        boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition())) && !mustCopy;
         boolean isDue = isFree || retainedStart - journal.oldestPosition() > lengthLimit;
         isOnlyForEarlyPass = !isDue && pass.isEarly();
         return isDue || isInPass;
@@ -378,9 +363,7 @@ public final class JournalCompactor {
         event = FlightRecorderDetector.isOn() ? JournalCompactionEvent.begun() : null;
         segmentEnd = journal.oldestEndPosition();
         long start = journal.isOldestRetained() ? journal.oldestPosition() : segmentEnd;
-        cursor = new VerifyingJournalCursor(journal.cursor(start, segmentEnd));
-        damaged.clear();
-
+        copier.open(start, segmentEnd);
         copiedLength = 0;
         copiedRecordsLength = 0;
         return true;
@@ -405,88 +388,26 @@ public final class JournalCompactor {
 
     /** @return whether the segment has no live messages left */
     private boolean copyLiveMessages(long appendLimit) {
-        try {
-            return scanLiveMessages(appendLimit);
-        } finally {
-            relocator.endRun();
-        }
-    }
-
-    private boolean scanLiveMessages(long appendLimit) {
-        long walkLimit = cursor.position() + SCAN_LENGTH;
         isAwaitingQuarantine = false;
-        while (journal.isOldestRetained()) {
-            if (cursor.position() >= walkLimit || journal.appendPosition() >= appendLimit) {
-                return false;
-            } else if (!cursor.fetch()) {
-                isAwaitingRead = true;
-                return false;
-            }
-            StepResult found = cursor.next();
-            if (found == StepResult.END) {
-                if (relocator.endRun()) {
-                    return false;
-                }
-                awaitQuarantine();
-                return false;
-            } else if (found.isDamage()) {
-                damaged.addLong(cursor.start());
-                reports.report(cursor.start());
-            } else if (found == StepResult.MESSAGE && !relocate(cursor.message())) {
-                cursor = new VerifyingJournalCursor(journal.cursor(cursor.start(), segmentEnd));
-                return false;
-            }
-            // Other live state is rewritten before the segment is dropped.
+        Progress progress = copier.step(appendLimit);
+        isAwaitingRead = progress == Progress.AWAITING_READ;
+        if (progress == Progress.DONE && journal.isOldestRetained()) {
+            awaitQuarantine();
         }
-        return true;
+        return progress == Progress.DONE && !isAwaitingQuarantine;
     }
 
     /** A damaged message that is in flight or uncommitted cannot be quarantined yet, so it is reported repeatedly. */
     private void awaitQuarantine() {
-        if (damaged.isEmpty()) {
+        if (copier.damaged().isEmpty()) {
             throw new JournalFailedException(
                     "segment is still referenced, but no live message was found in it: end=" + segmentEnd);
         }
         isAwaitingQuarantine = true;
         if (reportedNs == 0 || nanoTime.getAsLong() - reportedNs >= REPORT_PAUSE_NS) {
             reportedNs = nanoTime.getAsLong();
-            damaged.forEachOrderedLong(reports::report);
+            copier.damaged().forEachOrderedLong(reports::report);
         }
-    }
-
-    /** @return false if the disk has no space for the copy */
-    private boolean relocate(JournalMessageRecord stored) {
-        if (stored.isBatch()) {
-            return hasRoomFor(cursor.position() - cursor.start() + relocator.runLength())
-                    && relocator.relocateBatch(stored, cursor.start(), this::hasRoomFor);
-        }
-        StoredMessage message = stored.stored();
-        long number = stored.number();
-        if (stored.transaction() != 0) {
-            LargeTransaction open = largeTransactions.find(stored.transaction());
-            if (open != null) {
-                boolean hasRoom = hasRoomFor(stored.length());
-                if (hasRoom) {
-                    largeTransactions.relocate(open, stored, router.lookup().priorityOf(message), cursor.start());
-                }
-                return hasRoom;
-            }
-            long shift = largeTransactions.shift(stored.transaction());
-            if (shift < 0) {
-                return true;
-            }
-            number += shift;
-        }
-        if (!relocator.find(number, message, cursor.start())) {
-            return true;
-        } else if (!hasRoomFor(relocator.lengthToCopy(message))) {
-            return false;
-        } else if (stored.transaction() != 0 && !stored.isSpilled()) {
-            relocator.relocateCommitted(number, message, stored.destination());
-        } else {
-            relocator.relocateFound(number, message, stored.isSpilled());
-        }
-        return true;
     }
 
     /** @return whether all state recorded only in this segment has been rewritten */
@@ -518,7 +439,7 @@ public final class JournalCompactor {
         compactedSize.forgetBefore(segmentEnd);
         droppedPosition = journal.appendPosition();
         pass.onDropped(length - copiedLength, copiedRecordsLength - length);
-        cursor = null;
+        copier.close();
         if (event != null) {
             event.end(journal.logLength());
         }

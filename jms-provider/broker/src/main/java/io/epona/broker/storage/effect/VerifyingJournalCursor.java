@@ -68,6 +68,11 @@ public final class VerifyingJournalCursor {
         return message;
     }
 
+    /** The bytes of that record. */
+    public JournalRecordView record() {
+        return record;
+    }
+
     /** The start position of the last record or damaged range. */
     public long start() {
         return start;

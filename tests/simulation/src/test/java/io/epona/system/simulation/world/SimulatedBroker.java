@@ -34,6 +34,8 @@ import java.util.function.BiConsumer;
  * SimulatedCluster}. The journal's writer, its pipeline and the replication run as events of their own.
  */
 public final class SimulatedBroker {
+    /** So short that backlogs are sorted while a scenario runs. */
+    private static final long SORT_DELAY_MS = 20;
 
     /**
      * One step of the journal's writer stops all other threads and the network for at most so long. The rest of its
@@ -264,6 +266,7 @@ public final class SimulatedBroker {
     void serve(CoreRecovery recovery) throws JournalOpenException {
         core = new BrokerCore(recovery, transport);
         store().setFull(isDiskFull);
+        core.sorter().setDelay(SORT_DELAY_MS);
         transport.start(core);
         changeUsers(users);
         network.listen(port(), transport.endpoint());

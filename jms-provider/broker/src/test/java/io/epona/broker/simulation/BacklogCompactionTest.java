@@ -1,0 +1,281 @@
+package io.epona.broker.simulation;
+
+import static io.epona.broker.simulation.FullDiskScenario.SEGMENT_LENGTH;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.journal.Journal;
+import io.epona.journal.JournalCursor;
+import io.epona.journal.JournalRecordView;
+import io.epona.testing.Extended;
+import io.epona.testing.Seeds;
+import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelSelector;
+import io.epona.testing.driver.RestartKind;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When compaction copies a standing backlog, and in which order. */
+class BacklogCompactionTest {
+    private static final List<ModelDestinationName> QUEUES = IntStream.range(0, 10)
+            .mapToObj(i -> ModelDestinationName.queue("q" + i))
+            .toList();
+    private static final ModelDestinationName STREAM = ModelDestinationName.queue("stream");
+    private static final int LENGTH = 1_000;
+    private static final int COUNT = 800;
+
+    /** Each queue has one run for each of the segments that the backlog took. */
+    private static final int SORTED_RUNS = 5 * QUEUES.size();
+
+    private FullDiskScenario disk;
+    private SimulatedNode broker;
+
+    /** Starts a broker that does not sort yet. */
+    private void start(long seed, int segments, boolean isCluster) {
+        disk = new FullDiskScenario(seed, segments, isCluster);
+        broker = disk.simulation().broker;
+        broker.core().sorter().setDelay(0);
+    }
+
+    private void startWithBacklog(int segments) {
+        start(Seeds.any(), segments, false);
+        assertTrue(disk.send(QUEUES, COUNT, LENGTH));
+    }
+
+    private void enableSorting(long delayMs) {
+        broker.core().sorter().setDelay(delayMs);
+        disk.poll(1);
+    }
+
+    private void sort() {
+        enableSorting(SimulatedSite.SORT_DELAY_MS);
+        disk.settle();
+    }
+
+    private void setBusy(boolean isBusy) {
+        broker.site().store().setVolumeBusy(isBusy);
+        broker.idle(isBusy ? 1_000 : 20_000);
+    }
+
+    private void stream(int segments) {
+        for (int i = 0; i < 2 * segments; i++) {
+            assertTrue(disk.send(List.of(STREAM), 4, SEGMENT_LENGTH / 9), disk.journal()::describeSpace);
+            disk.drain(STREAM, 4);
+        }
+    }
+
+    /** The first queue of each copy in the log. */
+    private List<Integer> copies() {
+        Journal journal = disk.journal();
+        JournalCursor cursor = journal.cursor(journal.oldestPosition(), journal.appendPosition());
+        JournalRecordView record = new JournalRecordView();
+        JournalMessageRecord message = new JournalMessageRecord();
+        List<Integer> queues = new ArrayList<>();
+        while (cursor.next(record)) {
+            if (message.wrap(record) && message.isRelocated()) {
+                queues.addAll(
+                        Collections.nCopies(message.count(), message.targets().queue(0)));
+            }
+        }
+        return queues;
+    }
+
+    private void assertSorted(int count) {
+        List<Integer> queues = copies();
+        long runs = 1
+                + IntStream.range(1, queues.size())
+                        .filter(i -> !queues.get(i).equals(queues.get(i - 1)))
+                        .count();
+        assertEquals(count, queues.size());
+        assertTrue(runs <= SORTED_RUNS, () -> "runs=" + runs);
+    }
+
+    @ParameterizedTest(name = "cluster {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldSortAWholeBacklogOnlyOnce(boolean isCluster) {
+        start(Seeds.any(), 40, isCluster);
+        disk.send(QUEUES, COUNT, LENGTH);
+
+        sort();
+        assertSorted(COUNT);
+        disk.kill();
+        sort();
+
+        assertEquals(0, broker.core().sorter().copiedLength());
+        disk.assertLedgerBalances();
+    }
+
+    static LongStream seeds() {
+        return Seeds.soakOr(Seeds.series(1, 4));
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldKeepEveryMessageInOrderAcrossCrashesWhileSorting(long seed) {
+        start(seed, 40, seed % 2 == 0);
+        disk.send(QUEUES, 3 * COUNT, LENGTH);
+        enableSorting(SimulatedSite.SORT_DELAY_MS);
+
+        broker.await(() -> broker.core().sorter().copiedLength() > 0, "first copies");
+        disk.drain(QUEUES.get(0), 100);
+        for (int i = 0; i < 3; i++) {
+            long copied = broker.core().sorter().copiedLength();
+            disk.send(QUEUES, COUNT, LENGTH);
+            broker.await(() -> broker.core().sorter().copiedLength() > copied, "more copies");
+            disk.restart();
+        }
+
+        disk.assertLedgerBalances();
+    }
+
+    @Test
+    void shouldCopyARecordOnceForAllItsSubscriptions() {
+        start(Seeds.any(), 40, false);
+        List<ModelDestinationName> topics = QUEUES.stream()
+                .map(queue -> ModelDestinationName.topic("t" + queue.name()))
+                .toList();
+        topics.forEach(topic -> disk.subscribe(topic, 3));
+        disk.send(topics, COUNT, LENGTH);
+
+        sort();
+
+        assertSorted(COUNT);
+        disk.assertLedgerBalances();
+    }
+
+    @Test
+    void shouldLeaveBacklogsThatArrivedInLongRuns() {
+        start(Seeds.any(), 40, false);
+        for (int round = 0; round < 2; round++) {
+            QUEUES.forEach(queue -> disk.send(List.of(queue), 40, LENGTH));
+        }
+
+        sort();
+
+        assertEquals(List.of(), copies());
+    }
+
+    @Test
+    void shouldLeaveAQueueThatWillSoonBeDrained() {
+        startWithBacklog(40);
+        enableSorting(1_000);
+
+        for (int i = 0; i < 8; i++) {
+            new WireAdmin(disk.simulation()).purge(QUEUES.get(0), ModelSelector.ALL, 5);
+            broker.idle(500);
+        }
+
+        assertSorted(COUNT - COUNT / QUEUES.size());
+    }
+
+    @Test
+    void shouldNotSortWithoutAmpleRoom() {
+        startWithBacklog(12);
+
+        sort();
+
+        assertEquals(List.of(), copies());
+    }
+
+    @Test
+    void shouldSortOnlyOnceTheVolumeIsNoLongerBusy() {
+        startWithBacklog(40);
+        setBusy(true);
+
+        sort();
+        assertEquals(List.of(), copies());
+        setBusy(false);
+
+        assertSorted(COUNT);
+    }
+
+    @Test
+    void shouldSortOnlyOnceAMemberHasCaughtUp() {
+        start(Seeds.any(), 40, true);
+        disk.send(QUEUES, COUNT, LENGTH);
+        disk.setMemberBehind(true);
+
+        sort();
+        assertEquals(List.of(), copies());
+        disk.setMemberBehind(false);
+        disk.settle();
+
+        assertSorted(COUNT);
+    }
+
+    @Test
+    void shouldSortOnlyOnceTheStandbyHasCaughtUp() {
+        start(Seeds.any(), 40, false);
+        SimulatedSites sites = disk.addStandby(0);
+        sites.second.stop(RestartKind.KILL);
+        disk.send(QUEUES, COUNT, LENGTH);
+
+        sort();
+        assertEquals(List.of(), copies());
+        sites.second.start();
+        sites.catchUp(sites.first);
+        disk.settle();
+
+        assertSorted(COUNT);
+        disk.switchOver(sites);
+        QUEUES.forEach(queue -> disk.drain(queue, 100));
+    }
+
+    @Test
+    void shouldCompactInTheOrderOfQueuesOnceTheVolumeIsNoLongerBusy() {
+        startWithBacklog(60);
+        setBusy(true);
+
+        stream(10);
+        assertEquals(0, disk.journal().oldestPosition());
+        setBusy(false);
+
+        assertSorted(COUNT);
+    }
+
+    @Test
+    void shouldBoundTheLogOnAVolumeThatStaysBusy() {
+        startWithBacklog(100);
+        setBusy(true);
+
+        stream(30);
+        disk.settle();
+
+        assertTrue(disk.journal().logLength() <= 4 * disk.journal().liveLength() + 2L * SEGMENT_LENGTH);
+    }
+
+    @Test
+    void shouldSlowSendersInsteadOfRejectingThemWhileCompactionWaitsForReads() {
+        long seed = Seeds.any();
+        start(seed, 24, false);
+        disk.store(QUEUES, 5_000, 12L * SEGMENT_LENGTH);
+        broker.site().store().readers().delay(seed, 200);
+
+        for (int i = 0; i < 60; i++) {
+            assertTrue(disk.send(List.of(STREAM), 2, SEGMENT_LENGTH / 9), disk.journal()::describeSpace);
+            disk.delete(STREAM);
+        }
+    }
+
+    @Test
+    @Extended
+    void shouldAcceptEverySendOnABusyVolumeOfTheRecommendedSize() {
+        start(Seeds.any(), 2 * 24 + 6, false);
+        disk.store(QUEUES, 5_000, 24L * SEGMENT_LENGTH);
+        setBusy(true);
+
+        stream(16);
+        assertEquals(0, disk.journal().oldestPosition());
+        stream(50);
+
+        disk.assertLedgerBalances();
+    }
+}
