@@ -10,6 +10,7 @@ import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationSettings;
@@ -23,6 +24,7 @@ import io.epona.broker.storage.effect.GeneratedMessageEncoder.MessageContent;
 import io.epona.broker.storage.effect.HistoryRecordEncoder;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder;
 import io.epona.broker.storage.effect.LargeTransactionRecordEncoder.PendingFields;
+import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.users.Users;
@@ -38,6 +40,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -296,6 +302,58 @@ class SiteAgentTest {
             runner.finish(timeoutMs -> timeoutMs > TimeUnit.MINUTES.toMillis(1));
             assertEquals(SitePhase.RESTART, east.agent.phase());
         }
+    }
+
+    @Test
+    void shouldAnswerAFetchThatIsStillParkedWhenTheCoreStops() throws Exception {
+        catchUp();
+        east.journal.close();
+        east = new Site("east");
+        runUntil(() -> east.isRecovered, east, west);
+        SiteRequest fromStart =
+                new SiteRequest(west.agent.status(), Optional.of(new SiteRequest.Fetch(MarkId.NONE, LogOffset.NONE)));
+        // The event loop stops before it learns that the read has ended.
+        east.agent.attach((delayMs, task) -> {});
+        BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+        try (SiteAgentRunner runner = new SiteAgentRunner(east.agent)) {
+            runner.serveOn(loopOf(tasks), () -> {});
+            FutureTask<Optional<SiteResponse>> response = new FutureTask<>(() -> {
+                try {
+                    return runner.call(agent -> agent.onRequest(fromStart));
+                } finally {
+                    runner.abort();
+                }
+            });
+            new Thread(response).start();
+            tasks.remove().run();
+            tasks.poll(10, TimeUnit.SECONDS).run();
+            assertFalse(response.isDone());
+
+            east.agent.seal();
+            runner.finish(timeoutMs -> true);
+
+            assertTrue(response.get(10, TimeUnit.SECONDS)
+                            .orElseThrow()
+                            .chunk()
+                            .orElseThrow()
+                            .length()
+                    > 0);
+        }
+    }
+
+    private static BrokerEventLoop loopOf(BlockingQueue<Runnable> tasks) {
+        return new BrokerEventLoop() {
+            @Override
+            public Timer schedule(long delayMs, Runnable task) {
+                tasks.add(task);
+                return () -> tasks.remove(task);
+            }
+
+            @Override
+            public void requestCycle() {
+                // No core runs.
+            }
+        };
     }
 
     @Test
