@@ -1,6 +1,5 @@
 package io.epona.protocol.transport;
 
-import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.loop.LoopClock;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
@@ -20,9 +19,6 @@ final class FragmentSender {
 
     private static final int BUSY_LENGTH = 1024 * 1024;
 
-    /** The part of a frame that tells its session. */
-    private static final int HEAD_LENGTH = 32;
-
     private final Channel channel;
     private final SocketWriter writer;
 
@@ -41,7 +37,6 @@ final class FragmentSender {
     /** The frames whose content may be sent, in the order of their turns. */
     private final ArrayDeque<Transfer> ready = new ArrayDeque<>();
 
-    private final NioBuffer head = NioBuffer.growable(HEAD_LENGTH);
     private long acknowledgedCount;
     private boolean isSendScheduled;
 
@@ -67,7 +62,9 @@ final class FragmentSender {
     private enum State {
         UNOPENED,
         ANNOUNCED,
-        READY
+        READY,
+        /** The next fragment is being read from the disk. */
+        LOADING
     }
 
     private record SentFragment(int session, int length, long sentNs) {}
@@ -125,37 +122,9 @@ final class FragmentSender {
      */
     long write(Link link, ByteBuf frames) {
         SessionSequencer sequencer = outboxes.computeIfAbsent(link, Outbox::new).sequencer;
-        int start = frames.readerIndex();
-        int session = sessionAt(link, frames, start);
-        for (int at = frameEnd(frames, start); at < frames.writerIndex(); at = frameEnd(frames, at)) {
-            int next = sessionAt(link, frames, at);
-            if (next != session) {
-                sequencer.add(session, copy(frames, start, at));
-                start = at;
-                session = next;
-            }
-        }
-        sequencer.add(session, frames.readerIndex(start));
+        sequencer.addAll(frames, link.sessions());
         writer.flushSoon();
         return sequencer.heldBytes();
-    }
-
-    private static int frameEnd(ByteBuf frames, int start) {
-        return start + Protocol.LENGTH_PREFIX + frames.getIntLE(start);
-    }
-
-    private int sessionAt(Link link, ByteBuf frames, int start) {
-        int length = Math.min(HEAD_LENGTH, frames.getIntLE(start));
-        frames.getBytes(start + Protocol.LENGTH_PREFIX, head.byteArray(), 0, length);
-        return link.sessions().sessionOf(head, 0, length);
-    }
-
-    private ByteBuf copy(ByteBuf frames, int start, int end) {
-        int room = SocketWriter.TAG_ROOM;
-        return channel.alloc()
-                .directBuffer(room + end - start)
-                .setIndex(room, room)
-                .writeBytes(frames, start, end - start);
     }
 
     /** See {@link FrameLink#isSessionBusy}. */
@@ -250,6 +219,14 @@ final class FragmentSender {
     private void sendFragment(Transfer transfer) {
         Outbox outbox = transfer.outbox;
         ByteBuf content = StreamedFrame.take(transfer.frame, window.fragmentLength());
+        if (content == null) {
+            transfer.state = State.LOADING;
+            ((StreamedFrame) transfer.frame).park(() -> {
+                makeReady(transfer);
+                scheduleSend();
+            });
+            return;
+        }
         int length = content.readableBytes();
         writer.append(
                 outbox.link.number(),
@@ -307,6 +284,14 @@ final class FragmentSender {
     /** Whether all large frames have been sent and acknowledged. */
     boolean isIdle() {
         return outboxes.isEmpty();
+    }
+
+    /** Whether a frame waits for the disk, and none for the peer. */
+    boolean awaitsDisk() {
+        return window.inFlight() == 0
+                && outboxes.values().stream()
+                        .flatMap(outbox -> outbox.transfers.values().stream())
+                        .anyMatch(transfer -> transfer.state == State.LOADING);
     }
 
     long acknowledgedCount() {

@@ -72,6 +72,7 @@ public final class FrameSessions {
     private static final int ABSENT = -1;
     private static final int REQUEST_SLOTS = 32;
 
+    /** Null if sessions are not told apart. */
     private final IntUnaryOperator sessionOfConsumer;
 
     /** Recent requests in the upper halves and their sessions in the lower ones; null before the first. */
@@ -80,6 +81,11 @@ public final class FrameSessions {
     /** @param sessionOfConsumer returns {@link #CONNECTION} for an unknown consumer */
     public FrameSessions(IntUnaryOperator sessionOfConsumer) {
         this.sessionOfConsumer = sessionOfConsumer;
+    }
+
+    /** For a peer that expects all frames in order, except for heartbeats. */
+    public static FrameSessions none() {
+        return new FrameSessions(null);
     }
 
     /** Sees an incoming frame before it is handled, because a {@code Response} does not name its session. */
@@ -107,8 +113,12 @@ public final class FrameSessions {
     /** @param offset of the SBE header, from which {@code length} bytes can be read */
     public int sessionOf(DirectBuffer frame, int offset, int length) {
         int template = template(frame, offset);
+        if (template == HeartbeatDecoder.TEMPLATE_ID || template == CutTokenDecoder.TEMPLATE_ID) {
+            return UNORDERED;
+        } else if (sessionOfConsumer == null) {
+            return CONNECTION;
+        }
         return switch (template) {
-            case HeartbeatDecoder.TEMPLATE_ID, CutTokenDecoder.TEMPLATE_ID -> UNORDERED;
             case ResponseDecoder.TEMPLATE_ID ->
                 sessionOfRequest(field(frame, offset, length, ResponseDecoder.requestEncodingOffset()));
             // Without a request number, the client does not wait before it uses the destination.

@@ -7,7 +7,15 @@ public interface FrameTail {
     /** How many bytes have not been read yet. */
     int remaining();
 
-    /** Copies the next bytes. */
+    /**
+     * How many of the next bytes, at most this many, can be read without waiting for the disk. Starts to load the rest.
+     */
+    int fetch(int maxLength);
+
+    /** After a {@link #fetch} that fell short: runs a task once more has been loaded, unless the tail is closed first. */
+    void park(Runnable resume);
+
+    /** Copies the next bytes. May block unless they were just fetched. */
     void read(MutableDirectBuffer target, int offset, int length);
 
     /** Called once, last, whether or not all has been read. */

@@ -149,7 +149,7 @@ public final class OutgoingFrameBuffer {
 
     /**
      * Adds a large frame whose end is read as it is sent. The link must
-     * {@linkplain FrameLink#hasFragments have fragments}.
+     * {@linkplain FrameLink#hasFragments have fragments}, or a {@link FrameAssembler}.
      *
      * @param head the frame up to the tail
      */
@@ -236,7 +236,7 @@ public final class OutgoingFrameBuffer {
     }
 
     /** Returns null if there is none left. */
-    private ByteBuf takeChunk() {
+    ByteBuf takeChunk() {
         ByteBuf chunk = full.poll();
         if (chunk == null) {
             chunk = current;

@@ -1,16 +1,23 @@
 package io.epona.protocol.transport;
 
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.Protocol;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
+import io.epona.shaded.io.netty.buffer.PooledByteBufAllocator;
 import io.epona.shaded.org.agrona.collections.IntHashSet;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides which frames of a link may overtake a large frame that is being sent in fragments. A session's frames keep
+ * Decides which frames of a link may overtake a large frame that is being sent in fragments, or assembled. A session's frames keep
  * their order. A frame of the {@linkplain FrameSessions#CONNECTION whole connection} neither overtakes nor is
  * overtaken. Event loop only.
  */
 final class SessionSequencer {
+    /** The part of a frame that tells its session. */
+    private static final int HEAD_LENGTH = 32;
+
+    private final NioBuffer head = NioBuffer.growable(HEAD_LENGTH);
     private final Output output;
 
     /** The sessions that have a large frame under way. */
@@ -25,6 +32,11 @@ final class SessionSequencer {
 
     /** Takes ownership of the frames whose turn has come. */
     interface Output {
+        /** Whether the buffer is for {@link #beginLarge}. */
+        default boolean isLarge(ByteBuf frames) {
+            return OutgoingFrameBuffer.isLargeFrame(frames);
+        }
+
         void write(ByteBuf frames);
 
         /** {@link #onSent} is to be called after the last fragment. */
@@ -37,6 +49,39 @@ final class SessionSequencer {
         this.output = output;
     }
 
+    /** Takes ownership of a large frame, or of other frames of any sessions. */
+    void addAll(ByteBuf frames, FrameSessions sessions) {
+        int start = frames.readerIndex();
+        int session = sessionAt(sessions, frames, start);
+        for (int at = frameEnd(frames, start); at < frames.writerIndex(); at = frameEnd(frames, at)) {
+            int next = sessionAt(sessions, frames, at);
+            if (next != session) {
+                add(session, copy(frames, start, at));
+                start = at;
+                session = next;
+            }
+        }
+        add(session, frames.readerIndex(start));
+    }
+
+    private static int frameEnd(ByteBuf frames, int start) {
+        return start + Protocol.LENGTH_PREFIX + frames.getIntLE(start);
+    }
+
+    private int sessionAt(FrameSessions sessions, ByteBuf frames, int start) {
+        int length = Math.min(HEAD_LENGTH, frames.getIntLE(start));
+        frames.getBytes(start + Protocol.LENGTH_PREFIX, head.byteArray(), 0, length);
+        return sessions.sessionOf(head, 0, length);
+    }
+
+    private static ByteBuf copy(ByteBuf frames, int start, int end) {
+        int room = SocketWriter.TAG_ROOM;
+        return PooledByteBufAllocator.DEFAULT
+                .directBuffer(room + end - start)
+                .setIndex(room, room)
+                .writeBytes(frames, start, end - start);
+    }
+
     /** Takes ownership of a large frame, or of other frames that belong to one session. */
     void add(int session, ByteBuf frames) {
         if (mustWait(session)) {
@@ -44,7 +89,7 @@ final class SessionSequencer {
             heldBytes += SharedMessageBuffers.ownCapacity(frames);
             heldLength += StreamedFrame.remaining(frames);
             isBarred |= session == FrameSessions.CONNECTION;
-        } else if (OutgoingFrameBuffer.isLargeFrame(frames)) {
+        } else if (output.isLarge(frames)) {
             busy.add(session);
             isBarred |= session == FrameSessions.CONNECTION;
             output.beginLarge(session, frames);

@@ -71,8 +71,8 @@ final class SocketWriteBacklog implements OutboundFrameMemoryBudget.Backlog, Cha
         if (pending != null && pending.current() != null) {
             probeKernel();
             progress = (long) System.identityHashCode(pending.current()) << Integer.SIZE | pending.currentProgress();
-        } else if (socket.isPaused()) {
-            // Fragments wait for acknowledgements that this side does not read.
+        } else if (socket.isPaused() || fragments.awaitsDisk()) {
+            // Fragments wait for acknowledgements that this side does not read, or for its disk.
             signCount++;
         }
         return progress + queue.batchCount() + fragments.acknowledgedCount() + signCount;

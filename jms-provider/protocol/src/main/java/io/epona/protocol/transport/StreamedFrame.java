@@ -24,15 +24,23 @@ final class StreamedFrame extends CompositeByteBuf {
         return frame.readableBytes() + (frame instanceof StreamedFrame streamed ? streamed.tail.remaining() : 0);
     }
 
-    /** Reads the next bytes of any frame, at most this many. The caller owns the result. */
+    /** Reads the next bytes of any frame, at most this many. The caller owns the result, which is null if it has to {@link #park}. */
     static ByteBuf take(ByteBuf frame, int maxLength) {
         return frame instanceof StreamedFrame streamed && !frame.isReadable()
                 ? streamed.readTail(maxLength)
                 : frame.readRetainedSlice(Math.min(maxLength, frame.readableBytes()));
     }
 
+    /** See {@link FrameTail#park}. */
+    void park(Runnable resume) {
+        tail.park(resume);
+    }
+
     private ByteBuf readTail(int maxLength) {
-        int length = Math.min(maxLength, tail.remaining());
+        int length = tail.fetch(maxLength);
+        if (length == 0) {
+            return null;
+        }
         ByteBuf content = alloc().directBuffer(length, length);
         ByteBuffer memory = content.internalNioBuffer(0, length);
         NioBuffer view = new NioBuffer();

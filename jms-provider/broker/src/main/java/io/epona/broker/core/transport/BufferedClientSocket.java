@@ -5,6 +5,7 @@ import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.CutTokenFrames;
+import io.epona.protocol.transport.FrameAssembler;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
@@ -28,6 +29,10 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     private final DeliveryBackpressure backpressure;
     private final OutgoingFrameBuffer frames;
     private final boolean isBuiltInMonitor;
+
+    private FrameSessions sessions = FrameSessions.none();
+    /** Null unless a frame that cannot travel in fragments waits for the disk. */
+    private FrameAssembler assembler;
 
     private ClientSocketHandler handler;
 
@@ -84,8 +89,14 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
         if (link.hasFragments() && head.capacity() + tail.remaining() > Protocol.LARGE_FRAME_LENGTH) {
             frames.addStreamed(head, new GuardedFrameTail(tail, transport));
             markDirty();
-        } else {
+        } else if (isClosed) {
+            tail.close();
+        } else if (tail.fetch(tail.remaining()) == tail.remaining()) {
             ClientSocket.super.writeStreamed(head, tail);
+        } else {
+            assembler = assembler != null ? assembler : backpressure.newAssembler(link, sessions, this::markDirty);
+            assembler.add(frames, head, new GuardedFrameTail(tail, transport));
+            markDirty();
         }
     }
 
@@ -118,7 +129,10 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
             close();
             return;
         }
-        handler.onSent();
+        // Frames that wait in the assembler must not postpone a heartbeat.
+        if (assembler == null) {
+            handler.onSent();
+        }
         send();
         resume();
     }
@@ -133,7 +147,21 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
             sentCutToken = token;
             CutTokenFrames.write(token, link);
         }
-        frames.writeTo(link);
+        if (assembler == null) {
+            frames.writeTo(link);
+            return;
+        }
+        assembler.write(frames);
+        if (assembler != null && assembler.isIdle()) {
+            closeAssembler();
+        }
+    }
+
+    private void closeAssembler() {
+        if (assembler != null) {
+            assembler.close();
+            assembler = null;
+        }
     }
 
     @Override
@@ -178,6 +206,10 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
 
     @Override
     public boolean isWritable(int session) {
+        if (assembler != null && assembler.isBusy(session)) {
+            isHeldUp = true;
+            return false;
+        }
         return !link.isSessionBusy(session) && isWritable();
     }
 
@@ -190,7 +222,8 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
 
     @Override
     public void enableFragments(IntUnaryOperator sessionOfConsumer) {
-        link.enableFragments(new FrameSessions(sessionOfConsumer));
+        sessions = new FrameSessions(sessionOfConsumer);
+        link.enableFragments(sessions);
     }
 
     @Override
@@ -213,8 +246,11 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
         isClosePending = true;
         if (!isClosed && !transport.defers(this)) {
             send();
-            isClosed = true;
-            link.close();
+            // The assembler asks for another flush when it has written its frames.
+            if (assembler == null) {
+                isClosed = true;
+                link.close();
+            }
         }
     }
 
@@ -268,6 +304,9 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
         try {
             if (transport.isRunning()) {
                 transport.stalls().onWork();
+                if (!link.hasFragments()) {
+                    sessions.onReceived(buffer, offset, length);
+                }
                 handler.onFrame(buffer, offset, length);
             }
         } catch (Throwable e) {
@@ -340,6 +379,7 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     public void onClosed() {
         isClosed = true;
         transport.remove(this);
+        closeAssembler();
         frames.clear();
         transport.guard(() -> {
             handler.onClosed();

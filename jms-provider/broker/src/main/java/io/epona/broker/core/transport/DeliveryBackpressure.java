@@ -1,7 +1,9 @@
 package io.epona.broker.core.transport;
 
 import io.epona.broker.runtime.BrokerEventLoop;
+import io.epona.protocol.transport.FrameAssembler;
 import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.FrameSessions;
 import io.epona.protocol.transport.OutboundFrameMemoryBudget;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
 import java.util.ArrayList;
@@ -36,6 +38,10 @@ final class DeliveryBackpressure {
     DeliveryBackpressure(OutboundFrameMemoryBudget budget, BrokerEventLoop loop) {
         this.budget = budget;
         this.loop = loop;
+    }
+
+    FrameAssembler newAssembler(FrameLink link, FrameSessions sessions, Runnable onCompleted) {
+        return new FrameAssembler(link, sessions, budget, onCompleted);
     }
 
     OutgoingFrameBuffer newBuffer() {

@@ -8,6 +8,7 @@ final class GuardedFrameTail implements FrameTail {
     private final FrameTail tail;
     private final BrokerTransport transport;
     private int remaining;
+    private int fetched;
 
     GuardedFrameTail(FrameTail tail, BrokerTransport transport) {
         this.tail = tail;
@@ -18,6 +19,18 @@ final class GuardedFrameTail implements FrameTail {
     @Override
     public int remaining() {
         return remaining;
+    }
+
+    @Override
+    public int fetch(int maxLength) {
+        fetched = Math.min(maxLength, remaining);
+        transport.guard(() -> fetched = tail.fetch(maxLength));
+        return fetched;
+    }
+
+    @Override
+    public void park(Runnable resume) {
+        transport.guard(() -> tail.park(resume));
     }
 
     @Override

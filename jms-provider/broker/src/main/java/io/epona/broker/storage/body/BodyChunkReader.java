@@ -16,6 +16,7 @@ import java.util.Arrays;
  */
 final class BodyChunkReader {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BodyChunkReader.class);
+    private static final int READ_AHEAD_CHUNKS = 4;
     private static final int CONTENT_AT = JournalRecordFormat.HEADER_LENGTH + BodyRecordEncoder.CONTENT_OFFSET;
 
     private final Journal journal;
@@ -26,6 +27,24 @@ final class BodyChunkReader {
 
     BodyChunkReader(Journal journal) {
         this.journal = journal;
+    }
+
+    /** Whether {@link #read} would not wait for the disk. Starts to load the chunk, and the next few. */
+    boolean fetch(StoredBody body, int index) {
+        boolean isFetched = !isInLog(body.position(index))
+                || journal.reads().fetch(body.position(index), CONTENT_AT + body.length(index));
+        int end = Math.min(body.chunkCount(), index + 1 + READ_AHEAD_CHUNKS);
+        int next = index + 1;
+        while (next < end
+                && isInLog(body.position(next))
+                && journal.reads().readAhead(body.position(next), CONTENT_AT + body.length(next))) {
+            next++;
+        }
+        return isFetched;
+    }
+
+    void park(Runnable resume) {
+        journal.reads().park(resume);
     }
 
     /**

@@ -14,6 +14,7 @@ final class ExternalBodyReader implements FrameTail {
     private final BodyChunkReader chunks;
     private final ExternalBody reference;
     private int readLength;
+    private boolean isClosed;
 
     ExternalBodyReader(ExternalBodyStore store, BodyChunkReader chunks, ExternalBody reference, int start) {
         this.store = store;
@@ -26,6 +27,27 @@ final class ExternalBodyReader implements FrameTail {
     @Override
     public int remaining() {
         return reference.length() - readLength;
+    }
+
+    @Override
+    public int fetch(int maxLength) {
+        StoredBody body = store.find(reference.id());
+        int end = readLength + Math.min(maxLength, remaining());
+        int fetched = readLength;
+        while (fetched < end && chunks.fetch(body, body.indexAt(fetched))) {
+            int index = body.indexAt(fetched);
+            fetched = body.offset(index) + body.length(index);
+        }
+        return Math.min(fetched, end) - readLength;
+    }
+
+    @Override
+    public void park(Runnable resume) {
+        chunks.park(() -> {
+            if (!isClosed) {
+                resume.run();
+            }
+        });
     }
 
     @Override
@@ -43,6 +65,7 @@ final class ExternalBodyReader implements FrameTail {
 
     @Override
     public void close() {
+        isClosed = true;
         store.unpin(reference);
     }
 }
