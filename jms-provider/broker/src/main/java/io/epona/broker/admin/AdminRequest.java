@@ -74,6 +74,19 @@ public final class AdminRequest {
         return responses.failureGuard().get(connection, query);
     }
 
+    /** Returns a task that continues the request if its client still waits, and passes a rejection on. */
+    public Runnable continuation(RequestFailureGuard.Step step) {
+        return () -> {
+            try {
+                if (isAwaited()) {
+                    step.run();
+                }
+            } catch (RequestRejectedException e) {
+                reject(e);
+            }
+        };
+    }
+
     /** Runs a task once everything appended so far is durable. */
     public void whenDurable(Runnable task) {
         responses.whenDurable(task);

@@ -145,11 +145,20 @@ public final class BulkMessageOperations {
         BulkRequest bounded = bulkRequest.cursor().lastMessage() == 0 ? bulkRequest.upTo(numbers.last()) : bulkRequest;
         request.whenDurable(() -> {
             handover.pause(queue.number());
-            enqueue(queue, bulkRequest.isForced(), () -> awaitedTransfer(request, bounded, queue), () -> {
+            submit(request, bounded, queue, selector);
+        });
+    }
+
+    private void submit(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector) {
+        enqueue(queue, bulkRequest.isForced(), () -> awaitedTransfer(request, bulkRequest, queue), () -> {
+            if (!request.isAwaited() || step(request, bulkRequest, queue, selector)) {
                 handover.resume(queue.number());
-                if (request.isAwaited()) {
-                    step(request, bounded, queue, selector);
-                }
+                return;
+            }
+            waitingCount++;
+            deliveries.reader().park(() -> {
+                waitingCount--;
+                submit(request, bulkRequest, queue, selector);
             });
         });
     }
@@ -204,26 +213,32 @@ public final class BulkMessageOperations {
         schedule();
     }
 
-    private void step(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector) {
+    /** Returns false if the request has got nowhere, and must be repeated after a read. */
+    private boolean step(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector) {
         try {
             requireStillThere(queue);
             BulkResult result = mover.isLeaving(bulkRequest)
                     ? moveToOtherShard(request, bulkRequest, queue, selector)
                     : apply(request, bulkRequest, queue, selector);
-            if (result.count() > 0) {
+            if (result == null) {
+                return false;
+            } else if (result.count() > 0) {
                 audit(request.authorizer(), queue.fullName(), bulkRequest, result.count());
             }
             request.respondWhenDurable(result);
         } catch (RequestRejectedException e) {
             request.reject(e);
         }
+        return true;
     }
 
     private BulkResult apply(
             AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector)
             throws RequestRejectedException {
         BulkResult result = request.get(() -> find(request, bulkRequest, queue, selector, MAX_MESSAGES));
-        if (bulkRequest.isOfDelayed()) {
+        if (result == null) {
+            return null;
+        } else if (bulkRequest.isOfDelayed()) {
             changeDelayed(queue, bulkRequest.dueMs());
         } else if (bulkRequest.target() == null) {
             remove(queue);
@@ -246,7 +261,7 @@ public final class BulkMessageOperations {
         BulkResult result = request.get(() -> {
             BulkResult all = find(request, bulkRequest, queue, selector, MAX_MESSAGES);
             int count = countForOneTransfer();
-            return count == all.count() ? all : find(request, bulkRequest, queue, selector, count);
+            return count == foundChunks.size() ? all : find(request, bulkRequest, queue, selector, count);
         });
         List<TakenMessage> messages = new ArrayList<>();
         for (int i = 0; i < foundChunks.size(); i++) {
@@ -297,7 +312,10 @@ public final class BulkMessageOperations {
         }
     }
 
-    /** Collects the messages first, because the queue must not change during iteration. */
+    /**
+     * Collects the messages first, because the queue must not change during iteration. The batch ends before a message
+     * that is not in memory; the result is null if that is the first.
+     */
     private BulkResult find(
             AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector, int maxCount) {
         BulkCursor start = mover.startOf(queue, bulkRequest, request.authorizer());
@@ -309,17 +327,24 @@ public final class BulkMessageOperations {
         foundIndexes.clear();
         skippedCount = 0;
         long bytes = 0;
+        boolean hasAdvanced = false;
         QueueEntryFilter filter = deliveries.filter(selector);
         budget.refill(1);
         while (foundChunks.size() < limit && bytes < MAX_MOVED_BYTES && iterator.next(budget)) {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
-            if (!groups.test(chunk.group(index))) {
+            boolean isCandidate =
+                    groups.test(chunk.group(index)) && (filter == null || filter.mayMatch(chunk, index, budget));
+            if (isCandidate
+                    && (isMove || filter != null)
+                    && !deliveries.reader().fetch(chunk, index)) {
+                iterator.awaitRead(budget);
+                break;
+            }
+            hasAdvanced = true;
+            if (!isCandidate) {
                 continue;
             } else if (filter != null) {
-                if (!filter.mayMatch(chunk, index, budget)) {
-                    continue;
-                }
                 budget.chargeMessage(chunk.length(index), filter.cost());
             }
             if (matches(chunk, index, filter)
@@ -329,6 +354,9 @@ public final class BulkMessageOperations {
                 foundIndexes.addInt(index);
                 bytes += isMove ? chunk.length(index) : 0;
             }
+        }
+        if (budget.isAwaitingRead() && !hasAdvanced) {
+            return null;
         }
         BulkCursor end = new BulkCursor(start.lastMessage(), Math.max(0, iterator.priority()), iterator.number());
         mover.onSearched(queue, bulkRequest, request.authorizer(), end);

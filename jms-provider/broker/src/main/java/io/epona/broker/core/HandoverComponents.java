@@ -68,7 +68,7 @@ final class HandoverComponents {
                 deliveries,
                 catchUp,
                 schedules,
-                work::undecidedIds,
+                work,
                 recall,
                 survey,
                 loop,

@@ -40,7 +40,13 @@ public final class DestinationSendGate {
     /** Null for the gate of a destination. */
     private Condition condition;
 
-    private record Condition(BooleanSupplier isClosed, Supplier<String> reason, boolean isBrief) {}
+    private record Condition(BooleanSupplier isClosed, Supplier<String> reason, Wait kind) {}
+
+    private enum Wait {
+        ORDINARY,
+        BRIEF,
+        READ
+    }
 
     /** How many more messages and bytes take a destination to its limits. */
     public record Room(long messages, long bytes) {
@@ -68,12 +74,17 @@ public final class DestinationSendGate {
 
     /** A gate that belongs to no destination, and is closed while a condition holds. */
     public static DestinationSendGate closedWhile(BooleanSupplier isClosed, Supplier<String> reason) {
-        return of(new Condition(isClosed, reason, false));
+        return of(new Condition(isClosed, reason, Wait.ORDINARY));
     }
 
     /** Like {@link #closedWhile}, for a gate that {@linkplain #isBrief is brief}. */
     public static DestinationSendGate brieflyClosedWhile(BooleanSupplier isClosed, Supplier<String> reason) {
-        return of(new Condition(isClosed, reason, true));
+        return of(new Condition(isClosed, reason, Wait.BRIEF));
+    }
+
+    /** Like {@link #closedWhile}, for a gate that {@linkplain #isForRead is for a read}. */
+    public static DestinationSendGate closedWhileReading(BooleanSupplier isClosed) {
+        return of(new Condition(isClosed, () -> "transaction is still being read from the disk:", Wait.READ));
     }
 
     private static DestinationSendGate of(Condition condition) {
@@ -83,9 +94,14 @@ public final class DestinationSendGate {
         return gate;
     }
 
+    /** Whether the operation waits only for its own reads. That is no backpressure, so no send timeout applies. */
+    public boolean isForRead() {
+        return condition != null && condition.kind() == Wait.READ;
+    }
+
     /** Whether the gate closes only for moments, unless the disk has stalled. */
     public boolean isBrief() {
-        return condition != null && condition.isBrief();
+        return condition != null && condition.kind() == Wait.BRIEF;
     }
 
     /**

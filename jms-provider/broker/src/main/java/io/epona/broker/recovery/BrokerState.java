@@ -131,6 +131,9 @@ public record BrokerState(
         history.open(journal);
         history.segments().setDroppedElsewhere(history.gaps().lastDroppedByLeaders());
         bodies.open(journal);
+        if (destinations.queueMemory().isPaged()) {
+            destinations.queueMemory().pager().open(journal.reads());
+        }
         retainAll(journal);
     }
 

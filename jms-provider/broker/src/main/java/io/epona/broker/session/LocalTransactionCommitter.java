@@ -117,7 +117,8 @@ public final class LocalTransactionCommitter {
         if (gate != null && gate.isRejecting()) {
             throw new RequestRejectedException(ErrorCode.RESOURCES_EXHAUSTED, confirmer.describe(gate));
         }
-        return gate != null ? gate : holds.gateFor(transaction, confirmer.producerId(), arrival);
+        gate = gate != null ? gate : holds.gateFor(transaction, confirmer.producerId(), arrival);
+        return gate != null ? gate : transaction.preload();
     }
 
     /**

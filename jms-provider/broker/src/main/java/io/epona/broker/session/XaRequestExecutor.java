@@ -157,16 +157,16 @@ public final class XaRequestExecutor {
         } else if (waitedMs < DESTINATION_TIMEOUT_MS && dispatcher.shouldWaitForDestination(requested)) {
             loop.schedule(RETRY_MS, retry);
         } else if (waitedMs >= DESTINATION_TIMEOUT_MS
-                || !awaitKeys(requested, DESTINATION_TIMEOUT_MS - waitedMs, retry)) {
+                || !awaitGate(requested, DESTINATION_TIMEOUT_MS - waitedMs, retry)) {
             completeNow(connection, session, request, requested);
         } else {
             onPreparing(connection, xid);
         }
     }
 
-    /** Returns false if no key is held. Otherwise the request is retried when the hold ends, or after the timeout. */
-    private boolean awaitKeys(XaCompleteRequest requested, long timeoutMs, Runnable retry) {
-        DestinationSendGate gate = dispatcher.keyGate(requested);
+    /** Returns false if no gate is closed. Otherwise the request is retried when it opens, or after the timeout. */
+    private boolean awaitGate(XaCompleteRequest requested, long timeoutMs, Runnable retry) {
+        DestinationSendGate gate = dispatcher.gateFor(requested);
         if (gate != null) {
             flow.await(gate, timeoutMs, retry);
         }

@@ -1,5 +1,6 @@
 package io.epona.broker.transaction;
 
+import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.ImportTargets;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
@@ -308,6 +309,11 @@ public final class TransactionSendBuffer {
             }
         }
         return large == null ? null : large.deletedTarget();
+    }
+
+    /** See {@link LargeTransactionCommitter#preload}. */
+    public DestinationSendGate preload() {
+        return large == null ? null : largeCommitter.preload(large, false);
     }
 
     /** Precedes the record group of {@link #publish}, because it may create destinations. */

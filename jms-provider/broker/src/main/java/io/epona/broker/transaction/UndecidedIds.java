@@ -7,10 +7,11 @@ import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.message.MessageGroupKey;
+import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.broker.transaction.large.LargeTransaction;
-import io.epona.broker.transaction.large.LargeTransactionIterator;
+import io.epona.broker.transaction.large.LargeTransactionScan;
 import io.epona.protocol.shard.DuplicateIdSlot;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
@@ -18,10 +19,13 @@ import io.epona.protocol.shard.ShardRule;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.WeakHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +48,12 @@ public final class UndecidedIds {
     /** @param destination the number of a queue or topic */
     public record Id(int destination, int slot, UUID hash) {}
 
-    private record Spilled(long lastOrdinal, long mapVersion, Collection<Id> ids) {}
+    /** The ids that a scan has found so far. They depend on the map, and on the settings of the destinations. */
+    private record Spilled(
+            LargeTransactionScan scan,
+            long mapVersion,
+            Map<Integer, DuplicateDetection> settings,
+            ArrayDeque<Id> ids) {}
 
     public UndecidedIds(DestinationRegistry destinations, SentMessageRouter router, QueuedMessageReader reader) {
         this.destinations = destinations;
@@ -52,40 +61,58 @@ public final class UndecidedIds {
         this.reader = reader;
     }
 
-    /** The ids that these transactions send to the destinations of the moving rule, which there must be. */
+    /** The ids that these fetched transactions send to the destinations of the moving rule, which there must be. */
     public List<Id> sentBy(Stream<TransactionSendBuffer> local, Stream<XaBranchWork> branches) {
         List<Id> ids = new ArrayList<>();
         local.forEach(transaction -> {
             transaction.forEachInMemory(message -> add(message, ids));
             if (transaction.spilled() != null) {
-                ids.addAll(sentBy(transaction.spilled()));
+                ids.addAll(spilled.get(transaction.spilled()).ids());
             }
         });
         branches.forEach(work -> {
             work.forEachSent((message, send) -> add(message, ids));
-            work.spilledSends().forEach(sends -> ids.addAll(sentBy(sends.transaction())));
+            work.spilledSends()
+                    .forEach(
+                            sends -> ids.addAll(spilled.get(sends.transaction()).ids()));
         });
         return ids;
     }
 
-    private Collection<Id> sentBy(LargeTransaction transaction) {
+    /** Reads on in the journaled sends, and returns whether all their ids are known. If not, the caller may park. */
+    public boolean fetch(TransactionSendBuffer transaction) {
+        return transaction.spilled() == null || fetch(transaction.spilled());
+    }
+
+    /** The same for a branch. */
+    public boolean fetch(XaBranchWork work) {
+        return work.spilledSends().stream().allMatch(sends -> fetch(sends.transaction()));
+    }
+
+    private boolean fetch(LargeTransaction transaction) {
         long mapVersion = destinations.shards().map().version();
-        Spilled known = spilled.get(transaction);
-        if (known != null && known.lastOrdinal() == transaction.lastOrdinal() && known.mapVersion() == mapVersion) {
-            return known.ids();
-        }
         List<LargeTransaction.DestinationSends> parts = transaction.parts().stream()
                 .filter(sends -> mayHaveIds(transaction, sends))
                 .toList();
-        ArrayDeque<Id> ids = new ArrayDeque<>();
-        for (LargeTransactionIterator each = new LargeTransactionIterator(parts); each.next(); ) {
-            add(reader.pending(each.chunk(), each.index()), ids);
+        Map<Integer, DuplicateDetection> settings = new HashMap<>();
+        parts.stream()
+                .filter(sends -> sends.sendDestination() != null)
+                .forEach(sends ->
+                        settings.put(sends.ordinal(), sends.sendDestination().duplicateDetection()));
+        Spilled known = spilled.get(transaction);
+        if (known == null
+                || known.mapVersion() != mapVersion
+                || !known.settings().equals(settings)) {
+            known = new Spilled(new LargeTransactionScan(), mapVersion, settings, new ArrayDeque<>());
+            spilled.put(transaction, known);
+        }
+        ArrayDeque<Id> ids = known.ids();
+        return known.scan().step(parts, reader, (chunk, index) -> {
+            add(reader.pending(chunk, index), ids);
             if (ids.size() > MAX_IDS) {
                 ids.removeFirst();
             }
-        }
-        spilled.put(transaction, new Spilled(transaction.lastOrdinal(), mapVersion, ids));
-        return ids;
+        });
     }
 
     private boolean mayHaveIds(LargeTransaction transaction, LargeTransaction.DestinationSends sends) {
@@ -164,12 +191,19 @@ public final class UndecidedIds {
 
     /** The gate that the commit of a local transaction must wait for, or null. */
     public DestinationSendGate gateFor(TransactionSendBuffer transaction) {
-        return hasAny() ? gateFor(sentBy(Stream.of(transaction), Stream.empty())) : null;
+        return hasAny()
+                ? gateFor(() -> fetch(transaction), () -> sentBy(Stream.of(transaction), Stream.empty()))
+                : null;
     }
 
     /** The gate that a branch must wait for, or null. */
     public DestinationSendGate gateFor(XaBranchWork work) {
-        return hasAny() ? gateFor(sentBy(Stream.empty(), Stream.of(work))) : null;
+        return hasAny() ? gateFor(() -> fetch(work), () -> sentBy(Stream.empty(), Stream.of(work))) : null;
+    }
+
+    private DestinationSendGate gateFor(BooleanSupplier fetch, Supplier<List<Id>> ids) {
+        DestinationSendGate reading = LargeTransactionScan.gateFor(() -> !hasAny() || fetch.getAsBoolean(), reader);
+        return reading != null ? reading : gateFor(ids.get());
     }
 
     private DestinationSendGate gateFor(List<Id> ids) {

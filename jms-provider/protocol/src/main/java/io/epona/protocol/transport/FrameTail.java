@@ -12,7 +12,9 @@ public interface FrameTail {
      */
     int fetch(int maxLength);
 
-    /** After a {@link #fetch} that fell short: runs a task once more has been loaded, unless the tail is closed first. */
+    /**
+     * After a {@link #fetch} that fell short: runs a task once more has been loaded, unless the tail is closed first.
+     */
     void park(Runnable resume);
 
     /** Copies the next bytes. May block unless they were just fetched. */

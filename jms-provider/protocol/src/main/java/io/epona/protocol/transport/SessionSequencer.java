@@ -9,9 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Decides which frames of a link may overtake a large frame that is being sent in fragments, or assembled. A session's frames keep
- * their order. A frame of the {@linkplain FrameSessions#CONNECTION whole connection} neither overtakes nor is
- * overtaken. Event loop only.
+ * Decides which frames of a link may overtake a large frame that is being sent in fragments, or assembled. A session's
+ * frames keep their order. A frame of the {@linkplain FrameSessions#CONNECTION whole connection} neither overtakes nor
+ * is overtaken. Event loop only.
  */
 final class SessionSequencer {
     /** The part of a frame that tells its session. */

@@ -24,7 +24,10 @@ final class StreamedFrame extends CompositeByteBuf {
         return frame.readableBytes() + (frame instanceof StreamedFrame streamed ? streamed.tail.remaining() : 0);
     }
 
-    /** Reads the next bytes of any frame, at most this many. The caller owns the result, which is null if it has to {@link #park}. */
+    /**
+     * Reads the next bytes of any frame, at most this many. The caller owns the result, which is null if it has to
+     * {@link #park}.
+     */
     static ByteBuf take(ByteBuf frame, int maxLength) {
         return frame instanceof StreamedFrame streamed && !frame.isReadable()
                 ? streamed.readTail(maxLength)

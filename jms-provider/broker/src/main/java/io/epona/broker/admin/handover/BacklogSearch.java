@@ -106,6 +106,11 @@ final class BacklogSearch {
         return List.copyOf(sweeps);
     }
 
+    /** Whether the last step has stopped for a read. */
+    boolean isAwaitingRead() {
+        return budget.isAwaitingRead();
+    }
+
     boolean isComplete() {
         return sweeps.isEmpty();
     }

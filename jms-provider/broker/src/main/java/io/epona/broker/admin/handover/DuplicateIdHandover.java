@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -47,7 +46,8 @@ final class DuplicateIdHandover {
     private final JournalEffectWriter effects;
     private final DestinationRegistry destinations;
     private final DuplicateIdStore ids;
-    private final Supplier<List<UndecidedIds.Id>> openTransactions;
+    /** Null on a target, which only stores ids. */
+    private final OpenWork openTransactions;
 
     /**
      * The duplicate ids of open transactions when they were last listed. They only become fewer, since the source
@@ -68,10 +68,7 @@ final class DuplicateIdHandover {
      */
     record Copy(int destination, int target) {}
 
-    DuplicateIdHandover(
-            DestinationRegistry destinations,
-            JournalEffectWriter effects,
-            Supplier<List<UndecidedIds.Id>> openTransactions) {
+    DuplicateIdHandover(DestinationRegistry destinations, JournalEffectWriter effects, OpenWork openTransactions) {
         this.openTransactions = openTransactions;
         this.shards = destinations.shards();
         this.effects = effects;
@@ -87,6 +84,11 @@ final class DuplicateIdHandover {
      * @param omitted describes the copies for other targets than those asked for; empty if there is none
      */
     record Step(Copy copy, String blocker, String omitted) {}
+
+    /** Whether the ids of all open transactions are known, as {@link #next} requires. If not, the caller may park. */
+    boolean fetch() {
+        return shards.map().moving() == null || openTransactions.fetchUndecidedIds();
+    }
 
     /**
      * Selects the next destination whose ids can be copied.
@@ -182,7 +184,7 @@ final class DuplicateIdHandover {
     private Map<Copy, Set<UUID>> findUndecided() {
         ShardRule rule = shards.map().moving();
         Map<Copy, Set<UUID>> found = new LinkedHashMap<>();
-        for (UndecidedIds.Id id : rule == null ? List.<UndecidedIds.Id>of() : openTransactions.get()) {
+        for (UndecidedIds.Id id : rule == null ? List.<UndecidedIds.Id>of() : openTransactions.undecidedIds()) {
             int target = rule.targetOf(id.slot());
             if (ShardSets.contains(rule.targets(), target)) {
                 found.computeIfAbsent(new Copy(id.destination(), target), copy -> new LinkedHashSet<>())
@@ -225,6 +227,11 @@ final class DuplicateIdHandover {
         @Override
         public boolean isGone() {
             return source.nameOf(copy.destination()) == null;
+        }
+
+        @Override
+        public boolean fetch() {
+            return source.fetch();
         }
 
         @Override

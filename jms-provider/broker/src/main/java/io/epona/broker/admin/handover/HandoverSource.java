@@ -21,7 +21,6 @@ import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import io.epona.broker.storage.handover.OutgoingHandover.Transfer;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
-import io.epona.broker.transaction.UndecidedIds;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Durability;
@@ -40,7 +39,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -90,7 +88,6 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
     /**
      * Locks the messages of a recovered transfer.
      *
-     * @param undecidedIds lists the duplicate ids of all open transactions
      * @param frameLimit the longest frame that a broker takes unfragmented
      */
     public HandoverSource(
@@ -101,7 +98,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
             DeliveryScheduler deliveries,
             SubscriptionCatchUpCoordinator catchUp,
             ScheduleHandover schedules,
-            Supplier<List<UndecidedIds.Id>> undecidedIds,
+            OpenWork work,
             DeliveryRecall recall,
             HoldSurvey survey,
             BrokerEventLoop loop,
@@ -116,7 +113,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
         this.schedules = schedules;
         this.recall = recall;
         this.survey = survey;
-        this.duplicateIds = new DuplicateIdHandover(destinations, effects, undecidedIds);
+        this.duplicateIds = new DuplicateIdHandover(destinations, effects, work);
         this.loop = loop;
         this.fragmentLength = Math.min(FRAGMENT_LENGTH, frameLimit / 2);
         locked =
@@ -144,6 +141,11 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
         BacklogOffer offer = selection.scope() == HandoverScope.REMAINING_KEYS
                 ? request.get(() -> remainingKeys(selection))
                 : nextFragment(request, selection, receipt);
+        if (offer == null) {
+            // A client may resend any request, so it can also be repeated here.
+            deliveries.reader().park(request.continuation(() -> take(request, selection, receipt)));
+            return;
+        }
         request.whenDurable(
                 () -> request.respond(socket -> HandoverResponseEncoder.taken(socket, request.number(), offer)));
     }
@@ -161,6 +163,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
         return BacklogOffer.of(new TransferFragment(0, version, shards.shard(), 0, 0, 0, 0, content));
     }
 
+    /** Returns null if a fetch has failed, as do the methods that it calls. */
     private BacklogOffer nextFragment(AdminRequest request, BacklogSelection selection, BacklogReceipt receipt)
             throws RequestRejectedException {
         if (shards.outgoing().open() != null) {
@@ -175,9 +178,13 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
             return blocked("batch destination=" + locked.queue().uri(), NOT_ALLOWED);
         }
         Transfer transfer = shards.outgoing().open();
+        if (reader == null && !locked.fetch()) {
+            return null;
+        }
         reader = reader == null ? new TransferReader(transfer, contentOf(transfer), bodies) : reader;
-        return BacklogOffer.of(reader.read(
-                shards.shard(), receipt.transfer() == transfer.number() ? receipt.received() : 0, fragmentLength));
+        TransferFragment fragment = reader.read(
+                shards.shard(), receipt.transfer() == transfer.number() ? receipt.received() : 0, fragmentLength);
+        return fragment == null ? null : BacklogOffer.of(fragment);
     }
 
     /**
@@ -292,7 +299,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
             search = null;
             return BacklogOffer.COMPLETE;
         }
-        return BacklogOffer.blockedBy(found.blocker());
+        return search.isAwaitingRead() ? null : BacklogOffer.blockedBy(found.blocker());
     }
 
     private BacklogOffer openSchedule(ConnectionAuthorizer authorizer, BacklogSelection selection) {
@@ -316,6 +323,9 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
      * the client knows whether to wait for those targets.
      */
     private BacklogOffer openDuplicateIds(ConnectionAuthorizer authorizer, BacklogSelection selection) {
+        if (!duplicateIds.fetch()) {
+            return null;
+        }
         DuplicateIdHandover.Step step = duplicateIds.next(
                 effects.versions().allows(EffectType.HANDOVER_TAKEN) ? selection.targets() : 0,
                 name -> authorizer.mayAdminister(name) ? null : NOT_ALLOWED,

@@ -21,7 +21,6 @@ import io.epona.protocol.shard.TransferFragment;
 import io.epona.protocol.wire.HandoverScope;
 import io.epona.protocol.wire.TransferOutcome;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -59,7 +58,7 @@ public final class HandoverTarget {
         this.store = store;
         this.release = release;
         this.schedules = schedules;
-        this.duplicateIds = new DuplicateIdHandover(destinations, effects, List::of);
+        this.duplicateIds = new DuplicateIdHandover(destinations, effects, null);
     }
 
     /**

@@ -249,6 +249,8 @@ public final class HoldConcession {
             if (scans.values().stream().allMatch(scan -> scan.step(budget, clock.time())) || !isUrgent) {
                 unanswered.remove(subject);
                 send();
+            } else if (budget.isAwaitingRead()) {
+                survey.park(this::step);
             } else {
                 loop.schedule(1, this::step);
             }

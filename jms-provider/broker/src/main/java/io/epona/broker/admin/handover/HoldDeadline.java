@@ -207,6 +207,11 @@ public final class HoldDeadline {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
             if (!chunk.isInFlight(index) && chunk.dueMs(index) <= deliveries.nowMs()) {
+                if (!moving.fetch(chunk, index)) {
+                    // The next check gets further.
+                    iterator.awaitRead(budget);
+                    break;
+                }
                 budget.chargeMessage(chunk.length(index), 0);
                 if (deliveries.hold().holds(queue, chunk, index)) {
                     keys.add(moving.keyOf(chunk, index));

@@ -128,6 +128,11 @@ public final class HoldSurvey {
                 && policies.consumerLimits(queue.fullName()).ackTimeoutMs() > 0;
     }
 
+    /** Continues a scan once the read that has stopped it has ended. */
+    void park(Runnable resume) {
+        deliveries.reader().park(resume);
+    }
+
     MovingKeys movingKeys() {
         return new MovingKeys(shards.map().moving(), policies, deliveries.reader());
     }

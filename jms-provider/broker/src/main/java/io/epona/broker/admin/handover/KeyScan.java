@@ -64,6 +64,10 @@ final class KeyScan {
             boolean hasGroup = chunk.group(index) != MessageGroupKey.NONE;
             boolean isDueLater = chunk.dueMs(index) > nowMs + DUE_MARGIN_MS;
             if (!isDueLater || chunk.deliveryCount(index) > 0) {
+                if (!moving.fetch(chunk, index)) {
+                    iterator.awaitRead(budget);
+                    break;
+                }
                 budget.chargeMessage(chunk.length(index), 0);
                 add(chunk, index, !hasGroup && (isDueLater || overtakable.contains(chunk.number(index))));
             }

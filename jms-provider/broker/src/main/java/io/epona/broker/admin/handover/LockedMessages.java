@@ -28,6 +28,8 @@ final class LockedMessages implements LockedTransfer {
     private final JournalEffectWriter effects;
     /** The locked messages. After a restart, the non-persistent ones are missing. */
     private final List<Locked> messages = new ArrayList<>();
+    /** Copies of the first of them, while the transfer is being fetched. */
+    private final List<BacklogTransfer.Entry> entries = new ArrayList<>();
 
     private record Locked(QueueEntryChunk chunk, int handle, long dueMs) {
         int index() {
@@ -65,17 +67,24 @@ final class LockedMessages implements LockedTransfer {
 
     @Override
     public BacklogTransfer read() {
-        return BacklogTransfer.ofMessages(transfer.scope(), queue(), readEntries());
+        BacklogTransfer content = BacklogTransfer.ofMessages(transfer.scope(), queue(), List.copyOf(entries));
+        entries.clear();
+        return content;
     }
 
-    private List<BacklogTransfer.Entry> readEntries() {
-        List<BacklogTransfer.Entry> entries = new ArrayList<>();
-        for (Locked locked : messages) {
+    /** A transfer with a corrupt message is empty. */
+    @Override
+    public boolean fetch() {
+        for (Locked locked : messages.subList(entries.size(), messages.size())) {
+            if (!locked.chunk().fetch() || !deliveries.reader().fetch(locked.chunk(), locked.index())) {
+                return false;
+            }
             QueueEntryChunk chunk = locked.chunk();
             int index = locked.index();
             StoredMessage message = deliveries.reader().intact(chunk, index);
             if (message == null) {
-                return List.of();
+                entries.clear();
+                return true;
             }
             NioBuffer copy = new NioBuffer();
             copy.wrap(message.bytes());
@@ -86,7 +95,7 @@ final class LockedMessages implements LockedTransfer {
                     locked.dueMs(),
                     isFlagged ? DeliveryHistory.withFlag(chunk.history(index)) : chunk.history(index)));
         }
-        return entries;
+        return true;
     }
 
     @Override

@@ -10,7 +10,12 @@ interface LockedTransfer {
     /** Whether the content has been deleted meanwhile, so that the target's decision no longer matters. */
     boolean isGone();
 
-    /** A copy of the content. */
+    /** Loads more of the content, and returns whether all is in memory. If not, the caller may park. */
+    default boolean fetch() {
+        return true;
+    }
+
+    /** A copy of the content, once it is fetched. */
     BacklogTransfer read();
 
     /** Removes the content if the target has stored it, and otherwise unlocks it, within the caller's record group. */

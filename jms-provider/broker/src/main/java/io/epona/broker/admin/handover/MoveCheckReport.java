@@ -12,7 +12,6 @@ import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
-import io.epona.broker.runtime.report.ReportAuthorizer;
 import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -60,26 +59,8 @@ public final class MoveCheckReport implements Report<ShardBacklogRow> {
                     .takeWhile(queue -> !page.isFull())
                     .forEach(queue -> add(page, queue, HandoverSource.NOT_DURABLE));
         }
-        MovingKeys keys = new MovingKeys(rule, destinations.policies(), reader);
-        QueueScanBudget budget = new QueueScanBudget();
-        budget.refill(1);
         // The cursor is the next destination number.
-        long first = Math.max(1, after);
-        for (long number = first; number <= destinations.lastNumber(); number++) {
-            if (number - first == SCAN_LIMIT || page.isFull()) {
-                page.continueAfter(number);
-                return;
-            }
-            MessageQueue queue = destinations.queueByNumber((int) number);
-            if (queue != null && queue.isDurable() && hasBacklog(rule, queue)) {
-                add(page, queue, obstacle(page.authorizer(), queue, keys, budget));
-                if (budget.isSpent()) {
-                    // A queue that had only the rest of the budget gets a page of its own.
-                    page.continueAfter(number == first ? number + 1 : number);
-                    return;
-                }
-            }
-        }
+        new PageScan(page, rule, Math.max(1, after)).run();
     }
 
     private static boolean hasBacklog(ShardRule rule, MessageQueue queue) {
@@ -87,27 +68,78 @@ public final class MoveCheckReport implements Report<ShardBacklogRow> {
         return queue.messageCount() > 0 && rule.concerns(name.destination(), !name.isTopic());
     }
 
-    /** Returns why a queue's messages could not be handed over; null if the scan finds no reason. */
-    private String obstacle(ReportAuthorizer authorizer, MessageQueue queue, MovingKeys keys, QueueScanBudget budget) {
-        if (!authorizer.has(Permission.ADMINISTER, ConnectionAuthorizer.scopeOf(queue))) {
-            return HandoverSource.NOT_ALLOWED;
+    /** Examines the queues of one page, and keeps its place while it waits for a read. */
+    private final class PageScan {
+        private final ReportPageBuilder<ShardBacklogRow> page;
+        private final ShardRule rule;
+        private final MovingKeys keys;
+        private final QueueScanBudget budget = new QueueScanBudget();
+        private final long first;
+        private long number;
+        /** Null before the scan of a queue. */
+        private QueueIterator iterator;
+
+        PageScan(ReportPageBuilder<ShardBacklogRow> page, ShardRule rule, long first) {
+            this.page = page;
+            this.rule = rule;
+            this.keys = new MovingKeys(rule, destinations.policies(), reader);
+            this.first = first;
+            this.number = first;
+            budget.refill(1);
         }
-        QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, MessageQueue.PRIORITIES - 1, 0);
-        while (iterator.next(budget)) {
-            int length = iterator.chunk().length(iterator.index());
-            int target = keys.targetOf(iterator.chunk(), iterator.index());
-            budget.chargeMessage(length, 0);
-            if (target == MovingKeys.UNKNOWN) {
-                return QueueSweep.UNKNOWN_KEY;
-            } else if (target != MovingKeys.STAYS && length > BacklogTransfer.MAX_INLINE_LENGTH) {
-                // The length of an entry includes an external body, which can move.
-                StoredMessage message = reader.intact(iterator.chunk(), iterator.index());
-                if (message != null && message.length() > BacklogTransfer.MAX_INLINE_LENGTH) {
-                    return QueueSweep.TOO_LONG;
+
+        void run() {
+            budget.endScan();
+            for (; number <= destinations.lastNumber(); number++) {
+                if (number - first == SCAN_LIMIT || page.isFull()) {
+                    page.continueAfter(number);
+                    return;
                 }
+                MessageQueue queue = destinations.queueByNumber((int) number);
+                if (queue != null && queue.isDurable() && hasBacklog(rule, queue)) {
+                    add(page, queue, obstacle(queue));
+                }
+                if (budget.isAwaitingRead()) {
+                    page.continueAfterRead(this::run);
+                    return;
+                } else if (budget.isSpent()) {
+                    // A queue that had only the rest of the budget gets a page of its own.
+                    page.continueAfter(number == first ? number + 1 : number);
+                    return;
+                }
+                iterator = null;
             }
         }
-        return null;
+
+        /** Returns why a queue's messages could not be handed over; null if the scan finds no reason. */
+        private String obstacle(MessageQueue queue) {
+            if (!page.authorizer().has(Permission.ADMINISTER, ConnectionAuthorizer.scopeOf(queue))) {
+                return HandoverSource.NOT_ALLOWED;
+            } else if (iterator == null) {
+                iterator = new QueueIterator(queue, Long.MAX_VALUE, MessageQueue.PRIORITIES - 1, 0);
+            }
+            while (iterator.next(budget)) {
+                int length = iterator.chunk().length(iterator.index());
+                if (!keys.fetch(iterator.chunk(), iterator.index())
+                        || length > BacklogTransfer.MAX_INLINE_LENGTH
+                                && !reader.fetch(iterator.chunk(), iterator.index())) {
+                    iterator.awaitRead(budget);
+                    break;
+                }
+                int target = keys.targetOf(iterator.chunk(), iterator.index());
+                budget.chargeMessage(length, 0);
+                if (target == MovingKeys.UNKNOWN) {
+                    return QueueSweep.UNKNOWN_KEY;
+                } else if (target != MovingKeys.STAYS && length > BacklogTransfer.MAX_INLINE_LENGTH) {
+                    // The length of an entry includes an external body, which can move.
+                    StoredMessage message = reader.intact(iterator.chunk(), iterator.index());
+                    if (message != null && message.length() > BacklogTransfer.MAX_INLINE_LENGTH) {
+                        return QueueSweep.TOO_LONG;
+                    }
+                }
+            }
+            return null;
+        }
     }
 
     /** @param reason null for no row */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Finds the transactions and consumers that are at work on the destinations of a rule. Event loop only. */
 public final class OpenWork {
@@ -142,10 +143,20 @@ public final class OpenWork {
     }
 
     /** The duplicate ids that all open transactions send to the destinations of the moving rule. */
-    public List<UndecidedIds.Id> undecidedIds() {
+    List<UndecidedIds.Id> undecidedIds() {
+        return ids.sentBy(localTransactions(), branches.all().stream().map(XaBranch::work));
+    }
+
+    /** Must succeed just before {@link #undecidedIds}. If it does not, the caller may park. */
+    boolean fetchUndecidedIds() {
+        return localTransactions().allMatch(ids::fetch)
+                && branches.all().stream().map(XaBranch::work).allMatch(ids::fetch);
+    }
+
+    private Stream<TransactionSendBuffer> localTransactions() {
         List<TransactionSendBuffer> local = new ArrayList<>();
         connections.forEachSending((session, connection) -> local.add(session.transaction()));
-        return ids.sentBy(local.stream(), branches.all().stream().map(XaBranch::work));
+        return local.stream();
     }
 
     /** The XA branches that await their transaction manager's decision. */

@@ -120,6 +120,12 @@ final class QueueSweep {
         while (iterator.next(budget)) {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
+            boolean isRead = keys.isReadForSlot(chunk, index) || veto == null && keys.targetOf(chunk, index) == target;
+            if (isRead && !reader.fetchBackwards(chunk, index)) {
+                iterator.stepBack();
+                budget.awaitRead();
+                break;
+            }
             budget.chargeMessage(Math.min(chunk.length(index), TRANSFER_LENGTH), 0);
             int wanted = keys.targetOf(chunk, index);
             boolean isUnknown = wanted == MovingKeys.UNKNOWN;
@@ -142,10 +148,15 @@ final class QueueSweep {
         QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, MessageQueue.PRIORITIES - 1, 0);
         boolean hasRoom = true;
         while (hasRoom && iterator.next(budget)) {
-            hasRoom = iterator.chunk().isInFlight(iterator.index())
-                    || tryAdd(iterator.chunk(), iterator.index(), iterator.priority(), veto);
+            if (iterator.chunk().isInFlight(iterator.index())) {
+                continue;
+            } else if (veto == null && !reader.fetch(iterator.chunk(), iterator.index())) {
+                iterator.awaitRead(budget);
+            } else {
+                hasRoom = tryAdd(iterator.chunk(), iterator.index(), iterator.priority(), veto);
+            }
         }
-        if (obstacle == null && found.isEmpty() && queue.messageCount() > 0) {
+        if (obstacle == null && found.isEmpty() && queue.messageCount() > 0 && !budget.isAwaitingRead()) {
             obstacle = "messages are in flight";
         }
         return queue.messageCount() == 0;

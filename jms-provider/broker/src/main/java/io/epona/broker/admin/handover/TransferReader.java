@@ -25,12 +25,15 @@ final class TransferReader {
         this.body = content.externalBody();
     }
 
-    /** The fragment at an offset; the first one if the transfer has no such offset. */
+    /** The fragment at an offset; the first one if the transfer has no such offset. Null if the caller has to park. */
     TransferFragment read(int source, int offset, int maxLength) {
         int start = offset >= 0 && offset - head.length < (body == null ? 0 : body.length()) ? offset : 0;
         byte[] content = start < head.length
                 ? Arrays.copyOfRange(head, start, Math.min(head.length, start + maxLength))
                 : readBody(start - head.length, maxLength);
+        if (content == null) {
+            return null;
+        }
         return new TransferFragment(
                 transfer.number(),
                 transfer.mapVersion(),
@@ -43,12 +46,12 @@ final class TransferReader {
     }
 
     private byte[] readBody(int start, int maxLength) {
-        byte[] content = new byte[Math.min(maxLength, body.length() - start)];
+        FrameTail reader = bodies.read(body, start);
+        byte[] content = new byte[reader.fetch(maxLength)];
         NioBuffer buffer = new NioBuffer();
         buffer.wrap(content);
-        FrameTail reader = bodies.read(body, start);
         reader.read(buffer, 0, content.length);
         reader.close();
-        return content;
+        return content.length == 0 ? null : content;
     }
 }

@@ -22,6 +22,8 @@ final class DelayedMessageReport implements Report<DelayedMessageRow> {
     /** A cursor is the count of finished priorities followed by a message number of this many bits. */
     private static final int NUMBER_BITS = MessageNumbers.BITS;
 
+    private static final int TOP = MessageQueue.PRIORITIES - 1;
+
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
     private final EncodedMessage encoded = new EncodedMessage();
@@ -49,18 +51,31 @@ final class DelayedMessageReport implements Report<DelayedMessageRow> {
         if (queue == null || !page.authorizer().mayReadMessages(scope)) {
             throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such queue: name=" + about);
         }
-        int top = MessageQueue.PRIORITIES - 1;
         long number = after & (1L << NUMBER_BITS) - 1;
-        QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, top - (int) (after >>> NUMBER_BITS), number);
+        QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, TOP - (int) (after >>> NUMBER_BITS), number);
         QueueScanBudget budget = new QueueScanBudget();
         budget.refill(1);
+        scan(page, queue, iterator, budget);
+    }
+
+    private void scan(
+            ReportPageBuilder<DelayedMessageRow> page,
+            MessageQueue queue,
+            QueueIterator iterator,
+            QueueScanBudget budget) {
+        budget.endScan();
         while (!page.isFull() && queue.delayedCount() > 0 && iterator.next(budget)) {
-            if (iterator.chunk().dueMs(iterator.index()) != 0) {
+            boolean isDelayed = iterator.chunk().dueMs(iterator.index()) != 0;
+            if (isDelayed && deliveries.reader().fetch(iterator.chunk(), iterator.index())) {
                 add(page, iterator.chunk(), iterator.index());
+            } else if (isDelayed) {
+                iterator.awaitRead(budget);
             }
         }
-        if (!iterator.isAtEnd() && queue.delayedCount() > 0) {
-            page.continueAfter((long) (top - iterator.priority()) << NUMBER_BITS | iterator.number());
+        if (budget.isAwaitingRead()) {
+            page.continueAfterRead(() -> scan(page, queue, iterator, budget));
+        } else if (!iterator.isAtEnd() && queue.delayedCount() > 0) {
+            page.continueAfter((long) (TOP - iterator.priority()) << NUMBER_BITS | iterator.number());
         }
     }
 

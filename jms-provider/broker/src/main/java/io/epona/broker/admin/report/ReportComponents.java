@@ -63,7 +63,7 @@ public final class ReportComponents {
         this.access = access;
         this.clock = clock;
         this.destinations = state.destinations();
-        this.handler = new ReportRequestHandler(access);
+        this.handler = new ReportRequestHandler(access, journal.journal().reads());
     }
 
     /** The handler that serves the reports that were added. */

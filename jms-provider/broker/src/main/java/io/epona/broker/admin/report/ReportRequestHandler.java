@@ -9,6 +9,7 @@ import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
+import io.epona.journal.JournalReads;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.row.Row;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 public final class ReportRequestHandler {
 
     private final AccessControl access;
+    private final JournalReads reads;
     private final Map<String, Registration<?>> byName = new TreeMap<>();
 
     private record Registration<R extends Row>(ReportType<R> type, Report<R> report) {
@@ -32,7 +34,8 @@ public final class ReportRequestHandler {
         }
     }
 
-    ReportRequestHandler(AccessControl access) {
+    ReportRequestHandler(AccessControl access, JournalReads reads) {
+        this.reads = reads;
         this.access = access;
     }
 
@@ -57,14 +60,23 @@ public final class ReportRequestHandler {
             if (!isFiltered && !authorizer.isMonitor()) {
                 authorizer.require(Permission.ADMINISTER, PermissionScope.BROKER);
             }
-            ReportPageBuilder<?> page = registration.fill(authorizer, about, after, maxRows);
-            Runnable respond =
-                    () -> request.respond(socket -> AdminResponseEncoder.inspected(socket, request.number(), page));
-            if (report.awaitsDurability()) {
-                request.whenDurable(respond);
-            } else {
-                respond.run();
-            }
+            respond(request, report, registration.fill(authorizer, about, after, maxRows));
         });
+    }
+
+    private void respond(AdminRequest request, Report<?> report, ReportPageBuilder<?> page) {
+        Runnable rest = page.takeTaskAfterRead();
+        Runnable respond =
+                () -> request.respond(socket -> AdminResponseEncoder.inspected(socket, request.number(), page));
+        if (rest != null) {
+            reads.park(request.continuation(() -> request.check(() -> {
+                rest.run();
+                respond(request, report, page);
+            })));
+        } else if (report.awaitsDurability()) {
+            request.whenDurable(respond);
+        } else {
+            respond.run();
+        }
     }
 }

@@ -6,9 +6,8 @@ import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.schedule.CronScheduleRegistry;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.message.queue.ReverseQueueIterator;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
 import io.epona.broker.runtime.report.ReportPageBuilder;
@@ -174,15 +173,7 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     }
 
     private static boolean hasMessageUpTo(MessageQueue queue, long last) {
-        QueueIterator iterator = new QueueIterator(queue, last, MessageQueue.PRIORITIES - 1, 0);
-        QueueScanBudget budget = new QueueScanBudget();
-        while (!iterator.isAtEnd()) {
-            budget.refill(1);
-            if (iterator.next(budget)) {
-                return true;
-            }
-        }
-        return false;
+        return new ReverseQueueIterator(queue, last).countRemaining() > 0;
     }
 
     /** Names a queue with its counts. */

@@ -66,6 +66,7 @@ public final class BacklogIndex implements QueueEntryObserver {
     private final LongArrayQueue due;
 
     private final QueueEntryVisitor scanner = this::scan;
+    private final QueueObserverView.Fetcher fetcher = this::fetch;
     /** Upper bounds of what has not been scanned. */
     private long unscannedCount;
 
@@ -74,6 +75,7 @@ public final class BacklogIndex implements QueueEntryObserver {
     private boolean isPending;
     private boolean isRebuilding;
     private boolean isAwaitingHeap;
+    private boolean isAwaitingRead;
     /** Whether entries may have been in the queue for longer than a duty cycle without being scanned. */
     private boolean isBehind;
     /** Messages up to this number were not read, and may have become due unobserved. */
@@ -84,6 +86,12 @@ public final class BacklogIndex implements QueueEntryObserver {
 
     /** The index's access to the messages that it sorts. */
     public interface BacklogMessageSource {
+        /** Whether {@link #read} would not wait for the disk. If not, starts to load the message. */
+        boolean fetch(QueueEntryChunk chunk, int index);
+
+        /** Runs a task once the read has ended for which a fetch has just failed. */
+        void park(Runnable resume);
+
         /** Reads a queued message. The result is valid until the journal is used again. */
         EncodedMessage read(QueueEntryChunk chunk, int index);
 
@@ -352,10 +360,12 @@ public final class BacklogIndex implements QueueEntryObserver {
      * @return how many entries were scanned
      */
     public int catchUp(int limit, QueueEntryVisitor onReplaced) {
-        while (!due.isEmpty()) {
-            release(due.removeLong(), due.removeLong());
+        isAwaitingRead = !releaseDue();
+        int count = isAwaitingRead ? 0 : view.scan(limit, fetcher, scanner);
+        isAwaitingRead |= view.isAwaitingRead();
+        if (isAwaitingRead) {
+            registry.source().park(() -> registry.awaitCatchUp(this));
         }
-        int count = view.scan(limit, scanner);
         while (!replaced.isEmpty()) {
             long number = replaced.removeLong();
             if (view.find(number)) {
@@ -366,16 +376,31 @@ public final class BacklogIndex implements QueueEntryObserver {
             }
         }
         shrink();
-        isBehind = count == limit;
-        if (isBehind) {
+        isBehind = count == limit || isAwaitingRead;
+        if (count == limit) {
             registry.awaitCatchUp(this);
-        } else {
+        } else if (!isAwaitingRead) {
             unscannedCount = 0;
             unscannedBytes = 0;
             isPending = false;
             isRebuilding = false;
         }
         return count;
+    }
+
+    private boolean fetch(QueueEntryChunk chunk, int index) {
+        return !isKeyed && whole != null || registry.source().fetch(chunk, index);
+    }
+
+    /** Returns false if a fetch has failed. */
+    private boolean releaseDue() {
+        while (!due.isEmpty()) {
+            if (isKeyed && view.find(due.peekLong()) && !fetch(view.chunk(), view.index())) {
+                return false;
+            }
+            release(due.removeLong(), due.removeLong());
+        }
+        return true;
     }
 
     private void release(long number, long dueMs) {

@@ -142,6 +142,16 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     }
 
     @Override
+    public boolean fetch(QueueEntryChunk chunk, int index) {
+        return deliveries.reader().fetch(chunk, index);
+    }
+
+    @Override
+    public void park(Runnable resume) {
+        deliveries.reader().park(resume);
+    }
+
+    @Override
     public EncodedMessage read(QueueEntryChunk chunk, int index) {
         StoredMessage message = deliveries.stored(chunk, index);
         encoded.wrap(message.buffer(), message.offset(), message.length());

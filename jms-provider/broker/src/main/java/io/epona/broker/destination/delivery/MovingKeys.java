@@ -81,6 +81,19 @@ public final class MovingKeys {
                 .toList();
     }
 
+    /** Whether a message's keys can be found without waiting for the disk. If not, the caller may park. */
+    public boolean fetch(QueueEntryChunk chunk, int index) {
+        boolean isRead = isReadForSlot(chunk, index)
+                || !lastValueKey(MessageQueue.of(chunk)).isEmpty();
+        return !isRead || reader.fetch(chunk, index);
+    }
+
+    /** Whether {@link #targetOf} reads the message. */
+    public boolean isReadForSlot(QueueEntryChunk chunk, int index) {
+        return MessageQueue.of(chunk).fullName().isWildcard()
+                || chunk.group(index) == MessageGroupKey.NONE && !rule.isUnordered();
+    }
+
     /**
      * On a source: the shard to which a message goes, {@link #STAYS} or {@link #UNKNOWN}. A shard that leaves the rule
      * keeps nothing.
@@ -170,7 +183,7 @@ public final class MovingKeys {
         boolean isWildcard = MessageQueue.of(chunk).fullName().isWildcard();
         StoredMessage stored = null;
         EncodedMessage message = null;
-        if (isWildcard || group == MessageGroupKey.NONE && !rule.isUnordered()) {
+        if (isReadForSlot(chunk, index)) {
             stored = reader.intact(chunk, index);
             if (stored == null) {
                 return UNKNOWN;

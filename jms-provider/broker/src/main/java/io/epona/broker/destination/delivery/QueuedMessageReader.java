@@ -122,6 +122,11 @@ public final class QueuedMessageReader implements RunVerifier {
         return false;
     }
 
+    /** Like {@link #fetch}, for a scan towards the head of the queue. */
+    public boolean fetchBackwards(QueueEntryChunk chunk, int index) {
+        return fetch(chunk, index);
+    }
+
     private boolean hasDeliverableBody() {
         ExternalBody body = externalBody();
         return body == null || bodies.isDeliverable(body);

@@ -73,7 +73,7 @@ public final class BlockedSendQueue {
     private void await(DestinationSendGate gate) {
         closed = gate;
         waiters.await(closed, attempt, true);
-        if (timeoutMs > 0) {
+        if (timeoutMs > 0 && !gate.isForRead()) {
             timer = loop.schedule(Math.max(0, timeoutMs - waitedMs()), this::rejectFirst);
         }
     }
@@ -86,6 +86,7 @@ public final class BlockedSendQueue {
 
     /** Called when the destination accepts messages again. Other producers may have refilled it meanwhile. */
     private void onOpen() {
+        progressNs = closed.isForRead() ? loop.nanoTime() : progressNs;
         closed = null;
         proceed(true);
     }

@@ -1,5 +1,6 @@
 package io.epona.broker.message.page;
 
+import io.epona.journal.JournalReads;
 import io.epona.logging.AsyncLogger;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
@@ -10,7 +11,8 @@ import java.util.zip.CRC32C;
 
 /**
  * Stores checksummed pages of any size in a {@link ScratchFile}. A page takes consecutive blocks, which are found by
- * next fit; the search starts over once half of the file is free. Methods block on the file. Not thread-safe.
+ * next fit; the search starts over once half of the file is free. Writes block on the file, and so does the read of a
+ * page that was not fetched. Not thread-safe.
  */
 public final class PageFile {
     private static final AsyncLogger LOGGER = AsyncLogger.of(PageFile.class);
@@ -31,12 +33,37 @@ public final class PageFile {
     private int fileBlocks;
     private int searchStart;
     private int pageCount;
+    /** Null while all reads block. */
+    private PageLoads loads;
 
     /** The address of a page, and the checksum of its content. */
-    public record Page(int block, int length, int checksum) {}
+    public record Page(int block, int length, int checksum) {
+        long offset() {
+            return (long) block * BLOCK;
+        }
+    }
 
     public PageFile(ScratchFile file) {
         this.file = file;
+    }
+
+    /** From now on, pages can be fetched. */
+    public void open(JournalReads reads) {
+        loads = new PageLoads(file, reads);
+    }
+
+    /**
+     * Whether {@link #read} would not wait for the disk. If not, the caller may {@linkplain JournalReads#park park}.
+     */
+    public boolean fetch(Page page) {
+        return loads == null || loads.fetch(page);
+    }
+
+    /** Starts to load a page that will soon be fetched. */
+    public void readAhead(Page page) {
+        if (loads != null) {
+            loads.readAhead(page);
+        }
     }
 
     /** The size of the file. */
@@ -100,9 +127,12 @@ public final class PageFile {
         if (buffer.capacity() < page.length()) {
             buffer = ByteBuffer.allocate(page.length());
         }
-        long offset = (long) page.block() * BLOCK;
+        long offset = page.offset();
         try {
-            file.read(offset, buffer.clear().limit(page.length()));
+            buffer.clear().limit(page.length());
+            if (loads == null || !loads.copy(page, buffer)) {
+                file.read(offset, buffer);
+            }
             if (checksumOf(buffer.array(), page.length()) != page.checksum()) {
                 throw new IOException("checksum does not match");
             }
@@ -118,6 +148,9 @@ public final class PageFile {
     /** Makes the space of a page reusable. */
     public void free(Page page) {
         assert used.get(page.block()) : "page was freed twice";
+        if (loads != null) {
+            loads.forget(page);
+        }
         int count = blocksOf(page.length());
         used.clear(page.block(), page.block() + count);
         usedBlocks -= count;

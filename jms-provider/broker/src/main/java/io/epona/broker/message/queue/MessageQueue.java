@@ -391,6 +391,11 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         return lanes[priority] == null ? null : lanes[priority].chunks().chunkAt(messageNumber);
     }
 
+    /** The first chunk of a priority that has an entry with a greater number, or null. */
+    public QueueEntryChunk chunkBeyond(int priority, long messageNumber) {
+        return lanes[priority] == null ? null : lanes[priority].chunks().chunkBeyond(messageNumber);
+    }
+
     /** Attaches a consumer. It takes part in dispatch once it is active and has credit. */
     public void attach(QueueConsumer consumer) {
         assert consumer.queue() == this;

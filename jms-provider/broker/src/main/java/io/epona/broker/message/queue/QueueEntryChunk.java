@@ -15,12 +15,14 @@ import java.util.function.IntConsumer;
  * <p>A chunk waits in a {@link DeadlineHeap} for the earliest due time or expiration of its entries, so a delayed or
  * expiring message needs no object or timer of its own.
  *
- * <p>The {@link QueuePager} may drop the columns. Methods that take an index page them in, which blocks; so each reads
- * them through {@link #load}, and writes them after {@link #modify}.
+ * <p>The {@link QueuePager} may drop the columns. Methods that take an index page them in, which may block; so each
+ * reads them through {@link #load}, and writes them after {@link #modify}.
  */
 public final class QueueEntryChunk extends DeadlineHeap.Node {
     /** The number of slots that a handle can address. */
     public static final int CAPACITY = 512;
+
+    static final int PAGES_AHEAD = 2;
 
     private static final int SLOT_MASK = CAPACITY - 1;
     private static final int INITIAL_CAPACITY = 4;
@@ -80,6 +82,19 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     /** Whether access to an entry would read the page file. */
     public boolean isPagedOut() {
         return columns == null;
+    }
+
+    /**
+     * Whether the entries can be accessed without waiting for the disk. If not, starts to load them, and the caller may
+     * {@linkplain io.epona.journal.JournalReads#park park}. Whoever walks over many chunks asks this first.
+     */
+    public boolean fetch() {
+        return fetch(PAGES_AHEAD);
+    }
+
+    /** Like {@link #fetch()}, and reads this many following pages ahead, or preceding ones if it is negative. */
+    public boolean fetch(int aheadCount) {
+        return !isPagedOut() || pager().fetch(this, aheadCount);
     }
 
     /** Null unless the page file has the current entries. */
@@ -383,7 +398,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     }
 
     /** The index of the first entry with a greater number, or the size if there is none. */
-    int indexAfter(long number) {
+    public int indexAfter(long number) {
         int at = indexOf(number);
         return at >= 0 ? at + 1 : -at - 1;
     }

@@ -28,40 +28,44 @@ public final class QueueIterator {
     }
 
     /**
-     * Advances to the next message. Returns false at the end, or if the budget is spent. The queue must not change
-     * between calls.
+     * Advances to the next message. Returns false at the end, or if the budget is spent or awaits a page. The queue
+     * must not change between calls.
      */
     public boolean next(QueueScanBudget budget) {
         while (priority >= 0 && !budget.isSpent()) {
             budget.chargeEntry();
-            if (!step()) {
+            if (chunk != null && index + 1 < chunk.size()) {
+                index++;
+            } else if (!enterChunk()) {
+                budget.awaitRead();
+                return false;
+            }
+            if (chunk == null || chunk.number(index) > lastNumber) {
                 priority--;
                 number = 0;
                 chunk = null;
-            } else if (!chunk.isGone(index)) {
+                continue;
+            }
+            number = chunk.number(index);
+            if (!chunk.isGone(index)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** Advances to the next entry of the current priority, and returns false if there is none. */
-    private boolean step() {
-        if (chunk == null) {
-            chunk = queue.chunkAt(priority, number);
-            index = chunk == null ? 0 : chunk.indexAfter(number);
-        } else {
-            index++;
-        }
-        if (chunk != null && index == chunk.size()) {
-            chunk = queue.chunkAfter(priority, Math.max(number, chunk.lastNumber()));
-            index = 0;
-        }
-        if (chunk == null || chunk.number(index) > lastNumber) {
-            return false;
-        }
-        number = chunk.number(index);
-        return true;
+    /** Finds the next entry of the current priority, if there is one. Returns false if its page is being loaded. */
+    private boolean enterChunk() {
+        QueueEntryChunk next = queue.chunkBeyond(priority, number);
+        chunk = next != null && next.fetch() ? next : null;
+        index = chunk == null ? 0 : chunk.indexAfter(number);
+        return chunk == next;
+    }
+
+    /** Stops the scan before the current message, whose fetch has failed. */
+    public void awaitRead(QueueScanBudget budget) {
+        stepBack();
+        budget.awaitRead();
     }
 
     /** Steps back before the current message. The queue may change until the next call of {@link #next}. */

@@ -7,6 +7,7 @@ public final class QueueObserverView {
     private final MessageQueue queue;
     private QueueEntryChunk foundChunk;
     private int foundIndex;
+    private boolean isAwaitingRead;
 
     /** Replaces the queue's observer. All entries count as not scanned. */
     public QueueObserverView(MessageQueue queue, QueueEntryObserver observer) {
@@ -35,30 +36,51 @@ public final class QueueObserverView {
         }
     }
 
+    /** Loads what a scan needs of a message. */
+    @FunctionalInterface
+    public interface Fetcher {
+        /** Returns false if the scan has to wait for a read. */
+        boolean fetch(QueueEntryChunk chunk, int index);
+    }
+
     /**
      * Visits entries that have not been scanned. The visitor must not change the queue.
      *
-     * @return how many were scanned, including removed ones; less than the limit if none is left
+     * @return how many were scanned, including removed ones; less than the limit if none is left, or the scan {@link
+     * #isAwaitingRead}
      */
-    public int scan(int limit, QueueEntryVisitor visitor) {
+    public int scan(int limit, Fetcher fetcher, QueueEntryVisitor visitor) {
         int count = 0;
+        isAwaitingRead = false;
         for (QueuePriorityLane lane : queue.lanes) {
-            if (lane != null && count < limit) {
-                count += scan(lane, limit - count, visitor);
+            if (lane != null && count < limit && !isAwaitingRead) {
+                count += scan(lane, limit - count, fetcher, visitor);
             }
         }
         return count;
     }
 
-    private int scan(QueuePriorityLane lane, int limit, QueueEntryVisitor visitor) {
+    /** Whether the last scan has stopped because a fetch failed. */
+    public boolean isAwaitingRead() {
+        return isAwaitingRead;
+    }
+
+    private int scan(QueuePriorityLane lane, int limit, Fetcher fetcher, QueueEntryVisitor visitor) {
         int count = 0;
-        QueueEntryChunk chunk = lane.chunks().chunkAt(lane.observedNumber());
-        int index = chunk == null ? 0 : chunk.indexAfter(lane.observedNumber());
-        while (chunk != null && count < limit) {
-            if (index == chunk.size()) {
-                chunk = lane.chunks().chunkAfter(chunk.lastNumber());
-                index = 0;
-                continue;
+        QueueEntryChunk chunk = null;
+        int index = 0;
+        while (count < limit) {
+            if (chunk == null || index == chunk.size()) {
+                chunk = lane.chunks().chunkBeyond(lane.observedNumber());
+                isAwaitingRead = chunk != null && !chunk.fetch();
+                if (chunk == null || isAwaitingRead) {
+                    break;
+                }
+                index = chunk.indexAfter(lane.observedNumber());
+            }
+            if (!chunk.isGone(index) && !fetcher.fetch(chunk, index)) {
+                isAwaitingRead = true;
+                break;
             }
             lane.observe(queue.observer, chunk.number(index));
             if (!chunk.isGone(index)) {

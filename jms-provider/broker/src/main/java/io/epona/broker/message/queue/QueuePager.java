@@ -1,6 +1,7 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.page.PageFile;
+import io.epona.journal.JournalReads;
 import io.epona.logging.AsyncLogger;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
@@ -16,7 +17,8 @@ import java.util.Set;
  * pages it in. So a chunk may be paged out whenever another one grows or is paged in, and even a scan of a whole queue
  * stays within the cache. If the page file cannot be written, chunks stay resident and count against the heap budget.
  *
- * <p>Blocks on the page file. Confined to the thread that owns the queues.
+ * <p>Paging in blocks unless the chunk was {@linkplain QueueEntryChunk#fetch() fetched}. Confined to the thread that
+ * owns the queues.
  */
 public final class QueuePager implements QueuePriorityLane.Pager {
     private static final AsyncLogger LOGGER = AsyncLogger.of(QueuePager.class);
@@ -44,6 +46,11 @@ public final class QueuePager implements QueuePriorityLane.Pager {
         this.cacheBytes = cacheBytes;
         this.threshold = cacheBytes;
         this.file = file;
+    }
+
+    /** Called after recovery, with the reads of the journal on the same volume. */
+    public void open(JournalReads reads) {
+        file.open(reads);
     }
 
     /** The size of the page file. */
@@ -141,6 +148,20 @@ public final class QueuePager implements QueuePriorityLane.Pager {
             isFailing = true;
             return null;
         }
+    }
+
+    @Override
+    public boolean fetch(QueueEntryChunk chunk, int aheadCount) {
+        boolean isFetched = file.fetch(chunk.page().address());
+        QueueChunkList chunks = chunk.lane().chunks();
+        int at = chunks.indexAtOrBefore(chunk.firstNumber());
+        for (int distance = 1; distance <= Math.abs(aheadCount); distance++) {
+            QueueEntryChunk next = chunks.get(at + distance * Integer.signum(aheadCount));
+            if (next != null && next.isPagedOut()) {
+                file.readAhead(next.page().address());
+            }
+        }
+        return isFetched;
     }
 
     @Override

@@ -53,6 +53,9 @@ final class QueuePriorityLane {
         /** Restores the arrays of a paged-out chunk. It keeps its page. If this throws, nothing has changed. */
         void pageIn(QueueEntryChunk chunk);
 
+        /** See {@link QueueEntryChunk#fetch(int)}. */
+        boolean fetch(QueueEntryChunk chunk, int aheadCount);
+
         /** Returns the bytes of a page, which are valid until the next read. */
         ByteBuffer read(ChunkPage page);
 

@@ -32,35 +32,39 @@ public final class ReverseQueueIterator {
     }
 
     /**
-     * Advances to the next message. Returns false at the end, or if the budget is spent. The queue must not change
-     * between calls.
+     * Advances to the next message. Returns false at the end, or if the budget is spent or awaits a page. The queue
+     * must not change between calls.
      */
     public boolean next(QueueScanBudget budget) {
         while (!isAtEnd() && !budget.isSpent()) {
             budget.chargeEntry();
-            if (!step()) {
+            if (chunk != null && index > 0) {
+                index--;
+            } else if (!enterChunk()) {
+                budget.awaitRead();
+                return false;
+            }
+            if (chunk == null) {
                 priority++;
                 nextNumber = lastNumber;
-            } else if (!chunk.isGone(index)) {
+                continue;
+            }
+            nextNumber = chunk.number(index) - 1;
+            if (!chunk.isGone(index)) {
                 return true;
             }
         }
         return false;
     }
 
-    private boolean step() {
-        if (chunk != null && index > 0) {
-            index--;
-        } else {
-            QueuePriorityLane lane = queue.lanes[priority];
-            chunk = lane == null ? null : lane.chunks().get(lane.chunks().indexAtOrBefore(nextNumber));
-            if (chunk == null) {
-                return false;
-            }
-            index = chunk.indexAfter(nextNumber) - 1;
-        }
-        nextNumber = chunk.number(index) - 1;
-        return true;
+    /** Finds the next entry of the current priority, if there is one. Returns false if its page is being loaded. */
+    private boolean enterChunk() {
+        QueuePriorityLane lane = queue.lanes[priority];
+        QueueEntryChunk next =
+                lane == null ? null : lane.chunks().get(lane.chunks().indexAtOrBefore(nextNumber));
+        chunk = next != null && next.fetch(-QueueEntryChunk.PAGES_AHEAD) ? next : null;
+        index = chunk == null ? 0 : chunk.indexAfter(nextNumber) - 1;
+        return chunk == next;
     }
 
     /** Steps back before the current message. */

@@ -29,6 +29,7 @@ public final class Checkpointer {
     /** The budget of one step, in entries. Even an empty queue has a cost. */
     private static final int STEP_LIMIT = 16_384;
 
+    private static final int PAGES_AHEAD = STEP_LIMIT / QueueEntryChunk.CAPACITY;
     private static final int QUEUE_COST = 16;
     private static final int STATEMENT_COST = 16;
 
@@ -72,6 +73,7 @@ public final class Checkpointer {
     private long number;
     private boolean isCommitted;
     private boolean isRequested;
+    private boolean isParked;
 
     public Checkpointer(Journal journal, BrokerState state, List<JournaledState> recorded, BrokerRecovery recovery) {
         this.journal = journal;
@@ -105,10 +107,10 @@ public final class Checkpointer {
             end();
             return false;
         }
-        if (!writer.isSaturated() && !writeSome(STEP_LIMIT)) {
+        if (!isParked && !writer.isSaturated() && !writeSome(false)) {
             commit();
         }
-        return !isCommitted;
+        return !isCommitted && !isParked;
     }
 
     /** Requests a checkpoint soon, for example so that the next startup does not read a damaged part of the log. */
@@ -157,8 +159,8 @@ public final class Checkpointer {
     }
 
     /** @return whether more remains to be written */
-    private boolean writeSome(int limit) {
-        int budget = limit;
+    private boolean writeSome(boolean mayBlock) {
+        int budget = STEP_LIMIT;
         while (statements.hasNext() && budget > 0) {
             statements.next().accept(effects);
             budget -= STATEMENT_COST;
@@ -166,7 +168,11 @@ public final class Checkpointer {
         while (queue != null && budget > 0) {
             boolean isEmpty = queue.messageCount() == 0;
             QueueEntryChunk chunk = isEmpty ? null : queue.chunkAfter(priority, number);
-            if (chunk != null) {
+            if (chunk != null && !mayBlock && !chunk.fetch(PAGES_AHEAD)) {
+                isParked = true;
+                journal.reads().park(() -> isParked = false);
+                break;
+            } else if (chunk != null) {
                 effects.messagesIndexed(queue.number(), priority, chunk);
                 number = chunk.lastNumber();
                 budget -= chunk.size();
@@ -209,7 +215,7 @@ public final class Checkpointer {
         while (writer != null && !isCommitted && writer.failure() == null) {
             if (writer.isSaturated()) {
                 pause.run();
-            } else if (!writeSome(STEP_LIMIT)) {
+            } else if (!writeSome(true)) {
                 commit();
             }
         }

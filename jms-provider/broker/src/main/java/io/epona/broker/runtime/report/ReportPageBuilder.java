@@ -26,6 +26,7 @@ public final class ReportPageBuilder<R extends Row> {
     private int textLength;
     private long next;
     private boolean isComplete = true;
+    private Runnable afterRead;
 
     /**
      * Creates an empty page.
@@ -71,6 +72,18 @@ public final class ReportPageBuilder<R extends Row> {
     public void continueAfter(long cursor) {
         next = cursor;
         isComplete = false;
+    }
+
+    /** Delays the response, because a fetch has just failed. The task fills the rest of the page after the read. */
+    public void continueAfterRead(Runnable task) {
+        afterRead = task;
+    }
+
+    /** Returns the task of {@link #continueAfterRead} once; null if the page is ready. */
+    public Runnable takeTaskAfterRead() {
+        Runnable task = afterRead;
+        afterRead = null;
+        return task;
     }
 
     public List<String> columns() {

@@ -1,5 +1,6 @@
 package io.epona.broker.transaction.large;
 
+import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.destination.delivery.DuplicateFilter;
@@ -26,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 
 /**
  * Commits large transactions: numbers their messages and adds them to their queues, which deliver them once the commit
@@ -37,6 +39,7 @@ public final class LargeTransactionCommitter {
     private final QueuedMessageReader reader;
     private final JournalEffectWriter effects;
     private final JournalReferenceCounts references;
+    private final Map<LargeTransaction, LargeTransactionScan> preloads = new WeakHashMap<>();
 
     private record Route(SendDestination sendDestination, List<MessageQueue> queues) {}
 
@@ -51,6 +54,29 @@ public final class LargeTransactionCommitter {
         this.reader = reader;
         this.effects = effects;
         this.references = references;
+    }
+
+    /**
+     * Has reader threads load the messages that the commit will read. A commit is one record group, so it cannot park,
+     * and the read cache may be too small for it. It then finds the messages in the operating system's page cache.
+     *
+     * @param isCopied whether all messages will be read, to become dead letters
+     * @return the gate that the commit should wait for, or null
+     */
+    public DestinationSendGate preload(LargeTransaction transaction, boolean isCopied) {
+        List<DestinationSends> parts = transaction.parts().stream()
+                .filter(sends -> isCopied || isReadByCommit(transaction, sends))
+                .toList();
+        LargeTransactionScan scan = preloads.computeIfAbsent(transaction, key -> new LargeTransactionScan());
+        return LargeTransactionScan.gateFor(() -> scan.step(parts, reader, (chunk, index) -> {}), reader);
+    }
+
+    private static boolean isReadByCommit(LargeTransaction transaction, DestinationSends sends) {
+        SendDestination destination = sends.sendDestination();
+        return destination == null
+                || destination.isDeleted()
+                || transaction.needsSelection(sends, destination)
+                || transaction.mayHaveDuplicateIds(sends, destination.duplicateDetection());
     }
 
     /**

@@ -16,10 +16,15 @@ public final class LargeTransactionIterator {
     private PriorityCursor cursor;
 
     public LargeTransactionIterator(List<DestinationSends> parts) {
+        this(parts, 0);
+    }
+
+    /** Starts after the message with this ordinal. */
+    LargeTransactionIterator(List<DestinationSends> parts, long afterOrdinal) {
         for (DestinationSends sends : parts) {
             for (int priority = 0; priority < MessageQueue.PRIORITIES; priority++) {
                 PriorityCursor added = new PriorityCursor(sends, priority);
-                added.step();
+                added.seek(afterOrdinal);
                 if (added.ordinal() != END) {
                     others.add(added);
                 }
@@ -75,12 +80,14 @@ public final class LargeTransactionIterator {
             this.priority = priority;
         }
 
+        private void seek(long afterOrdinal) {
+            chunk = sends.messages().chunkBeyond(priority, afterOrdinal);
+            index = chunk == null ? 0 : chunk.indexAfter(afterOrdinal);
+        }
+
         private void step() {
-            if (chunk == null) {
-                chunk = sends.messages().chunkAfter(priority, 0);
-            } else if (++index == chunk.size()) {
-                chunk = sends.messages().chunkAfter(priority, chunk.number(index - 1));
-                index = 0;
+            if (chunk != null && ++index == chunk.size()) {
+                seek(chunk.lastNumber());
             }
         }
 

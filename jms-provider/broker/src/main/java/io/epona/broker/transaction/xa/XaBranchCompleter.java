@@ -195,6 +195,17 @@ public final class XaBranchCompleter {
         });
     }
 
+    /** See {@link LargeTransactionCommitter#preload}. */
+    DestinationSendGate preload(XaBranch branch, boolean isCopied) {
+        for (XaBranchWork.SpilledSends spilled : branch.work().spilledSends()) {
+            DestinationSendGate gate = largeCommitter.preload(spilled.transaction(), isCopied);
+            if (gate != null) {
+                return gate;
+            }
+        }
+        return null;
+    }
+
     /** @param rest writes the other records of the group */
     private void publish(XaBranch branch, Runnable rest) {
         // Route first: recreating a force-deleted destination writes a record group of its own.

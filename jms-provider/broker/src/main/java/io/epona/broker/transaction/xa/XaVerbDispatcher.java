@@ -134,9 +134,9 @@ public final class XaVerbDispatcher {
     /**
      * The gate of an earlier cross-shard transaction that the request must wait for, or null. A cross-shard transaction
      * waits at its commit, because its prepares could wait for each other. Any other waits in its first phase, while it
-     * can still roll back.
+     * can still roll back. A large branch then waits until its sends are loaded.
      */
-    public DestinationSendGate keyGate(XaCompleteRequest request) {
+    public DestinationSendGate gateFor(XaCompleteRequest request) {
         XaBranch branch = store.find(request.xid());
         if (branch == null) {
             return null;
@@ -144,7 +144,16 @@ public final class XaVerbDispatcher {
         boolean isOrdered = branch.isCrossShard()
                 ? request.verb() == BranchVerb.COMMIT
                 : request.isFirstPhase() && !request.isCrossShard() && branch.isActive();
-        return isOrdered ? holds.gateFor(branch) : null;
+        DestinationSendGate held = isOrdered ? holds.gateFor(branch) : null;
+        return held != null || branch.work().spilledSends().isEmpty() ? held : preload(request, branch);
+    }
+
+    private DestinationSendGate preload(XaCompleteRequest request, XaBranch branch) {
+        return switch (XaVerb.of(request, branch).actionFor(branch.roleOn(membership.shard()), branch.state())) {
+            case ONE_PHASE, APPLY, PUBLISH, FORCE_APPLY, DECIDE, FOLLOW -> completer.preload(branch, false);
+            case DIVERT -> completer.preload(branch, true);
+            default -> null;
+        };
     }
 
     /** Called after a request to prepare a cross-shard transaction: see {@link CrossShardKeyHolds#onPrepare}. */

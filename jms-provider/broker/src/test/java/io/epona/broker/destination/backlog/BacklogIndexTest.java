@@ -214,6 +214,16 @@ class BacklogIndexTest {
         }
 
         @Override
+        public boolean fetch(QueueEntryChunk chunk, int index) {
+            return random.nextInt(8) != 0;
+        }
+
+        @Override
+        public void park(Runnable resume) {
+            resume.run();
+        }
+
+        @Override
         public EncodedMessage read(QueueEntryChunk chunk, int index) {
             Entry entry = byNumber.get(chunk.number(index));
             StoredMessage message = encoder.encode(
