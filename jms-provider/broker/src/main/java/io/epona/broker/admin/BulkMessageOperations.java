@@ -8,6 +8,7 @@ import io.epona.broker.destination.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
+import io.epona.broker.message.queue.CandidateFetcher;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -85,10 +86,14 @@ public final class BulkMessageOperations {
     private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final ArrayDeque<Runnable> pending = new ArrayDeque<>();
     private final QueueScanBudget budget = new QueueScanBudget();
+    private final CandidateFetcher candidates = new CandidateFetcher();
     private final List<QueueEntryChunk> foundChunks = new ArrayList<>();
     private final IntArrayList foundIndexes = new IntArrayList();
     private final LongArrayList removed = new LongArrayList();
     private final RequeuedMessages requeued = new RequeuedMessages();
+    /** That of the request whose step is running. */
+    private BatchGrowth growth;
+
     private int waitingCount;
     private long skippedCount;
     private boolean isScheduled;
@@ -145,12 +150,18 @@ public final class BulkMessageOperations {
         BulkRequest bounded = bulkRequest.cursor().lastMessage() == 0 ? bulkRequest.upTo(numbers.last()) : bulkRequest;
         request.whenDurable(() -> {
             handover.pause(queue.number());
-            submit(request, bounded, queue, selector);
+            submit(request, bounded, queue, selector, new BatchGrowth());
         });
     }
 
-    private void submit(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector) {
+    private void submit(
+            AdminRequest request,
+            BulkRequest bulkRequest,
+            MessageQueue queue,
+            MessageSelector selector,
+            BatchGrowth ownGrowth) {
         enqueue(queue, bulkRequest.isForced(), () -> awaitedTransfer(request, bulkRequest, queue), () -> {
+            growth = ownGrowth;
             if (!request.isAwaited() || step(request, bulkRequest, queue, selector)) {
                 handover.resume(queue.number());
                 return;
@@ -158,7 +169,7 @@ public final class BulkMessageOperations {
             waitingCount++;
             deliveries.reader().park(() -> {
                 waitingCount--;
-                submit(request, bulkRequest, queue, selector);
+                submit(request, bulkRequest, queue, selector, ownGrowth);
             });
         });
     }
@@ -213,7 +224,7 @@ public final class BulkMessageOperations {
         schedule();
     }
 
-    /** Returns false if the request has got nowhere, and must be repeated after a read. */
+    /** Returns false if the request must be repeated after a read. */
     private boolean step(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector) {
         try {
             requireStillThere(queue);
@@ -313,8 +324,7 @@ public final class BulkMessageOperations {
     }
 
     /**
-     * Collects the messages first, because the queue must not change during iteration. The batch ends before a message
-     * that is not in memory; the result is null if that is the first.
+     * Collects the messages first, because the queue must not change during iteration. Returns null to wait for a read.
      */
     private BulkResult find(
             AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector, int maxCount) {
@@ -327,21 +337,20 @@ public final class BulkMessageOperations {
         foundIndexes.clear();
         skippedCount = 0;
         long bytes = 0;
-        boolean hasAdvanced = false;
+        int examinedCount = 0;
         QueueEntryFilter filter = deliveries.filter(selector);
         budget.refill(1);
         while (foundChunks.size() < limit && bytes < MAX_MOVED_BYTES && iterator.next(budget)) {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
-            boolean isCandidate =
-                    groups.test(chunk.group(index)) && (filter == null || filter.mayMatch(chunk, index, budget));
-            if (isCandidate
-                    && (isMove || filter != null)
-                    && !deliveries.reader().fetch(chunk, index)) {
+            boolean isCandidate = groups.test(chunk.group(index))
+                    && (filter == null || candidates.fetch(filter, chunk, index, budget));
+            if (budget.isAwaitingRead()
+                    || isCandidate && isMove && !deliveries.reader().fetch(chunk, index)) {
                 iterator.awaitRead(budget);
                 break;
             }
-            hasAdvanced = true;
+            examinedCount++;
             if (!isCandidate) {
                 continue;
             } else if (filter != null) {
@@ -355,7 +364,7 @@ public final class BulkMessageOperations {
                 bytes += isMove ? chunk.length(index) : 0;
             }
         }
-        if (budget.isAwaitingRead() && !hasAdvanced) {
+        if (budget.isAwaitingRead() && growth.shouldWait(examinedCount)) {
             return null;
         }
         BulkCursor end = new BulkCursor(start.lastMessage(), Math.max(0, iterator.priority()), iterator.number());

@@ -6,6 +6,7 @@ import io.epona.broker.destination.delivery.RemainingKeys;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
+import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -178,11 +179,24 @@ public final class HoldConcession {
     /** Accepts the messages that all present consumers may pass. */
     private static QueueEntryFilter passableBy(List<Receiver> receivers, Set<Long> received) {
         List<Receiver> active = receivers.stream().filter(Receiver::isActive).toList();
-        return (chunk, index) -> chunk.isInFlight(index)
-                ? active.size() == 1 && received.contains(chunk.number(index))
-                : active.stream()
-                        .map(receiver -> receiver.consumer().filter())
-                        .noneMatch(filter -> filter == null || filter.matches(chunk, index));
+        return new QueueEntryFilter() {
+            @Override
+            public boolean fetch(QueueEntryChunk chunk, int index, int aheadCount) {
+                return chunk.isInFlight(index)
+                        || active.stream()
+                                .map(receiver -> receiver.consumer().filter())
+                                .allMatch(filter -> filter == null || filter.fetch(chunk, index, aheadCount));
+            }
+
+            @Override
+            public boolean matches(QueueEntryChunk chunk, int index) {
+                return chunk.isInFlight(index)
+                        ? active.size() == 1 && received.contains(chunk.number(index))
+                        : active.stream()
+                                .map(receiver -> receiver.consumer().filter())
+                                .noneMatch(filter -> filter == null || filter.matches(chunk, index));
+            }
+        };
     }
 
     /** A response whose scans take as many steps as they need, if a consumer is waiting. */

@@ -64,7 +64,7 @@ final class KeyScan {
             boolean hasGroup = chunk.group(index) != MessageGroupKey.NONE;
             boolean isDueLater = chunk.dueMs(index) > nowMs + DUE_MARGIN_MS;
             if (!isDueLater || chunk.deliveryCount(index) > 0) {
-                if (!moving.fetch(chunk, index)) {
+                if (!moving.fetch(chunk, index) || !passable.fetch(chunk, index, Integer.MAX_VALUE)) {
                     iterator.awaitRead(budget);
                     break;
                 }

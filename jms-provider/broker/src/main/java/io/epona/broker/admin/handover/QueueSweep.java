@@ -1,5 +1,6 @@
 package io.epona.broker.admin.handover;
 
+import io.epona.broker.admin.BatchGrowth;
 import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.queue.MessageQueue;
@@ -46,6 +47,7 @@ final class QueueSweep {
 
     private final List<TakenMessage> found = new ArrayList<>();
     private long foundLength;
+    private BatchGrowth growth = new BatchGrowth();
     private int foundPriority;
     private String obstacle;
     private long stoppedAt;
@@ -106,6 +108,11 @@ final class QueueSweep {
         obstacle = null;
         long formerStop = stoppedAt;
         boolean isAtEnd = keys == null ? searchFromHead(budget, veto) : searchFromTail(budget, veto);
+        if (budget.isAwaitingRead() && growth.shouldWait(found.size())) {
+            found.clear();
+        } else {
+            growth = new BatchGrowth();
+        }
         if (stoppedAt != formerStop) {
             stoppedNs = nowNs;
         } else if (IN_FLIGHT.equals(obstacle) && nowNs - stoppedNs >= RECALL_NS) {

@@ -200,6 +200,11 @@ public final class BacklogIndex implements QueueEntryObserver {
         return isPending && (isKeyed || hasReplaced());
     }
 
+    @Override
+    public boolean isAwaitingRead() {
+        return isAwaitingRead;
+    }
+
     /** The backlog of a destination; null if a wildcard subscription has none for it. */
     public DestinationBacklog backlog(String destination) {
         return whole == null ? byTopic.get(destination) : whole;
@@ -474,6 +479,11 @@ public final class BacklogIndex implements QueueEntryObserver {
             backlogOf(number).offer(chunk, index);
         }
         return isCorrected;
+    }
+
+    /** Whether {@link #correctArrival} would not wait for the disk. If not, a duty cycle follows the read. */
+    public boolean fetchArrival(QueueEntryChunk chunk, int index) {
+        return chunk.number(index) > lastUnreadNumber || registry.source().fetch(chunk, index);
     }
 
     private boolean learnArrival(long number, EncodedMessage message) {

@@ -322,12 +322,21 @@ public final class ArrivingKeyHold {
 
     /** Whether a message that has expired may have done so only because of a move. */
     boolean sparesFromExpiry(QueueEntryChunk chunk, int index) {
+        if (isKeyBeingRead(chunk, index)) {
+            return true;
+        }
         MessageQueue queue = MessageQueue.of(chunk);
         long lagMs = lagMs(chunk, index);
         return lagMs > 0 && !chunk.isExpired(index, clock.time() - lagMs)
                 || isConsumed(queue)
                         && holds(queue, chunk, index)
                         && !chunk.isExpired(index, holdOf(queue).waitingSinceMs());
+    }
+
+    /** Such a message is spared for now. Its delivery would wait for the same read, and then ask again. */
+    private boolean isKeyBeingRead(QueueEntryChunk chunk, int index) {
+        MessageQueue queue = MessageQueue.of(chunk);
+        return (holdOf(queue) != null || isPaused(queue)) && isConsumed(queue) && !current.keys.fetch(chunk, index);
     }
 
     /** By how much a delivery's expiration must be postponed, since clients drop expired messages too; usually 0. */
@@ -345,7 +354,7 @@ public final class ArrivingKeyHold {
         MessageQueue queue = MessageQueue.of(chunk);
         return lagMs(queue) > 0
                 || isLeaving(queue)
-                || isConsumed(queue) && (isPaused(queue) || holds(queue, chunk, index));
+                || isConsumed(queue) && (isPaused(queue) || isKeyBeingRead(chunk, index) || holds(queue, chunk, index));
     }
 
     /**

@@ -137,10 +137,15 @@ public final class DeadLetterMover {
         return !awaitingRead.isEmpty() && awaitingRead.contains(queue);
     }
 
+    /** Makes the moves of a queue wait for the read that a fetch has just missed. */
+    void awaitRead(MessageQueue queue) {
+        awaitingRead.add(queue);
+        reader.park(() -> awaitingRead.remove(queue));
+    }
+
     private boolean fetch(MessageQueue queue, QueueEntryChunk chunk, int index) {
         if (!isAwaitingRead(queue) && !reader.fetch(chunk, index, READ_AHEAD_COUNT)) {
-            awaitingRead.add(queue);
-            reader.park(() -> awaitingRead.remove(queue));
+            awaitRead(queue);
         }
         return !isAwaitingRead(queue);
     }

@@ -297,6 +297,7 @@ public final class DeliveryScheduler {
         message.beginDispatch();
         turn.spare(hold.spared());
         int sharers = scheduled.size();
+        int parkedCount = 0;
         for (int turns = sharers; turns > 0; turns--) {
             if (turns > 1 && (sharers - turns) % CpuCachePrefetcher.LIMIT == 0) {
                 prefetch.beforeTurns(scheduled, Math.min(turns, CpuCachePrefetcher.LIMIT));
@@ -308,6 +309,7 @@ public final class DeliveryScheduler {
                 endTurn(queue, Long.MAX_VALUE);
                 continue;
             } else if (QueueObserverView.isBlocked(queue)) {
+                parkedCount += QueueObserverView.observerOf(queue).isAwaitingRead() ? 1 : 0;
                 scheduled.add(queue);
                 continue;
             }
@@ -340,7 +342,7 @@ public final class DeliveryScheduler {
             }
         }
         stages.endDelivered();
-        return redelivery.flags().reviewHorizons() || !scheduled.isEmpty();
+        return redelivery.flags().reviewHorizons() || scheduled.size() > parkedCount;
     }
 
     /** Gives the handover a moment to take the messages that a move has recalled from a consumer of this queue. */

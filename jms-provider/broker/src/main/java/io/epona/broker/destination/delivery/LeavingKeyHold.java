@@ -3,6 +3,7 @@ package io.epona.broker.destination.delivery;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.protocol.shard.ShardRule;
@@ -44,7 +45,7 @@ final class LeavingKeyHold {
             return;
         }
         MovingKeys keys = new MovingKeys(rule, policies, reader);
-        QueueEntryFilter filter = (chunk, index) -> keys.targetOf(chunk, index) < 0;
+        QueueEntryFilter filter = new StayingKeys(keys);
         filters.put(queue, filter);
         loop.schedule(HOLD_MS, () -> {
             if (filters.remove(queue, filter) && !queue.isDiscarded()) {
@@ -56,5 +57,17 @@ final class LeavingKeyHold {
     /** Accepts what a queue may deliver now; null for everything. */
     QueueEntryFilter filterFor(MessageQueue queue) {
         return filters.isEmpty() ? null : filters.get(queue);
+    }
+
+    private record StayingKeys(MovingKeys keys) implements QueueEntryFilter {
+        @Override
+        public boolean fetch(QueueEntryChunk chunk, int index, int aheadCount) {
+            return keys.fetch(chunk, index);
+        }
+
+        @Override
+        public boolean matches(QueueEntryChunk chunk, int index) {
+            return keys.targetOf(chunk, index) < 0;
+        }
     }
 }

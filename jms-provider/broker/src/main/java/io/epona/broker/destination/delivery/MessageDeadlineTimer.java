@@ -77,6 +77,10 @@ public final class MessageDeadlineTimer {
             MessageQueue queue = MessageQueue.of(chunk);
             if (!queue.awaitedHolders().isEmpty()) {
                 QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
+            } else if (!chunk.fetch(0)) {
+                deadLetters.awaitRead(queue);
+                // Chunks become due in any order, so the next ones need not be neighbours.
+                parked.getOrDefault(queue, Set.of()).stream().limit(PASS_LIMIT).forEach(next -> next.fetch(0));
             } else if (chunk.liveCount() > 0) {
                 process(queue, chunk, nowMs);
             }

@@ -250,6 +250,11 @@ final class QueueHold {
         }
 
         @Override
+        public boolean fetch(QueueEntryChunk chunk, int index, int aheadCount) {
+            return held == null || chunk.number(index) <= after || moving.fetch(chunk, index);
+        }
+
+        @Override
         public boolean matches(QueueEntryChunk chunk, int index) {
             return held == null
                     || chunk.number(index) <= after

@@ -116,11 +116,9 @@ public final class QueueOverflowEvictor {
             return;
         }
         dropped.clear();
-        if (!owner.isPending() && !backlog.limits().isForOldest()) {
-            correctOldestArrival(backlog);
-        }
+        boolean isIndexed = !owner.isPending() && (backlog.limits().isForOldest() || correctOldestArrival(backlog));
         // After a restart, messages that look ready may still be with consumers that have not resumed yet.
-        boolean isKnown = !owner.isPending() && owner.queue().awaitedHolders().isEmpty();
+        boolean isKnown = isIndexed && owner.queue().awaitedHolders().isEmpty();
         Result result = isKnown && left > 0 ? trim(backlog, clock.time()) : Result.DEFERRED;
         if (!dropped.isEmpty()) {
             effects.require(Durability.OS).run(() -> deliveries.removal().record(owner.queue(), dropped));
@@ -147,12 +145,20 @@ public final class QueueOverflowEvictor {
         }
     }
 
-    /** The send gate does not read messages, so the age of the oldest must be right before it reaches the limit. */
-    private void correctOldestArrival(DestinationBacklog backlog) {
+    /**
+     * The send gate does not read messages, so the age of the oldest must be right before it reaches the limit. Returns
+     * false if it is being read, and has not reached the limit yet.
+     */
+    private boolean correctOldestArrival(DestinationBacklog backlog) {
         QueueObserverView view = backlog.owner().view();
-        while (left > 0 && backlog.findOldest() && backlog.owner().correctArrival(view.chunk(), view.index())) {
-            left--;
+        for (; left > 0 && backlog.findOldest(); left--) {
+            if (!backlog.isOldestTooOld(clock.time()) && !backlog.owner().fetchArrival(view.chunk(), view.index())) {
+                return false;
+            } else if (!backlog.owner().correctArrival(view.chunk(), view.index())) {
+                break;
+            }
         }
+        return true;
     }
 
     private Result trim(DestinationBacklog backlog, long nowMs) {
@@ -170,6 +176,8 @@ public final class QueueOverflowEvictor {
                 return Result.DEFERRED;
             } else if (backlog.limits().isForOldest() && chunk.isExpired(index, nowMs)) {
                 // The message is about to be expired, and belongs in the expiry queue.
+                return Result.DEFERRED;
+            } else if (!owner.fetchArrival(chunk, index)) {
                 return Result.DEFERRED;
             } else if (owner.correctArrival(chunk, index)) {
                 left--;

@@ -124,7 +124,20 @@ public final class QueuedMessageReader implements RunVerifier {
 
     /** Like {@link #fetch}, for a scan towards the head of the queue. */
     public boolean fetchBackwards(QueueEntryChunk chunk, int index) {
-        return fetch(chunk, index);
+        if (fetch(chunk, index, 0)) {
+            return true;
+        }
+        int first = index;
+        for (long bytes = 0; first > 0 && bytes < reads.maxReadAheadLength(); first--) {
+            bytes += chunk.length(first - 1);
+        }
+        boolean hasRoom = true;
+        for (int each = first; each < index && hasRoom; each++) {
+            hasRoom = chunk.isGone(each)
+                    || chunk.position(each) < 0
+                    || readAhead(chunk.position(each), chunk.length(each));
+        }
+        return false;
     }
 
     private boolean hasDeliverableBody() {

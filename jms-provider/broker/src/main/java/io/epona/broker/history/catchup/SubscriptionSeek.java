@@ -53,6 +53,7 @@ final class SubscriptionSeek {
     private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final List<Runnable> waiters = new ArrayList<>(1);
     private BrokerEventLoop.Timer waitTimer;
+    private final QueueScanBudget budget = new QueueScanBudget();
     private int skipPriority = MessageQueue.PRIORITIES - 1;
     private long skipNumber;
     private boolean isRead;
@@ -116,6 +117,9 @@ final class SubscriptionSeek {
         } else if (skipSome()) {
             end();
             return;
+        } else if (budget.isAwaitingRead()) {
+            deliveries.reader().park(this::run);
+            return;
         }
         reader.continueWith(this::run);
     }
@@ -176,7 +180,6 @@ final class SubscriptionSeek {
     private boolean skipSome() {
         long last = progress.get(SubscriptionCatchUpProgress.SKIP_TO, queue);
         QueueIterator iterator = new QueueIterator(queue, last, skipPriority, skipNumber);
-        QueueScanBudget budget = new QueueScanBudget();
         budget.refill(1);
         List<QueueEntryChunk> chunks = new ArrayList<>();
         IntArrayList indexes = new IntArrayList();

@@ -428,7 +428,7 @@ final class ConsumerDispatcher {
             return dispatchGrouped(turn, consumer);
         }
         while (!turn.isOver() && !turn.isExhausted()) {
-            QueuePriorityLane lane = laneWithReady(turn);
+            QueuePriorityLane lane = turn.laneWithReady(lanes);
             if (lane == null) {
                 turn.noteExhausted();
             } else if (!turn.dropIfExpired(lane.foundChunk(), lane.foundIndex())) {
@@ -442,13 +442,13 @@ final class ConsumerDispatcher {
     private boolean dispatchGrouped(QueueDispatchTurn turn, QueueConsumer consumer) {
         while (!turn.isOver()) {
             boolean hasOwn = groups.findOwn(turn, consumer);
-            QueuePriorityLane lane = turn.isExhausted() ? null : laneWithReady(turn);
+            QueuePriorityLane lane = turn.isExhausted() ? null : turn.laneWithReady(lanes);
             if (lane == null) {
                 turn.noteExhausted();
             }
             QueueEntryChunk chunk = lane == null ? null : lane.foundChunk();
             int index = lane == null ? 0 : lane.foundIndex();
-            boolean isOwn = hasOwn && groups.isOwnNext(lane, chunk, index);
+            boolean isOwn = hasOwn && !turn.isOver() && groups.isOwnNext(lane, chunk, index);
             if (isOwn) {
                 chunk = groups.ownChunk();
                 index = groups.ownIndex();
@@ -576,18 +576,6 @@ final class ConsumerDispatcher {
                 return consumer;
             }
             pollFirst();
-        }
-        return null;
-    }
-
-    private QueuePriorityLane laneWithReady(QueueDispatchTurn turn) {
-        for (int priority = lanes.length - 1; priority >= 0; priority--) {
-            QueuePriorityLane lane = lanes[priority];
-            if (lane != null && lane.findReady(turn.visibility())) {
-                return lane;
-            } else if (lane != null && lane.isHidden()) {
-                turn.noteHidden();
-            }
         }
         return null;
     }

@@ -97,8 +97,15 @@ final class LaneIndexer {
             read(chunk, index, budget);
             consumers.offer(chunk, index);
         }
+        if (!budget.isSpent() && lane.isAwaitingPage()) {
+            budget.awaitRead();
+        }
         while (!budget.isSpent() && isBehind()) {
             QueueEntryChunk chunk = lane.chunks().chunkBeyond(keys.to());
+            if (!chunk.fetch()) {
+                budget.awaitRead();
+                return;
+            }
             for (int index = chunk.indexAfter(keys.to()); index < chunk.size() && !budget.isSpent(); index++) {
                 isHidden = isHidden(turn, chunk, index);
                 if (isHidden) {
@@ -148,6 +155,9 @@ final class LaneIndexer {
         if (chunk == null) {
             keys.extendTo(0);
             return false;
+        } else if (!chunk.fetch(-QueueEntryChunk.PAGES_AHEAD)) {
+            budget.awaitRead();
+            return true;
         }
         int index = chunk.indexAfter(keys.from()) - 1;
         if (chunk.isGone(index)) {

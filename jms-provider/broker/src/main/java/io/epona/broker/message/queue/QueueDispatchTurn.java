@@ -200,6 +200,22 @@ public final class QueueDispatchTurn {
         return verifier;
     }
 
+    /** The highest lane that has found a ready message, or null. Ends the turn if a lane has to wait for a page. */
+    QueuePriorityLane laneWithReady(QueuePriorityLane[] lanes) {
+        for (int priority = lanes.length - 1; priority >= 0; priority--) {
+            QueuePriorityLane lane = lanes[priority];
+            if (lane != null && lane.findReady(visibility)) {
+                return lane;
+            } else if (lane != null && lane.isAwaitingPage()) {
+                awaitRead();
+                break;
+            } else if (lane != null && lane.isHidden()) {
+                noteHidden();
+            }
+        }
+        return null;
+    }
+
     /** Records that a message is not durable yet. */
     void noteHidden() {
         isHidden = true;

@@ -24,4 +24,7 @@ public interface QueueEntryObserver {
      * Whether the queue may hold messages that the observer has yet to remove, and must not be dispatched until it has.
      */
     boolean blocksDispatch();
+
+    /** Whether the observer is parked, so that it needs no duty cycle until a read has ended. */
+    boolean isAwaitingRead();
 }

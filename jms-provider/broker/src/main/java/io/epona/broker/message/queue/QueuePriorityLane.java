@@ -30,6 +30,7 @@ final class QueuePriorityLane {
     private QueueEntryChunk foundChunk;
     private int foundIndex;
     private boolean isHidden;
+    private boolean isAwaitingPage;
     private DeliveryBudget.Waiter owner;
     private DeadlineHeap<QueueEntryChunk> deadlines;
     private final Pager pager;
@@ -208,6 +209,9 @@ final class QueuePriorityLane {
     /** Finds the next message to deliver; {@link #foundChunk()} and {@link #foundIndex()} then identify it. */
     boolean findReady(DurabilityVisibilityGate visibility) {
         boolean isAtReady = moveCursorToReady();
+        if (isAwaitingPage) {
+            return false;
+        }
         long cursorNumber = isAtReady ? cursorChunk.number(cursorIndex) : Long.MAX_VALUE;
         if (hasReturnedBefore(cursorNumber) && findReadyIn(requeued) && requeued.first() < cursorNumber) {
             // A message that was skipped while delayed may become due before it is durable.
@@ -220,7 +224,7 @@ final class QueuePriorityLane {
             foundChunk = cursorChunk;
         }
         foundIndex = cursorIndex;
-        return isAtReady && !isHidden;
+        return isAtReady && !isHidden && !isAwaitingPage;
     }
 
     /** Whether this entry is the next to deliver. */
@@ -236,6 +240,7 @@ final class QueuePriorityLane {
      * {@link #foundIndex()} then identify it.
      */
     boolean findReadyIn(MessageNumberRanges numbers) {
+        isAwaitingPage = false;
         while (!numbers.isEmpty()) {
             QueueEntryChunk chunk = chunks.chunkBeyond(numbers.first() - 1);
             if (chunk == null) {
@@ -246,6 +251,8 @@ final class QueuePriorityLane {
                 // ranges that can span many paged-out chunks without a ready message.
                 numbers.removeThrough(chunk.lastNumber());
                 continue;
+            } else if (!fetch(chunk)) {
+                break;
             }
             int index = chunk.indexAfter(numbers.first() - 1);
             while (chunk.state(index) != QueueEntryState.READY
@@ -269,10 +276,23 @@ final class QueuePriorityLane {
         return isHidden;
     }
 
+    /** Whether the last search found nothing only because a page is being loaded. The caller may then park. */
+    boolean isAwaitingPage() {
+        return isAwaitingPage;
+    }
+
+    private boolean fetch(QueueEntryChunk chunk) {
+        isAwaitingPage = !chunk.fetch();
+        return !isAwaitingPage;
+    }
+
     private boolean moveCursorToReady() {
+        isAwaitingPage = false;
         while (cursorChunk != null) {
             if (isNoneReadyOnDisk(cursorChunk)) {
                 cursorIndex = cursorChunk.size();
+            } else if (cursorIndex < cursorChunk.size() && !fetch(cursorChunk)) {
+                return false;
             }
             while (cursorIndex < cursorChunk.size()) {
                 if (cursorChunk.state(cursorIndex) == QueueEntryState.READY) {
@@ -496,6 +516,9 @@ final class QueuePriorityLane {
                 }
             }
             left -= chunk.size();
+        }
+        while (left <= 0 && !moveCursorToReady() && isAwaitingPage) {
+            cursorChunk.load();
         }
         return left <= 0 && moveCursorToReady() ? cursorChunk.number(cursorIndex) : 0;
     }

@@ -106,6 +106,10 @@ final class SelectorPriorityCursor {
                 return false;
             }
         }
+        if (lane.isAwaitingPage()) {
+            awaitPage(turn.budget());
+            return false;
+        }
         while (hasNext(turn.budget())) {
             if (isStopped(turn)) {
                 return false;
@@ -125,8 +129,13 @@ final class SelectorPriorityCursor {
                 indexer.onMiss(lastScannedNumber);
             }
         }
-        isAtEnd = true;
+        isAtEnd = !isBlocked;
         return false;
+    }
+
+    private void awaitPage(QueueScanBudget budget) {
+        isBlocked = true;
+        budget.awaitRead();
     }
 
     /** Whether the found message's group is available. If not, the message is revisited once it is. */
@@ -203,8 +212,16 @@ final class SelectorPriorityCursor {
             skipThrough(indexer.keys().skip(lastScannedNumber, keys));
         }
         // Since the last call, the chunk may have grown, or may have been compacted, dropped or reused.
-        if (chunk == null || index == 0 || index >= chunk.size() || chunk.number(index - 1) != lastScannedNumber) {
+        if (chunk == null
+                || chunk.isPagedOut()
+                || index == 0
+                || index >= chunk.size()
+                || chunk.number(index - 1) != lastScannedNumber) {
             chunk = lane.chunks().chunkBeyond(lastScannedNumber);
+            if (chunk != null && !chunk.fetch()) {
+                chunk = null;
+                awaitPage(budget);
+            }
             index = chunk == null ? 0 : chunk.indexAfter(lastScannedNumber);
         }
         return chunk != null;

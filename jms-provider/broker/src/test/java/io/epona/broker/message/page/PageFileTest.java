@@ -1,9 +1,11 @@
 package io.epona.broker.message.page;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.journal.JournalReads;
 import io.epona.testing.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -104,5 +106,56 @@ class PageFileTest {
         Exception error = assertThrows(UncheckedIOException.class, () -> file.read(page));
 
         assertTrue(error.getMessage().contains("checksum does not match"), error::getMessage);
+    }
+
+    @Test
+    void shouldIgnoreTheReadOfAPageThatWasFreedAndOverwritten() throws IOException {
+        List<Runnable> reads = deferReads();
+        disk.setSpace(PAGE);
+        PageFile.Page freed = write();
+        assertFalse(file.fetch(freed));
+        reads.get(0).run();
+
+        file.free(freed);
+        PageFile.Page successor = file.write(new byte[] {1}, 1);
+
+        assertEquals(freed.block(), successor.block());
+        assertFalse(file.fetch(successor));
+        reads.get(1).run();
+        reads.clear();
+        disk.truncate(0);
+        assertTrue(file.fetch(successor));
+        assertEquals(ByteBuffer.wrap(new byte[] {1}), file.read(successor));
+    }
+
+    @Test
+    void shouldServeMoreWaitingReadersThanItKeepsPages() throws IOException {
+        List<Runnable> reads = deferReads();
+        List<PageFile.Page> pages = new ArrayList<>();
+        for (int i = 0; i <= PageLoads.MAX_COUNT; i++) {
+            pages.add(write());
+            assertFalse(file.fetch(pages.get(i)));
+        }
+
+        reads.forEach(Runnable::run);
+        reads.clear();
+
+        for (PageFile.Page page : pages) {
+            assertTrue(file.fetch(page));
+            assertEquals(PAGE, file.read(page).remaining());
+        }
+    }
+
+    /** A read counts as ended once it is removed from the list. */
+    private List<Runnable> deferReads() {
+        List<Runnable> reads = new ArrayList<>();
+        file.open(new JournalReads() {
+            @Override
+            public Pending start(int length, Runnable read) {
+                reads.add(read);
+                return () -> !reads.contains(read);
+            }
+        });
+        return reads;
     }
 }
