@@ -2,7 +2,7 @@ package io.epona.broker.admin;
 
 /**
  * Decides whether a batch that ends at a message which is still being read is collected again after that read. Each
- * batch costs round trips and fsyncs, so it should be full, unless the read cache cannot hold all of it.
+ * batch costs round trips and fsyncs, so it should be full, unless an attempt gets less far than the one before it.
  */
 public final class BatchGrowth {
     private int lastCount;

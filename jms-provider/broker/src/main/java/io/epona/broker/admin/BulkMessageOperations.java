@@ -86,14 +86,10 @@ public final class BulkMessageOperations {
     private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final ArrayDeque<Runnable> pending = new ArrayDeque<>();
     private final QueueScanBudget budget = new QueueScanBudget();
-    private final CandidateFetcher candidates = new CandidateFetcher();
     private final List<QueueEntryChunk> foundChunks = new ArrayList<>();
     private final IntArrayList foundIndexes = new IntArrayList();
     private final LongArrayList removed = new LongArrayList();
     private final RequeuedMessages requeued = new RequeuedMessages();
-    /** That of the request whose step is running. */
-    private BatchGrowth growth;
-
     private int waitingCount;
     private long skippedCount;
     private boolean isScheduled;
@@ -150,7 +146,7 @@ public final class BulkMessageOperations {
         BulkRequest bounded = bulkRequest.cursor().lastMessage() == 0 ? bulkRequest.upTo(numbers.last()) : bulkRequest;
         request.whenDurable(() -> {
             handover.pause(queue.number());
-            submit(request, bounded, queue, selector, new BatchGrowth());
+            submit(request, bounded, queue, new BulkReads(deliveries.reader(), deliveries.filter(selector)));
         });
     }
 
@@ -158,18 +154,17 @@ public final class BulkMessageOperations {
             AdminRequest request,
             BulkRequest bulkRequest,
             MessageQueue queue,
-            MessageSelector selector,
-            BatchGrowth ownGrowth) {
+            BulkReads reads) {
         enqueue(queue, bulkRequest.isForced(), () -> awaitedTransfer(request, bulkRequest, queue), () -> {
-            growth = ownGrowth;
-            if (!request.isAwaited() || step(request, bulkRequest, queue, selector)) {
+            
+            if (!request.isAwaited() || step(request, bulkRequest, queue, reads)) {
                 handover.resume(queue.number());
                 return;
             }
             waitingCount++;
             deliveries.reader().park(() -> {
                 waitingCount--;
-                submit(request, bulkRequest, queue, selector, ownGrowth);
+                submit(request, bulkRequest, queue, reads);
             });
         });
     }
@@ -225,12 +220,12 @@ public final class BulkMessageOperations {
     }
 
     /** Returns false if the request must be repeated after a read. */
-    private boolean step(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector) {
+    private boolean step(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, BulkReads reads) {
         try {
             requireStillThere(queue);
             BulkResult result = mover.isLeaving(bulkRequest)
-                    ? moveToOtherShard(request, bulkRequest, queue, selector)
-                    : apply(request, bulkRequest, queue, selector);
+                    ? moveToOtherShard(request, bulkRequest, queue, reads)
+                    : apply(request, bulkRequest, queue, reads);
             if (result == null) {
                 return false;
             } else if (result.count() > 0) {
@@ -244,9 +239,9 @@ public final class BulkMessageOperations {
     }
 
     private BulkResult apply(
-            AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector)
+            AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, BulkReads reads)
             throws RequestRejectedException {
-        BulkResult result = request.get(() -> find(request, bulkRequest, queue, selector, MAX_MESSAGES));
+        BulkResult result = request.get(() -> find(request, bulkRequest, queue, reads, MAX_MESSAGES));
         if (result == null) {
             return null;
         } else if (bulkRequest.isOfDelayed()) {
@@ -254,7 +249,7 @@ public final class BulkMessageOperations {
         } else if (bulkRequest.target() == null) {
             remove(queue);
         } else {
-            move(queue, bulkRequest.target());
+            move(queue, bulkRequest.target(), reads);
         }
         if (!bulkRequest.isOfDelayed() || bulkRequest.dueMs() < 0) {
             deliveries.statistics().onTaken(queue, foundChunks.size());
@@ -263,16 +258,16 @@ public final class BulkMessageOperations {
     }
 
     private BulkResult moveToOtherShard(
-            AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector)
+            AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, BulkReads reads)
             throws RequestRejectedException {
         BulkResult known = mover.resultOf(queue, bulkRequest, request.authorizer());
         if (known != null) {
             return known;
         }
         BulkResult result = request.get(() -> {
-            BulkResult all = find(request, bulkRequest, queue, selector, MAX_MESSAGES);
-            int count = countForOneTransfer();
-            return count == foundChunks.size() ? all : find(request, bulkRequest, queue, selector, count);
+            BulkResult all = find(request, bulkRequest, queue, reads, MAX_MESSAGES);
+            int count = countForOneTransfer(reads);
+            return count == foundChunks.size() ? all : find(request, bulkRequest, queue, reads, count);
         });
         List<TakenMessage> messages = new ArrayList<>();
         for (int i = 0; i < foundChunks.size(); i++) {
@@ -283,10 +278,10 @@ public final class BulkMessageOperations {
     }
 
     /** A handover's transfer has messages of one priority, or a single one with an external body. */
-    private int countForOneTransfer() {
+    private int countForOneTransfer(BulkReads reads) {
         int priority = 0;
         for (int i = 0; i < foundChunks.size(); i++) {
-            StoredMessage message = deliveries.reader().intact(foundChunks.get(i), foundIndexes.getInt(i));
+            StoredMessage message = reads.intact(foundChunks.get(i), foundIndexes.getInt(i));
             if (message == null
                     || message.externalBody() != null
                     || i > 0 && message.decode().priority() != priority) {
@@ -327,7 +322,7 @@ public final class BulkMessageOperations {
      * Collects the messages first, because the queue must not change during iteration. Returns null to wait for a read.
      */
     private BulkResult find(
-            AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, MessageSelector selector, int maxCount) {
+            AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, BulkReads reads, int maxCount) {
         BulkCursor start = mover.startOf(queue, bulkRequest, request.authorizer());
         QueueIterator iterator = new QueueIterator(queue, start.lastMessage(), start.priority(), start.afterMessage());
         LongPredicate groups = mover.groupsOf(bulkRequest, request.authorizer());
@@ -338,33 +333,21 @@ public final class BulkMessageOperations {
         skippedCount = 0;
         long bytes = 0;
         int examinedCount = 0;
-        QueueEntryFilter filter = deliveries.filter(selector);
         budget.refill(1);
         while (foundChunks.size() < limit && bytes < MAX_MOVED_BYTES && iterator.next(budget)) {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
-            boolean isCandidate = groups.test(chunk.group(index))
-                    && (filter == null || candidates.fetch(filter, chunk, index, budget));
-            if (budget.isAwaitingRead()
-                    || isCandidate && isMove && !deliveries.reader().fetch(chunk, index)) {
-                iterator.awaitRead(budget);
-                break;
-            }
-            examinedCount++;
-            if (!isCandidate) {
-                continue;
-            } else if (filter != null) {
-                budget.chargeMessage(chunk.length(index), filter.cost());
-            }
-            if (matches(chunk, index, filter)
-                    && (!bulkRequest.isOfDelayed() || chunk.dueMs(index) != 0)
-                    && (!isMove || deliveries.reader().intact(chunk, index) != null)) {
+boolean isMatch = groups.test(chunk.group(index)) && reads.matches(chunk, index, budget);
+if (budget.isAwaitingRead() || isMatch && isMove && !reads.fetch(chunk, index)) { iterator.awaitRead(budget); break; }
+examinedCount++;
+if (isMatch && isAvailable(chunk, index) && (!bulkRequest.isOfDelayed() || chunk.dueMs(index) != 0) && (!isMove || reads.intact(chunk, index) != null)) {
                 foundChunks.add(chunk);
                 foundIndexes.addInt(index);
                 bytes += isMove ? chunk.length(index) : 0;
             }
         }
-        if (budget.isAwaitingRead() && growth.shouldWait(examinedCount)) {
+        if (budget.isAwaitingRead() && reads.shouldWait(examinedCount)) {
+if (isMove) { reads.keep(foundChunks, foundIndexes); }
             return null;
         }
         BulkCursor end = new BulkCursor(start.lastMessage(), Math.max(0, iterator.priority()), iterator.number());
@@ -372,14 +355,10 @@ public final class BulkMessageOperations {
         return new BulkResult(foundChunks.size(), skippedCount, end, iterator.isAtEnd());
     }
 
-    private boolean matches(QueueEntryChunk chunk, int index, QueueEntryFilter filter) {
-        boolean isInFlight = chunk.isInFlight(index);
-        if (!isInFlight && deliveries.isExpired(chunk, index) || filter != null && !filter.matches(chunk, index)) {
-            return false;
-        }
-        skippedCount += isInFlight ? 1 : 0;
-        return !isInFlight;
-    }
+private boolean isAvailable(QueueEntryChunk chunk, int index) {
+skippedCount += chunk.isInFlight(index) ? 1 : 0;
+return !chunk.isInFlight(index) && !deliveries.isExpired(chunk, index);
+}
 
     /** @param dueMs negative to cancel the messages */
     private void changeDelayed(MessageQueue queue, long dueMs) {
@@ -437,9 +416,9 @@ public final class BulkMessageOperations {
     }
 
     /** An external body is not copied. Only a long message can have one, so the others need not be read. */
-    private int lengthToMove(QueueEntryChunk chunk, int index) {
+    private int lengthToMove(BulkReads reads, QueueEntryChunk chunk, int index) {
         StoredMessage message = chunk.length(index) > Protocol.LARGE_FRAME_LENGTH
-                ? deliveries.reader().intact(chunk, index)
+                ? reads.intact(chunk, index)
                 : null;
         return message == null ? chunk.length(index) : message.length();
     }
@@ -447,10 +426,10 @@ public final class BulkMessageOperations {
     /**
      * The add and the removal form one group of records, so after a crash each message is in exactly one of the queues.
      */
-    private void move(MessageQueue queue, String targetName) throws RequestRejectedException {
+    private void move(MessageQueue queue, String targetName, BulkReads reads) throws RequestRejectedException {
         long length = 0;
         for (int i = 0; i < foundChunks.size(); i++) {
-            length += lengthToMove(foundChunks.get(i), foundIndexes.getInt(i));
+            length += lengthToMove(reads, foundChunks.get(i), foundIndexes.getInt(i));
         }
         // Each message takes a record for its copy, and one for its removal.
         if (!effects.reserve().admit(DiskUse.MESSAGES, 2 * foundChunks.size(), length)) {
@@ -461,7 +440,7 @@ public final class BulkMessageOperations {
         for (int i = 0; i < foundChunks.size(); i++) {
             QueueEntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
-            StoredMessage original = deliveries.reader().intact(chunk, index);
+            StoredMessage original = reads.intact(chunk, index);
             if (original == null) {
                 // The message was damaged after it was collected, and is left to the quarantine.
                 continue;

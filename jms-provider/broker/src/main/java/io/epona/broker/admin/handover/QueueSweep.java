@@ -1,5 +1,7 @@
 package io.epona.broker.admin.handover;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.epona.broker.admin.BatchGrowth;
 import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
@@ -48,6 +50,9 @@ final class QueueSweep {
     private final List<TakenMessage> found = new ArrayList<>();
     private long foundLength;
     private BatchGrowth growth = new BatchGrowth();
+// What the attempts to collect the next transfer have read, by message number. The read cache may evict it.
+private Map<Long, Integer> targets = new HashMap<>();
+private Map<Long, Head> heads = new HashMap<>();
     private int foundPriority;
     private String obstacle;
     private long stoppedAt;
@@ -62,6 +67,8 @@ final class QueueSweep {
      * @param obstacle why the next message cannot be taken; null if it can
      */
     record Step(List<TakenMessage> transfer, String obstacle, boolean isComplete) {}
+
+private record Head(int length, boolean hasExternalBody) {}
 
     QueueSweep(
             MessageQueue queue,
@@ -112,6 +119,8 @@ final class QueueSweep {
             found.clear();
         } else {
             growth = new BatchGrowth();
+targets = new HashMap<>();
+heads = new HashMap<>();
         }
         if (stoppedAt != formerStop) {
             stoppedNs = nowNs;
@@ -127,14 +136,13 @@ final class QueueSweep {
         while (iterator.next(budget)) {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
-            boolean isRead = keys.isReadForSlot(chunk, index) || veto == null && keys.targetOf(chunk, index) == target;
-            if (isRead && !reader.fetchBackwards(chunk, index)) {
+if (needsRead(chunk, index, veto) && !reader.fetchBackwards(chunk, index)) {
                 iterator.stepBack();
                 budget.awaitRead();
                 break;
             }
             budget.chargeMessage(Math.min(chunk.length(index), TRANSFER_LENGTH), 0);
-            int wanted = keys.targetOf(chunk, index);
+            int wanted = targetOf(chunk, index);
             boolean isUnknown = wanted == MovingKeys.UNKNOWN;
             String problem = isUnknown ? UNKNOWN_KEY : veto;
             if ((isUnknown || wanted == target) && !tryAdd(chunk, index, iterator.priority(), problem)) {
@@ -147,9 +155,18 @@ final class QueueSweep {
         afterTransfer = iterator.copy();
         if (found.isEmpty()) {
             position = afterTransfer;
+targets.clear();
         }
         return iterator.isAtEnd();
     }
+
+private int targetOf(QueueEntryChunk chunk, int index) { return targets.computeIfAbsent(chunk.number(index), number -> keys.targetOf(chunk, index)); }
+
+private boolean needsRead(QueueEntryChunk chunk, int index, String veto) {
+long number = chunk.number(index);
+if (keys != null && keys.isReadForSlot(chunk, index) && !targets.containsKey(number)) { return true; }
+return veto == null && !heads.containsKey(number) && (keys == null || targetOf(chunk, index) == target);
+}
 
     private boolean searchFromHead(QueueScanBudget budget, String veto) {
         QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, MessageQueue.PRIORITIES - 1, 0);
@@ -157,7 +174,7 @@ final class QueueSweep {
         while (hasRoom && iterator.next(budget)) {
             if (iterator.chunk().isInFlight(iterator.index())) {
                 continue;
-            } else if (veto == null && !reader.fetch(iterator.chunk(), iterator.index())) {
+            } else if (needsRead(iterator.chunk(), iterator.index(), veto) && !reader.fetch(iterator.chunk(), iterator.index())) {
                 iterator.awaitRead(budget);
             } else {
                 hasRoom = tryAdd(iterator.chunk(), iterator.index(), iterator.priority(), veto);
@@ -178,12 +195,15 @@ final class QueueSweep {
             obstacle = IN_FLIGHT;
             return false;
         }
-        StoredMessage message = reader.intact(chunk, index);
+        Head message = heads.computeIfAbsent(chunk.number(index), number -> {
+StoredMessage stored = reader.intact(chunk, index);
+return stored == null ? null : new Head(stored.length(), stored.externalBody() != null);
+});
         if (message == null || message.length() > BacklogTransfer.MAX_INLINE_LENGTH) {
             obstacle = message == null ? "a message is damaged" : TOO_LONG;
             return false;
         }
-        boolean isAlone = message.externalBody() != null;
+        boolean isAlone = message.hasExternalBody();
         if (!found.isEmpty()
                 && (isAlone
                         || priority != foundPriority
