@@ -8,12 +8,10 @@ import io.epona.broker.destination.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
-import io.epona.broker.message.queue.CandidateFetcher;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
-import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.message.queue.QueueIterator;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueScanBudget;
@@ -150,13 +148,8 @@ public final class BulkMessageOperations {
         });
     }
 
-    private void submit(
-            AdminRequest request,
-            BulkRequest bulkRequest,
-            MessageQueue queue,
-            BulkReads reads) {
+    private void submit(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, BulkReads reads) {
         enqueue(queue, bulkRequest.isForced(), () -> awaitedTransfer(request, bulkRequest, queue), () -> {
-            
             if (!request.isAwaited() || step(request, bulkRequest, queue, reads)) {
                 handover.resume(queue.number());
                 return;
@@ -238,8 +231,7 @@ public final class BulkMessageOperations {
         return true;
     }
 
-    private BulkResult apply(
-            AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, BulkReads reads)
+    private BulkResult apply(AdminRequest request, BulkRequest bulkRequest, MessageQueue queue, BulkReads reads)
             throws RequestRejectedException {
         BulkResult result = request.get(() -> find(request, bulkRequest, queue, reads, MAX_MESSAGES));
         if (result == null) {
@@ -337,17 +329,25 @@ public final class BulkMessageOperations {
         while (foundChunks.size() < limit && bytes < MAX_MOVED_BYTES && iterator.next(budget)) {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
-boolean isMatch = groups.test(chunk.group(index)) && reads.matches(chunk, index, budget);
-if (budget.isAwaitingRead() || isMatch && isMove && !reads.fetch(chunk, index)) { iterator.awaitRead(budget); break; }
-examinedCount++;
-if (isMatch && isAvailable(chunk, index) && (!bulkRequest.isOfDelayed() || chunk.dueMs(index) != 0) && (!isMove || reads.intact(chunk, index) != null)) {
+            boolean isMatch = groups.test(chunk.group(index)) && reads.matches(chunk, index, budget);
+            if (budget.isAwaitingRead() || isMatch && isMove && !reads.fetch(chunk, index)) {
+                iterator.awaitRead(budget);
+                break;
+            }
+            examinedCount++;
+            if (isMatch
+                    && isAvailable(chunk, index)
+                    && (!bulkRequest.isOfDelayed() || chunk.dueMs(index) != 0)
+                    && (!isMove || reads.intact(chunk, index) != null)) {
                 foundChunks.add(chunk);
                 foundIndexes.addInt(index);
                 bytes += isMove ? chunk.length(index) : 0;
             }
         }
         if (budget.isAwaitingRead() && reads.shouldWait(examinedCount)) {
-if (isMove) { reads.keep(foundChunks, foundIndexes); }
+            if (isMove) {
+                reads.keep(foundChunks, foundIndexes);
+            }
             return null;
         }
         BulkCursor end = new BulkCursor(start.lastMessage(), Math.max(0, iterator.priority()), iterator.number());
@@ -355,10 +355,10 @@ if (isMove) { reads.keep(foundChunks, foundIndexes); }
         return new BulkResult(foundChunks.size(), skippedCount, end, iterator.isAtEnd());
     }
 
-private boolean isAvailable(QueueEntryChunk chunk, int index) {
-skippedCount += chunk.isInFlight(index) ? 1 : 0;
-return !chunk.isInFlight(index) && !deliveries.isExpired(chunk, index);
-}
+    private boolean isAvailable(QueueEntryChunk chunk, int index) {
+        skippedCount += chunk.isInFlight(index) ? 1 : 0;
+        return !chunk.isInFlight(index) && !deliveries.isExpired(chunk, index);
+    }
 
     /** @param dueMs negative to cancel the messages */
     private void changeDelayed(MessageQueue queue, long dueMs) {
@@ -417,9 +417,7 @@ return !chunk.isInFlight(index) && !deliveries.isExpired(chunk, index);
 
     /** An external body is not copied. Only a long message can have one, so the others need not be read. */
     private int lengthToMove(BulkReads reads, QueueEntryChunk chunk, int index) {
-        StoredMessage message = chunk.length(index) > Protocol.LARGE_FRAME_LENGTH
-                ? reads.intact(chunk, index)
-                : null;
+        StoredMessage message = chunk.length(index) > Protocol.LARGE_FRAME_LENGTH ? reads.intact(chunk, index) : null;
         return message == null ? chunk.length(index) : message.length();
     }
 

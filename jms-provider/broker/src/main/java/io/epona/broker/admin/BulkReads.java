@@ -1,15 +1,15 @@
 package io.epona.broker.admin;
 
-import io.epona.buffer.NioBuffer;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
-import io.epona.shaded.org.agrona.collections.IntArrayList;
-import java.util.List;
-import io.epona.broker.message.queue.QueueScanBudget;
-import io.epona.broker.message.queue.QueueEntryChunk;
-import java.util.HashMap;
-import io.epona.broker.message.queue.CandidateFetcher;
-import io.epona.broker.message.queue.QueueEntryFilter;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.message.queue.CandidateFetcher;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryFilter;
+import io.epona.broker.message.queue.QueueScanBudget;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.buffer.NioBuffer;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -26,18 +26,26 @@ final class BulkReads {
     private final Map<Long, Boolean> matchByNumber = new HashMap<>();
     private Map<Long, StoredMessage> copyByNumber = Map.of();
 
-    BulkReads(QueuedMessageReader reader, QueueEntryFilter filter) { this.reader = reader; this.filter = filter; }
+    BulkReads(QueuedMessageReader reader, QueueEntryFilter filter) {
+        this.reader = reader;
+        this.filter = filter;
+    }
 
     /** Whether the selector accepts a message. Also false if the budget then awaits a read. */
     boolean matches(QueueEntryChunk chunk, int index, QueueScanBudget budget) {
-        if (filter == null) { return true; }
-        else if (!matchByNumber.containsKey(chunk.number(index)) && !candidates.fetch(filter, chunk, index, budget)) { return false; }
+        if (filter == null) {
+            return true;
+        } else if (!matchByNumber.containsKey(chunk.number(index)) && !candidates.fetch(filter, chunk, index, budget)) {
+            return false;
+        }
         budget.chargeMessage(chunk.length(index), filter.cost());
         return matchByNumber.computeIfAbsent(chunk.number(index), number -> filter.matches(chunk, index));
     }
 
     /** Whether {@link #intact} would not wait for the disk. */
-    boolean fetch(QueueEntryChunk chunk, int index) { return copyByNumber.containsKey(chunk.number(index)) || reader.fetch(chunk, index); }
+    boolean fetch(QueueEntryChunk chunk, int index) {
+        return copyByNumber.containsKey(chunk.number(index)) || reader.fetch(chunk, index);
+    }
 
     /** See {@link QueuedMessageReader#intact}. */
     StoredMessage intact(QueueEntryChunk chunk, int index) {
@@ -46,7 +54,9 @@ final class BulkReads {
     }
 
     /** See {@link BatchGrowth#shouldWait}. */
-    boolean shouldWait(int examinedCount) { return growth.shouldWait(examinedCount); }
+    boolean shouldWait(int examinedCount) {
+        return growth.shouldWait(examinedCount);
+    }
 
     /** Keeps copies of just these fetched messages. */
     void keep(List<QueueEntryChunk> chunks, IntArrayList indexes) {
@@ -54,10 +64,16 @@ final class BulkReads {
         for (int i = 0; i < chunks.size(); i++) {
             long number = chunks.get(i).number(indexes.getInt(i));
             StoredMessage message = intact(chunks.get(i), indexes.getInt(i));
-            if (message != null) { kept.put(number, copyByNumber.containsKey(number) ? message : copyOf(message)); }
+            if (message != null) {
+                kept.put(number, copyByNumber.containsKey(number) ? message : copyOf(message));
+            }
         }
         copyByNumber = kept;
     }
 
-private static StoredMessage copyOf(StoredMessage message) { NioBuffer copy = new NioBuffer(); copy.wrap(message.bytes()); return new StoredMessage(copy, 0, message.length(), message.checksumToKeep()); }
+    private static StoredMessage copyOf(StoredMessage message) {
+        NioBuffer copy = new NioBuffer();
+        copy.wrap(message.bytes());
+        return new StoredMessage(copy, 0, message.length(), message.checksumToKeep());
+    }
 }

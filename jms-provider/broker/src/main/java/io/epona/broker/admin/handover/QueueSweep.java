@@ -1,7 +1,5 @@
 package io.epona.broker.admin.handover;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.epona.broker.admin.BatchGrowth;
 import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
@@ -14,7 +12,9 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
 
@@ -50,9 +50,9 @@ final class QueueSweep {
     private final List<TakenMessage> found = new ArrayList<>();
     private long foundLength;
     private BatchGrowth growth = new BatchGrowth();
-// What the attempts to collect the next transfer have read, by message number. The read cache may evict it.
-private Map<Long, Integer> targets = new HashMap<>();
-private Map<Long, Head> heads = new HashMap<>();
+    // What the attempts to collect the next transfer have read, by message number. The read cache may evict it.
+    private Map<Long, Integer> targets = new HashMap<>();
+    private Map<Long, Head> heads = new HashMap<>();
     private int foundPriority;
     private String obstacle;
     private long stoppedAt;
@@ -68,7 +68,7 @@ private Map<Long, Head> heads = new HashMap<>();
      */
     record Step(List<TakenMessage> transfer, String obstacle, boolean isComplete) {}
 
-private record Head(int length, boolean hasExternalBody) {}
+    private record Head(int length, boolean hasExternalBody) {}
 
     QueueSweep(
             MessageQueue queue,
@@ -119,8 +119,8 @@ private record Head(int length, boolean hasExternalBody) {}
             found.clear();
         } else {
             growth = new BatchGrowth();
-targets = new HashMap<>();
-heads = new HashMap<>();
+            targets = new HashMap<>();
+            heads = new HashMap<>();
         }
         if (stoppedAt != formerStop) {
             stoppedNs = nowNs;
@@ -136,7 +136,7 @@ heads = new HashMap<>();
         while (iterator.next(budget)) {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
-if (needsRead(chunk, index, veto) && !reader.fetchBackwards(chunk, index)) {
+            if (needsRead(chunk, index, veto) && !reader.fetchBackwards(chunk, index)) {
                 iterator.stepBack();
                 budget.awaitRead();
                 break;
@@ -155,18 +155,22 @@ if (needsRead(chunk, index, veto) && !reader.fetchBackwards(chunk, index)) {
         afterTransfer = iterator.copy();
         if (found.isEmpty()) {
             position = afterTransfer;
-targets.clear();
+            targets.clear();
         }
         return iterator.isAtEnd();
     }
 
-private int targetOf(QueueEntryChunk chunk, int index) { return targets.computeIfAbsent(chunk.number(index), number -> keys.targetOf(chunk, index)); }
+    private int targetOf(QueueEntryChunk chunk, int index) {
+        return targets.computeIfAbsent(chunk.number(index), number -> keys.targetOf(chunk, index));
+    }
 
-private boolean needsRead(QueueEntryChunk chunk, int index, String veto) {
-long number = chunk.number(index);
-if (keys != null && keys.isReadForSlot(chunk, index) && !targets.containsKey(number)) { return true; }
-return veto == null && !heads.containsKey(number) && (keys == null || targetOf(chunk, index) == target);
-}
+    private boolean needsRead(QueueEntryChunk chunk, int index, String veto) {
+        long number = chunk.number(index);
+        if (keys != null && keys.isReadForSlot(chunk, index) && !targets.containsKey(number)) {
+            return true;
+        }
+        return veto == null && !heads.containsKey(number) && (keys == null || targetOf(chunk, index) == target);
+    }
 
     private boolean searchFromHead(QueueScanBudget budget, String veto) {
         QueueIterator iterator = new QueueIterator(queue, Long.MAX_VALUE, MessageQueue.PRIORITIES - 1, 0);
@@ -174,7 +178,8 @@ return veto == null && !heads.containsKey(number) && (keys == null || targetOf(c
         while (hasRoom && iterator.next(budget)) {
             if (iterator.chunk().isInFlight(iterator.index())) {
                 continue;
-            } else if (needsRead(iterator.chunk(), iterator.index(), veto) && !reader.fetch(iterator.chunk(), iterator.index())) {
+            } else if (needsRead(iterator.chunk(), iterator.index(), veto)
+                    && !reader.fetch(iterator.chunk(), iterator.index())) {
                 iterator.awaitRead(budget);
             } else {
                 hasRoom = tryAdd(iterator.chunk(), iterator.index(), iterator.priority(), veto);
@@ -196,9 +201,9 @@ return veto == null && !heads.containsKey(number) && (keys == null || targetOf(c
             return false;
         }
         Head message = heads.computeIfAbsent(chunk.number(index), number -> {
-StoredMessage stored = reader.intact(chunk, index);
-return stored == null ? null : new Head(stored.length(), stored.externalBody() != null);
-});
+            StoredMessage stored = reader.intact(chunk, index);
+            return stored == null ? null : new Head(stored.length(), stored.externalBody() != null);
+        });
         if (message == null || message.length() > BacklogTransfer.MAX_INLINE_LENGTH) {
             obstacle = message == null ? "a message is damaged" : TOO_LONG;
             return false;

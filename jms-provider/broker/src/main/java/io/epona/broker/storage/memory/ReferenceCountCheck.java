@@ -10,7 +10,7 @@ import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -26,7 +26,7 @@ public final class ReferenceCountCheck {
     private final SegmentReferences references;
     private final InMemoryMessageStore memory;
     private final List<String> discrepancies = new ArrayList<>();
-    private final Map<MessageQueue, QueueConsistencyCheck> queues = new IdentityHashMap<>();
+    private final Map<MessageQueue, QueueConsistencyCheck> queues = new LinkedHashMap<>();
     private final Long2LongCounterMap slotReferences = new Long2LongCounterMap(0);
     private final long[] segmentStarts;
     private final long[] segmentReferences;
