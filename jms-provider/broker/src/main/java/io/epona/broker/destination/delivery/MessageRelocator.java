@@ -31,8 +31,8 @@ public final class MessageRelocator {
     /** The size of a delivery count, its flag and a due time. */
     private static final int QUEUE_LENGTH = 11;
 
-/** The pages of very many subscriptions would evict each other before all were loaded. */
-private static final int MAX_FETCHED_QUEUES = 64;
+    /** The pages of very many subscriptions would evict each other before all were loaded. */
+    private static final int MAX_FETCHED_QUEUES = 64;
 
     private final DestinationLookup lookup;
     private final JournalEffectWriter effects;
@@ -78,17 +78,21 @@ private static final int MAX_FETCHED_QUEUES = 64;
         this.flags = flags;
     }
 
-/** Whether the pages with a message's entries are in memory. If not, starts to load them, and the caller may park. */
-public boolean fetch(long number, StoredMessage message) {
-int priority = lookup.priorityOf(message);
-int left = MAX_FETCHED_QUEUES;
-boolean isFetched = true;
-for (MessageQueue queue : lookup.queuesOf(message)) {
-QueueEntryChunk chunk = queue.chunkBeyond(priority, number - 1);
-if (chunk != null && chunk.isPagedOut() && left-- > 0) { isFetched &= chunk.fetch(1); }
-}
-return isFetched;
-}
+    /**
+     * Whether the pages with a message's entries are in memory. If not, starts to load them, and the caller may park.
+     */
+    public boolean fetch(long number, StoredMessage message) {
+        int priority = lookup.priorityOf(message);
+        int left = MAX_FETCHED_QUEUES;
+        boolean isFetched = true;
+        for (MessageQueue queue : lookup.queuesOf(message)) {
+            QueueEntryChunk chunk = queue.chunkBeyond(priority, number - 1);
+            if (chunk != null && chunk.isPagedOut() && left-- > 0) {
+                isFetched &= chunk.fetch(1);
+            }
+        }
+        return isFetched;
+    }
 
     /** Finds the queue entries that refer to a message at a position, and returns whether there are any. */
     public boolean find(long number, StoredMessage message, long position) {

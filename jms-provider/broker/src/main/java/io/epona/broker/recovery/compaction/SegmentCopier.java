@@ -219,8 +219,10 @@ final class SegmentCopier {
     }
 
     private Progress copy(JournalMessageRecord stored, long position, int recordLength) {
-long shift = stored.transaction() == 0 ? 0 : largeTransactions.shift(stored.transaction());
-if (shift >= 0 && !relocator.fetch(shift + stored.number(), stored.stored())) { return Progress.AWAITING_READ; }
+        long shift = stored.transaction() == 0 ? 0 : largeTransactions.shift(stored.transaction());
+        if (shift >= 0 && !relocator.fetch(shift + stored.number(), stored.stored())) {
+            return Progress.AWAITING_READ;
+        }
         return relocate(stored, position, recordLength) ? Progress.MORE : Progress.OUT_OF_ROOM;
     }
 

@@ -86,6 +86,10 @@ class ColdBacklogTest {
     void shouldSurviveAPurgeDuringARead() {
         world.run(() -> {
             fill(0);
+            // A purge needs the queue's pages. This walk loads them, but none of the messages.
+            disk.hold(false);
+            world.admin().delayed(Jobs.NAME).cancel("", COUNT, done -> {});
+            disk.hold(true);
             MessageConsumer consumer = Jobs.open(world, "");
             assertNull(consumer.receive(1_000));
 
