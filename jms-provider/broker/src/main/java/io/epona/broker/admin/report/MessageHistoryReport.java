@@ -70,7 +70,11 @@ final class MessageHistoryReport implements Report<HistoryMessageRow> {
     @Override
     public void fill(ReportPageBuilder<HistoryMessageRow> page, String about, long after)
             throws RequestRejectedException {
-        Search search = after == 0 ? begin(about) : searches.take(after);
+        read(page, about, after == 0 ? begin(about) : searches.take(after));
+    }
+
+    private void read(ReportPageBuilder<HistoryMessageRow> page, String about, Search search)
+            throws RequestRejectedException {
         if (search == null || search.storedMessageSearch().isLost()) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: about=" + about);
@@ -83,7 +87,9 @@ final class MessageHistoryReport implements Report<HistoryMessageRow> {
         } catch (JournalFailedException e) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
         }
-        if (!search.storedMessageSearch().isAtEnd()) {
+        if (search.storedMessageSearch().isAwaitingRead()) {
+            page.continueAfterRead(() -> read(page, about, search));
+        } else if (!search.storedMessageSearch().isAtEnd()) {
             page.continueAfter(searches.keep(search));
         }
     }

@@ -45,6 +45,11 @@ final class MessageTraceReport implements Report<TraceEventRow> {
         MessageTracer trace = after == 0
                 ? new MessageTracer(journal, history, destinations, deliveries, about)
                 : searches.take(after);
+        read(page, about, trace);
+    }
+
+    private void read(ReportPageBuilder<TraceEventRow> page, String about, MessageTracer trace)
+            throws RequestRejectedException {
         if (trace == null || trace.isLost()) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE, "search was interrupted, start it again: messageId=" + about);
@@ -54,7 +59,9 @@ final class MessageTraceReport implements Report<TraceEventRow> {
         } catch (JournalFailedException e) {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
         }
-        if (!trace.isAtEnd()) {
+        if (trace.isAwaitingRead()) {
+            page.continueAfterRead(() -> read(page, about, trace));
+        } else if (!trace.isAtEnd()) {
             page.continueAfter(searches.keep(trace));
         }
     }

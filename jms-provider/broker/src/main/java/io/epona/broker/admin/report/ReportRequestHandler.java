@@ -65,7 +65,7 @@ public final class ReportRequestHandler {
     }
 
     private void respond(AdminRequest request, Report<?> report, ReportPageBuilder<?> page) {
-        Runnable rest = page.takeTaskAfterRead();
+        ReportPageBuilder.Continuation rest = page.takeTaskAfterRead();
         Runnable respond =
                 () -> request.respond(socket -> AdminResponseEncoder.inspected(socket, request.number(), page));
         if (rest != null) {

@@ -1,5 +1,6 @@
 package io.epona.broker.runtime.report;
 
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.row.Row;
@@ -26,7 +27,13 @@ public final class ReportPageBuilder<R extends Row> {
     private int textLength;
     private long next;
     private boolean isComplete = true;
-    private Runnable afterRead;
+    private Continuation afterRead;
+
+    /** Fills the rest of a page. */
+    @FunctionalInterface
+    public interface Continuation {
+        void run() throws RequestRejectedException;
+    }
 
     /**
      * Creates an empty page.
@@ -75,13 +82,13 @@ public final class ReportPageBuilder<R extends Row> {
     }
 
     /** Delays the response, because a fetch has just failed. The task fills the rest of the page after the read. */
-    public void continueAfterRead(Runnable task) {
+    public void continueAfterRead(Continuation task) {
         afterRead = task;
     }
 
     /** Returns the task of {@link #continueAfterRead} once; null if the page is ready. */
-    public Runnable takeTaskAfterRead() {
-        Runnable task = afterRead;
+    public Continuation takeTaskAfterRead() {
+        Continuation task = afterRead;
         afterRead = null;
         return task;
     }
