@@ -36,7 +36,7 @@ public final class BacklogSorter {
     /** A client that waits for each commit writes again within this time, and should find the disk idle. */
     private static final long CLIENT_GAP_NS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** The interval between steps beside clients that leave no such gaps. */
+    /** The interval between steps beside clients that leave no such gaps, or that drain a backlog. */
     private static final long SLOW_STEP_NS = TimeUnit.MILLISECONDS.toNanos(40);
 
     /** Copies may put a standby behind by this fraction of a segment. */
@@ -172,7 +172,7 @@ public final class BacklogSorter {
         if (awaitedPosition <= journal.durablePosition()) {
             awaitedPosition = 0;
         }
-        return nowNs - clientActiveNs < CLIENT_GAP_NS && nowNs - steppedNs < SLOW_STEP_NS;
+        return (nowNs - clientActiveNs < CLIENT_GAP_NS || survey.isAnyDraining()) && nowNs - steppedNs < SLOW_STEP_NS;
     }
 
     private boolean work() {

@@ -60,6 +60,7 @@ final class ScatterSurvey {
     private long segmentStart;
 
     private long segmentEnd;
+    private boolean isAnyDraining;
 
     private static final class Backlog {
         private final MessageQueue queue;
@@ -105,6 +106,7 @@ final class ScatterSurvey {
         Map<MessageQueue, Backlog> previous = backlogs;
         backlogs = new HashMap<>();
         unexamined.clear();
+        isAnyDraining = false;
         longestCounts.clear();
         destinations.durableQueues().forEach(queue -> {
             if (queue.byteCount() >= journal.segmentLength() / MIN_BACKLOG_DIVISOR) {
@@ -113,6 +115,7 @@ final class ScatterSurvey {
                         && (queue.removedCount() - backlog.removedCount) * SOON_MS / elapsedMs < queue.messageCount()) {
                     unexamined.add(backlog);
                 } else {
+                    isAnyDraining |= backlog != null;
                     backlog = new Backlog(queue);
                 }
                 backlog.removedCount = queue.removedCount();
@@ -125,6 +128,11 @@ final class ScatterSurvey {
         segments.headMap(hasScattered() ? journal.oldestPosition() : Long.MAX_VALUE)
                 .clear();
         return unexamined.size() < backlogs.size();
+    }
+
+    /** Whether the last review found a backlog that is being drained, whose consumers may need the disk for reads. */
+    boolean isAnyDraining() {
+        return isAnyDraining;
     }
 
     boolean hasScattered() {
