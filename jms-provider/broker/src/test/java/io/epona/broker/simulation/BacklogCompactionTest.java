@@ -252,9 +252,9 @@ class BacklogCompactionTest {
         assertTrue(disk.journal().logLength() <= 4 * disk.journal().liveLength() + 2L * SEGMENT_LENGTH);
     }
 
-    @Test
-    void shouldSlowSendersInsteadOfRejectingThemWhileCompactionWaitsForReads() {
-        long seed = Seeds.any();
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldSlowSendersInsteadOfRejectingThemWhileCompactionWaitsForReads(long seed) {
         start(seed, 24, false);
         disk.store(QUEUES, 5_000, 12L * SEGMENT_LENGTH);
         broker.site().store().readers().delay(seed, 200);
@@ -262,6 +262,8 @@ class BacklogCompactionTest {
         for (int i = 0; i < 60; i++) {
             assertTrue(disk.send(List.of(STREAM), 2, SEGMENT_LENGTH / 9), disk.journal()::describeSpace);
             disk.delete(STREAM);
+            // The simulated pipeline takes one task at a time and gets one for each fsync, so removals would lag.
+            IntStream.range(0, 20).forEach(task -> broker.drainPipeline());
         }
     }
 

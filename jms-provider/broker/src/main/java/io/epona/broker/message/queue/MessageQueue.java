@@ -386,11 +386,6 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         return lanes[priority] == null ? null : lanes[priority].chunks().chunkAfter(messageNumber);
     }
 
-    /** The chunk of a priority that contains or would contain a number, or null. */
-    public QueueEntryChunk chunkAt(int priority, long messageNumber) {
-        return lanes[priority] == null ? null : lanes[priority].chunks().chunkAt(messageNumber);
-    }
-
     /** The first chunk of a priority that has an entry with a greater number, or null. */
     public QueueEntryChunk chunkBeyond(int priority, long messageNumber) {
         return lanes[priority] == null ? null : lanes[priority].chunks().chunkBeyond(messageNumber);

@@ -103,7 +103,7 @@ public final class JournalCompactor {
 
     /** The bytes appended for this segment so far. */
     private long copiedLength;
-    /** The part of that which is records. */
+    /** The part of that which is records, except for rewritten state, for which the reserve has room of its own. */
     private long copiedRecordsLength;
 
     /** The end of the last segment for which there was a warning. */
@@ -413,10 +413,12 @@ public final class JournalCompactor {
     /** @return whether all state recorded only in this segment has been rewritten */
     private boolean rewriteState() {
         long start = journal.appendPosition();
+        long writtenBefore = effects.writtenLength();
         RewriteBudget budget = new RewriteBudget(effects, REWRITE_LENGTH);
         for (int i = 0; i < recorded.size() && !budget.hasRefused(); i++) {
             recorded.get(i).rewriteBefore(segmentEnd, effects, budget);
         }
+        copiedRecordsLength -= effects.writtenLength() - writtenBefore;
         compactedSize.add(start, journal.appendPosition());
         isOutOfRoom = budget.isOutOfRoom();
         return !budget.hasRefused() && hasRoomFor(0);

@@ -178,23 +178,34 @@ final class ScatterSurvey {
     private void examine(Backlog backlog, int priority, QueueScanBudget budget) {
         budget.chargeEntry();
         Lane lane = backlog.lanes[priority] == null ? new Lane() : backlog.lanes[priority];
-        QueueEntryChunk chunk = backlog.queue.chunkAt(priority, lane.number);
+        QueueEntryChunk chunk = backlog.queue.chunkBeyond(priority, lane.number);
         while (chunk != null && !budget.isSpent()) {
             budget.chargeEntry();
             backlog.lanes[priority] = lane;
-            if (chunk.lastNumber() > lane.number && mayBeScattered(chunk)) {
-                examineEntries(backlog, lane, chunk, budget);
+            if (!tryExamine(backlog, lane, chunk, budget)) {
+                budget.awaitRead();
+                return;
             }
-            lane.number = Math.max(lane.number, chunk.lastNumber());
+            lane.number = chunk.lastNumber();
             chunk = backlog.queue.chunkAfter(priority, lane.number);
         }
     }
 
-    /** Pages nothing in. Messages that are older than their segment are copies, which are not sorted again. */
-    private boolean mayBeScattered(QueueEntryChunk chunk) {
-        return chunk.liveCount() > 0
-                && chunk.highestPosition() - chunk.lowestPosition() > MAX_SPAN_FACTOR * chunk.retainedBytes()
-                && chunk.lastNumber() > history.segments().before(chunk.lowestPosition());
+    /** Pages a chunk in only if it may be scattered. Returns false if a read has to end first. */
+    private boolean tryExamine(Backlog backlog, Lane lane, QueueEntryChunk chunk, QueueScanBudget budget) {
+        if (chunk.liveCount() == 0
+                || chunk.highestPosition() - chunk.lowestPosition() <= MAX_SPAN_FACTOR * chunk.retainedBytes()) {
+            return true;
+        } else if (!history.segments().fetch(chunk.lowestPosition())) {
+            return false;
+        } else if (chunk.lastNumber() <= history.segments().before(chunk.lowestPosition())) {
+            // Messages that are older than their segment are copies, which are not sorted again.
+            return true;
+        } else if (!chunk.fetch()) {
+            return false;
+        }
+        examineEntries(backlog, lane, chunk, budget);
+        return true;
     }
 
     private void examineEntries(Backlog backlog, Lane lane, QueueEntryChunk chunk, QueueScanBudget budget) {

@@ -249,7 +249,7 @@ public final class ExternalBodyStore implements JournaledState, EffectHandler.Bo
     /** Whether {@link #copyNext} would not wait for the disk. If it would, starts to load the chunk. */
     public boolean fetchNext(StoredBody body, long position) {
         int index = chunkBefore(body, position);
-        return index < 0 || journal.reads().fetch(body.position(index), body.length(index));
+        return index < 0 || chunks.fetch(body, index);
     }
 
     /** The index of a body's first chunk before a position, or -1. */
