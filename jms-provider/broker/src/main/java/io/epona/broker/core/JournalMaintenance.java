@@ -61,6 +61,7 @@ final class JournalMaintenance {
         if (!gracePeriod.isActive() || reserve.isDiskFull() && compactor.isOldestDropped()) {
             maintain();
         }
+        reserve.expireAdmission();
         reserve.resume(loop.nanoTime());
         if ((reserve.hasPaused() || compactor.isWaiting()) && !isPollScheduled) {
             isPollScheduled = true;

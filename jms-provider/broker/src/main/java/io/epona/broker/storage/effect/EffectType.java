@@ -441,6 +441,14 @@ public enum EffectType {
         return store == Store.LOG;
     }
 
+    /** Whether the effect contains messages, or a part of one. */
+    boolean hasMessages() {
+        return switch (role) {
+            case QUEUED, PENDING, ARCHIVED -> true;
+            case COMMIT, REMOVAL, REQUEUE, NONE -> this == BRANCH_SENT || this == BODY_CHUNK_ADDED;
+        };
+    }
+
     Decoding newDecoding(EffectHandler handler) {
         return decoding.apply(handler);
     }

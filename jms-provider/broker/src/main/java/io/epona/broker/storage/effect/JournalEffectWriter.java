@@ -65,7 +65,7 @@ public final class JournalEffectWriter {
     public JournalEffectWriter(Durability defaultLevel, EffectsSchemaVersions versions) {
         this.defaultLevel = defaultLevel;
         this.versions = versions;
-        sink = new VersionCheckingEffectSink(versions::active);
+        sink = new VersionCheckingEffectSink(versions::active, reserve);
         groups = new RecordGroupTracker(sink);
         messages = new EnqueueRecordEncoder(sink);
         queues = new QueueRecordEncoder(sink);
@@ -79,7 +79,7 @@ public final class JournalEffectWriter {
         return versions;
     }
 
-    /** Tells what may be written on a full disk. */
+    /** Must admit each write of messages. */
     public DiskReserve reserve() {
         return reserve;
     }

@@ -1,22 +1,25 @@
 package io.epona.broker.storage.effect;
 
 import io.epona.broker.effects.MessageHeaderEncoder;
+import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.journal.segment.JournalRecordFormat;
 import java.util.function.IntSupplier;
 import org.agrona.MutableDirectBuffer;
 
 /**
  * Marks each effect with the {@linkplain EffectsSchemaVersions active version}, and rejects effect types of a later
- * one.
+ * one. Asserts that messages have been {@linkplain DiskReserve#admit admitted}.
  */
 final class VersionCheckingEffectSink {
     private final IntSupplier activeVersion;
+    private final DiskReserve reserve;
     private final MessageHeaderEncoder header = new MessageHeaderEncoder();
     private EffectSink sink;
     private long claimedLength;
     private MutableDirectBuffer claimed;
 
-    VersionCheckingEffectSink(IntSupplier activeVersion) {
+    VersionCheckingEffectSink(IntSupplier activeVersion, DiskReserve reserve) {
+        this.reserve = reserve;
         this.activeVersion = activeVersion;
     }
 
@@ -27,6 +30,8 @@ final class VersionCheckingEffectSink {
 
     /** @throws IllegalStateException if the active version lacks the type: an older node would stop on reading it */
     MutableDirectBuffer claim(EffectType type, int length) {
+        assert !type.hasMessages() || reserve.areMessagesAdmitted()
+                : "writer has not called DiskReserve.admit: effect=" + type;
         claimedLength += JournalRecordFormat.recordLength(length);
         int active = activeVersion.getAsInt();
         if (type.sinceVersion() > active) {

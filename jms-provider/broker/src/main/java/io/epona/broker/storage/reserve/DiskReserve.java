@@ -74,6 +74,9 @@ public final class DiskReserve {
 
     private boolean isPassBehind;
 
+    /** Stays true for a checkpoint's writer and for offline tools, which have no requests and no reserve to protect. */
+    private boolean areMessagesAdmitted = true;
+
     private long seenProgress;
     private long progressNs;
 
@@ -119,22 +122,39 @@ public final class DiskReserve {
             return true;
         }
         long length = lengthOf(use, records, bytes, queueEntries);
-        return switch (use) {
-            case MESSAGES -> !journal.isFull() && fitsOutsideReserve(records, length);
-            case BODY -> !journal.isFull() && journal.hasRoomFor(length);
-            case ACCEPTED_SENDS -> fitsOutsideReserve(records, length);
-            case PREPARE -> !journal.isFull() && fitsOutsideReserve(PREPARE_FACTOR * records, PREPARE_FACTOR * length);
-            case PREPARED_SENDS -> fitsOutsideReserve(records, length) || fitsAsPrepared(records, length);
-            case DEFINITIONS -> !journal.isFull() || length <= roomAbove(DEFINITIONS_HEADROOM);
-            case DELIVERY_COUNTS -> tryChargeDeliveryCounts(length);
-            case SEGMENT_COPY -> !journal.isFull() || fitsAsSegmentCopy(bytes);
-            case COPY, SITE_STATE -> fitsAsCopy(length);
-        };
+        boolean isAdmitted =
+                switch (use) {
+                    case MESSAGES -> !journal.isFull() && fitsOutsideReserve(records, length);
+                    case BODY -> !journal.isFull() && journal.hasRoomFor(length);
+                    case ACCEPTED_SENDS -> fitsOutsideReserve(records, length);
+                    case PREPARE ->
+                        !journal.isFull() && fitsOutsideReserve(PREPARE_FACTOR * records, PREPARE_FACTOR * length);
+                    case PREPARED_SENDS -> fitsOutsideReserve(records, length) || fitsAsPrepared(records, length);
+                    case DEFINITIONS -> !journal.isFull() || length <= roomAbove(DEFINITIONS_HEADROOM);
+                    case DELIVERY_COUNTS -> tryChargeDeliveryCounts(length);
+                    case SEGMENT_COPY -> !journal.isFull() || fitsAsSegmentCopy(bytes);
+                    case COPY, SITE_STATE -> fitsAsCopy(length);
+                };
+        areMessagesAdmitted |= isAdmitted && use.hasMessages();
+        return isAdmitted;
     }
 
     /** Like a {@link DiskUse#COPY} for each of several records in a row, which were measured with their overhead. */
     public boolean admit(long[] recordLengths) {
-        return fitsAsCopy(Arrays.stream(recordLengths).max().orElse(0)) && (!journal.isFull() || fits(recordLengths));
+        boolean isAdmitted =
+                fitsAsCopy(Arrays.stream(recordLengths).max().orElse(0)) && (!journal.isFull() || fits(recordLengths));
+        areMessagesAdmitted |= isAdmitted;
+        return isAdmitted;
+    }
+
+    /** Whether the current request or task has been admitted to write messages. Only for assertions. */
+    public boolean areMessagesAdmitted() {
+        return areMessagesAdmitted;
+    }
+
+    /** Called between requests and tasks, so that one's admission does not hide another's omission. */
+    public void expireAdmission() {
+        areMessagesAdmitted = false;
     }
 
     private static long lengthOf(DiskUse use, int records, long bytes, long queueEntries) {

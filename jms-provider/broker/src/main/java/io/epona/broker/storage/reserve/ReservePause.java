@@ -40,12 +40,14 @@ public final class ReservePause {
 
     /** Called before the source may write. */
     public void beginTurn() {
+        reserve.expireAdmission();
         writtenBefore = writtenLength.getAsLong();
         liveLength = reserve.journal().liveLength();
     }
 
     /** Called afterwards. Returns whether the source has to pause now, and was not paused already. */
     public boolean endTurn() {
+        reserve.expireAdmission();
         if (writtenLength.getAsLong() == writtenBefore) {
             return false;
         }
