@@ -187,6 +187,22 @@ final class FullDiskScenario {
         }
     }
 
+    void retain(ModelDestinationName topic) {
+        admin.create(topic);
+        assertTrue(admin.setProperties(topic, Map.of("retentionMs", "1h")).isAccepted());
+    }
+
+    /** Publishes to a topic without subscriptions at a steady rate. Each message must be accepted. */
+    void publishHistory(ModelDestinationName topic, int segments) {
+        for (int i = 0; i < 16 * segments; i++) {
+            assertTrue(send(List.of(topic), 1, SEGMENT_LENGTH / 17), journal()::describeSpace);
+            simulation.setClock(simulation.nowMs() + 50);
+            simulation.broker.idle(50);
+            simulation.broker.drainPipeline();
+        }
+        ledger.remove(topic);
+    }
+
     private int open(ModelSessionId session, ModelDestinationName queue) {
         ModelConsumerSpec.Kind kind = ModelConsumerSpec.Kind.PLAIN;
         var spec = new ModelConsumerSpec(++lastConsumer, session, queue, ModelSelector.ALL, kind, "", false, 0, 0);

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.testing.Extended;
+import io.epona.testing.Full;
 import io.epona.testing.Seeds;
 import io.epona.testing.driver.ModelDestinationName;
 import java.util.ArrayList;
@@ -130,6 +131,22 @@ class FullDiskSimulationTest {
 
         long written = (disk.journal().appendPosition() - start) / SEGMENT_LENGTH;
         assertTrue(written <= 40L * (1 + maxCopies), () -> "segments=" + written);
+        disk.assertLedgerBalances();
+    }
+
+    @ParameterizedTest(name = "backlog of {0} segments")
+    @ValueSource(ints = {20, 27})
+    @Full
+    void shouldShortenHistoryBehindABacklogBeforeTheDiskIsFull(int backlogSegments) {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 40);
+        disk.retain(TOPIC);
+        disk.store(List.of(KEPT), 5_000, (long) backlogSegments * SEGMENT_LENGTH);
+
+        disk.publishHistory(TOPIC, 30);
+        disk.settle();
+
+        long written = disk.journal().appendPosition() / SEGMENT_LENGTH;
+        assertTrue(written < 300, () -> "segments=" + written);
         disk.assertLedgerBalances();
     }
 

@@ -33,9 +33,6 @@ final class FullDiskPass {
     /** An early pass copies at most this multiple of the garbage that it expects to free. */
     private static final int MAX_EARLY_COPY_FACTOR = 16;
 
-    /** An early pass itself needs room for the segment that it copies, and for a dropped one that awaits removal. */
-    private static final int WORKING_SEGMENTS = 2;
-
     /** Ample room is this fraction of the live data, which an early pass can still copy by slowing clients down. */
     private static final int AMPLE_ROOM_DIVISOR = 4;
 
@@ -52,6 +49,9 @@ final class FullDiskPass {
     private long start;
     private long end = NONE;
     private boolean isEarly;
+
+    /** Whether history must give way on a disk that is filling up, so that the live messages before it are copied. */
+    private boolean isReachingHistory;
     /** The space that clients get in step with the pass: a part of the reserve or, if it is early, of the room. */
     private long pacedLength;
     /** The estimate at the start of the pass, less what it has freed. */
@@ -82,12 +82,15 @@ final class FullDiskPass {
 
     /** Whether an early pass is under way. */
     boolean isEarly() {
-        return end != NONE && isEarly && !journal.isFull();
+        return (end != NONE && isEarly || isReachingHistory) && !journal.isFull();
     }
 
     /** Whether clients use up the room faster than an early pass advances. */
     boolean isBehind() {
-        return isEarly() && room() < pacedLength * remainingShare(journal.oldestPosition());
+        return isEarly()
+                && (isReachingHistory
+                        ? room() < journal.segmentLength()
+                        : room() < pacedLength * remainingShare(journal.oldestPosition()));
     }
 
     /** Whether dropped segments take half of the room on this disk, as they may while a backup keeps them. */
@@ -103,7 +106,7 @@ final class FullDiskPass {
     }
 
     private long room() {
-        return journal.roomUntilFull() - (long) WORKING_SEGMENTS * journal.segmentLength();
+        return journal.roomUntilFull() - (long) JournalRetention.WORKING_SEGMENTS * journal.segmentLength();
     }
 
     private double remainingShare(long position) {
@@ -131,6 +134,8 @@ final class FullDiskPass {
         long minimum = segmentLength / MIN_GARBAGE_DIVISOR;
         long worthwhile = Math.min(segmentLength / MAX_GARBAGE_DIVISOR, reserve.roomForRequests() / 2);
         boolean isFull = journal.isFull();
+        long abandoned = isFull ? 0 : retention.abandonedLength();
+        isReachingHistory = isWorthCopyingFor(abandoned) && retention.isShortened();
         if (end != NONE && isEarly && (isFull || isYielding || garbage < room() / 2)) {
             end = NONE;
             // The pass has left garbage behind, which must not be taken for an error of the estimate.
@@ -139,26 +144,30 @@ final class FullDiskPass {
         if (garbage < minimum) {
             end = NONE;
         } else if (end == NONE
-                && (isFull ? garbage >= worthwhile : !isYielding && isWorthStartingEarly(garbage - pinnedLength))) {
+                && (isFull ? garbage >= worthwhile : !isYielding && isWorthStartingEarly(garbage - abandoned - pinnedLength))) {
             isEarly = !isFull;
             start = journal.oldestPosition();
             end = journal.appendPosition();
             pacedLength = isFull ? reserve.pacedLength() : (long) (PACED_SHARE * Math.max(0, room()));
-            unfoundLength = estimate;
+            unfoundLength = estimate - abandoned;
             isUndisturbed = true;
         }
         boolean isSureToFit = journal.oldestLiveLength() <= journal.oldestEndPosition() - journal.oldestPosition();
         // Tolerate copies that outgrow their originals up to a limit, or once clients have used up their share of the
         // reserve: waiting would only let them use the rest of it.
         boolean mayLose = lostLength <= segmentLength / LOSS_DIVISOR || reserve.roomForRequests() < 0;
-        return end != NONE && (isSureToFit || mayLose || !isFull);
+        return isReachingHistory || end != NONE && (isSureToFit || mayLose || !isFull);
     }
 
     private boolean isWorthStartingEarly(long garbage) {
         return garbage >= room()
-                && garbage >= journal.segmentLength()
-                && garbage >= (journal.logLength() - garbage) / MAX_EARLY_COPY_FACTOR
-                && garbage >= retention.minGarbageToCopy();
+                && isWorthCopyingFor(garbage)
+                // With less garbage, the oldest retained messages give way instead of being copied.
+                && garbage >= (retention.length() + retention.abandonedLength()) / 2;
+    }
+
+    private boolean isWorthCopyingFor(long gain) {
+        return gain >= journal.segmentLength() && gain >= (journal.logLength() - gain) / MAX_EARLY_COPY_FACTOR;
     }
 
     /**

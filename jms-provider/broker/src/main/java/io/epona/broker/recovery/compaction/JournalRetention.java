@@ -22,6 +22,9 @@ public final class JournalRetention {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalRetention.class);
     private static final long UNKNOWN = -1;
 
+    /** Copying live messages takes room for the segment that is copied, and for a dropped one that awaits removal. */
+    static final int WORKING_SEGMENTS = 2;
+
     /**
      * With space for fewer segments besides the reserve, the disk would soon be full and new messages would be
      * rejected.
@@ -43,6 +46,7 @@ public final class JournalRetention {
     private long endedMs;
 
     private long roomCheckedMs;
+    private long checkedLogLength;
     private boolean isCutShort;
     private boolean isWarned;
     /** Retention was abandoned before this position because the disk was filling up. */
@@ -126,12 +130,9 @@ public final class JournalRetention {
         return isArchiving() && !isOldestAbandoned() ? archiver.retainedLength() : 0;
     }
 
-    /**
-     * The least garbage for which the retained messages are worth copying before the disk is full. With less, the
-     * oldest of them give way instead.
-     */
-    long minGarbageToCopy() {
-        return isCutShort ? Long.MAX_VALUE : length() / 2;
+    /** The size of the retained messages while they are giving way. They then count as garbage. */
+    long abandonedLength() {
+        return isArchiving() && isOldestAbandoned() ? archiver.retainedLength() : 0;
     }
 
     /** Whether the oldest segment has some of them. */
@@ -162,16 +163,24 @@ public final class JournalRetention {
     /** Stops retaining the segment at a position if the disk is filling up, unless it is the newest. */
     private void checkDiskSpace(long position) {
         long nowMs = clock.time();
-        if (Math.abs(nowMs - roomCheckedMs) < ROOM_CHECK_MS || position >= journal.appendPosition()) {
+        // If the abandoned segment was mostly live, its drop frees no space to wait for.
+        boolean hasGainedNothing = isCutShort
+                && journal.oldestPosition() >= abandonedEnd
+                && journal.logLength() > checkedLogLength - journal.segmentLength() / 2
+                && journal.isOldestRetained();
+        if (Math.abs(nowMs - roomCheckedMs) < ROOM_CHECK_MS && !hasGainedNothing
+                || position >= journal.appendPosition()) {
             return;
         }
         roomCheckedMs = nowMs;
+        checkedLogLength = journal.logLength();
         JournalSegment segment = journal.segment(Math.max(position, journal.oldestPosition()));
         long segmentEnd = segment.basePosition() + segment.length();
         if (segmentEnd >= journal.appendPosition() && !isCutShort) {
             return;
         }
-        boolean isFilling = !journal.hasRoomFor((long) FREE_SEGMENTS * journal.segmentLength());
+        long workingLength = Math.min(journal.liveLength(), (long) WORKING_SEGMENTS * journal.segmentLength());
+        boolean isFilling = !journal.hasRoomFor((long) FREE_SEGMENTS * journal.segmentLength() + workingLength);
         if (isFilling && !isWarned) {
             isWarned = true;
             LOGGER.warn("disk is filling up, so message retention is shortened: {}", describe());

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.epona.system.simulation.DeliveryFixture;
 import io.epona.testing.Extended;
+import io.epona.testing.Full;
+import io.epona.testing.Seeds;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
@@ -22,7 +24,7 @@ class CatchUpGapTest {
     private static final int COUNT = 500;
     private static final int LENGTH = 4_000;
 
-    private final DeliveryFixture fixture = new DeliveryFixture();
+    private DeliveryFixture fixture;
 
     @AfterEach
     void close() {
@@ -41,6 +43,19 @@ class CatchUpGapTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldFlagEachMessageThatFollowsDroppedHistory(boolean isRestarted) {
+        catchUpOnASmallDisk(Seeds.any(), isRestarted);
+    }
+
+    /** With these seeds, the subscription's copies are in the oldest segment when the history has to give way. */
+    @ParameterizedTest
+    @ValueSource(longs = {632165230008L, 863401133832L, 109, 111, 114})
+    @Full
+    void shouldAcceptEverySendWhileHistoryGivesWay(long seed) {
+        catchUpOnASmallDisk(Seeds.fixed(seed), false);
+    }
+
+    private void catchUpOnASmallDisk(long seed, boolean isRestarted) {
+        fixture = new DeliveryFixture(seed);
         fixture.broker().setDiskSize(COUNT * LENGTH * 3 / 2);
         fixture.run(() -> {
             fixture.admin().setTopicProperties("prices", true, Map.of("retentionMs", "1h"));
