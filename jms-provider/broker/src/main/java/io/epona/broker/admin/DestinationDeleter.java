@@ -5,7 +5,6 @@ import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
-import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionRegistry;
@@ -24,7 +23,6 @@ public final class DestinationDeleter {
     private final DestinationRegistry destinations;
     private final JournalEffectWriter effects;
     private final MessageNumberSequence numbers;
-    private final SentMessageRouter router;
     private final XaBranchStore branches;
     private final MessageHistoryMetadata history;
     private final DeliveryScheduler deliveries;
@@ -34,7 +32,6 @@ public final class DestinationDeleter {
             DestinationRegistry destinations,
             JournalEffectWriter effects,
             MessageNumberSequence numbers,
-            SentMessageRouter router,
             XaBranchStore branches,
             MessageHistoryMetadata history,
             DeliveryScheduler deliveries,
@@ -42,7 +39,6 @@ public final class DestinationDeleter {
         this.destinations = destinations;
         this.effects = effects;
         this.numbers = numbers;
-        this.router = router;
         this.branches = branches;
         this.history = history;
         this.deliveries = deliveries;
@@ -51,7 +47,7 @@ public final class DestinationDeleter {
 
     /** @return how many messages were dropped */
     long deleteQueue(MessageQueue queue, boolean isForced) throws RequestRejectedException {
-        long preparedCount = branches.countPreparedFor(queue, router.lookup());
+        long preparedCount = branches.countPreparedFor(queue);
         if (!isForced && (preparedCount > 0 || !isUnused(queue))) {
             throw new RequestRejectedException(
                     ErrorCode.DESTINATION_IN_USE,
@@ -111,7 +107,7 @@ public final class DestinationDeleter {
                             + " inFlight=" + queue.lockedCount());
         }
         long count = queue.messageCount();
-        long preparedCount = branches.countPreparedFor(queue, router.lookup());
+        long preparedCount = branches.countPreparedFor(queue);
         if (!isForced && (count > 0 || preparedCount > 0)) {
             throw new RequestRejectedException(
                     ErrorCode.SUBSCRIPTION_IN_USE,

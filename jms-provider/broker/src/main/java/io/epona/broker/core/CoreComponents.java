@@ -424,7 +424,7 @@ final class CoreComponents {
 
     private DestinationDeleter deleter() {
         return new DestinationDeleter(
-                destinations, effects, numbers, router, state.branches(), state.history(), deliveries, connections);
+                destinations, effects, numbers, state.branches(), state.history(), deliveries, connections);
     }
 
     private IdleDestinationSweeper sweeper(HeapBudget heap) {

@@ -60,6 +60,8 @@ final class JournalMaintenance {
         // The reserve may depend on segments that a crash has brought back. Their state is in the later log already.
         if (!gracePeriod.isActive() || reserve.isDiskFull() && compactor.isOldestDropped()) {
             maintain();
+        } else {
+            compactor.reserveRoomForState();
         }
         reserve.expireAdmission();
         reserve.resume(loop.nanoTime());

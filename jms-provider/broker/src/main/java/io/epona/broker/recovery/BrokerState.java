@@ -116,7 +116,7 @@ public record BrokerState(
                 destinations,
                 router,
                 large,
-                new XaBranchStore(settings, memory, large, clock),
+                new XaBranchStore(settings, memory, large, router.lookup(), clock),
                 new CronScheduleRegistry(),
                 history,
                 new ExpectedJournalStart(),

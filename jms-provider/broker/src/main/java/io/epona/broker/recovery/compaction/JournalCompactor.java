@@ -16,6 +16,7 @@ import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
+import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.journal.timing.FlightRecorderDetector;
@@ -91,6 +92,7 @@ public final class JournalCompactor {
     private final JournalEffectWriter effects;
     private final ExpectedJournalStart logStart;
     private final SiteStore site;
+    private final XaBranchStore branches;
     private final DiskReserve reserve;
     private final FullDiskPass pass;
     private final SegmentCopier copier;
@@ -160,6 +162,7 @@ public final class JournalCompactor {
         effects = state.effects();
         logStart = state.logStart();
         site = state.site();
+        branches = state.branches();
         reserve = effects.reserve();
         pass = new FullDiskPass(journal, reserve, retention);
         copier = new SegmentCopier(
@@ -203,10 +206,12 @@ public final class JournalCompactor {
     /**
      * State such as a duplicate window is rewritten whole when its oldest record is dropped, long before its other
      * records are. So the log needs room for one whole copy, and for the next while that one still exists. Small
-     * amounts fit into the margin of the reserve.
+     * amounts fit into the margin of the reserve. Prepared branches also need room for their commits.
      */
-    private void reserveRoomForState() {
-        long length = 2 * recordedLength() - compactedSize.length() - journal.segmentLength() / STATE_MARGIN_DIVISOR;
+    public void reserveRoomForState() {
+        long length = Math.max(0, 2 * recordedLength() - compactedSize.length())
+                + branches.commitLength()
+                - journal.segmentLength() / STATE_MARGIN_DIVISOR;
         if (Math.max(0, length) != reservedForState) {
             reservedForState = Math.max(0, length);
             journal.setAddedReserve(reservedForState);
@@ -377,7 +382,9 @@ public final class JournalCompactor {
             journal.requestSync();
             return false;
         }
-        return reserve.admit(DiskUse.SEGMENT_COPY, 1, length);
+        long records = journal.referenceCount(journal.oldestPosition())
+                + (bodyCompactor.isOldestNeeded() ? ExternalBodyStore.CHUNKS_PER_SEGMENT : 0);
+        return reserve.admit(DiskUse.SEGMENT_COPY, (int) Math.max(1, Math.min(length, records)), length);
     }
 
     /** An estimate of what it takes to copy the oldest segment. History is left out, since it gives way. */

@@ -39,7 +39,7 @@ import java.util.function.Predicate;
  */
 public final class ExternalBodyStore implements JournaledState, EffectHandler.Bodies {
     /** A record is never split, so chunks are small enough to fill a segment well. */
-    private static final int CHUNKS_PER_SEGMENT = 8;
+    public static final int CHUNKS_PER_SEGMENT = 8;
 
     private final JournalEffectWriter effects;
     private final LongSupplier lastNumber;

@@ -33,8 +33,8 @@ public final class DiskReserve {
     /** Like {@link #RECORD_OVERHEAD}, with the fields that accompany a message. */
     private static final int MESSAGE_OVERHEAD = 128;
 
-    /** A prepared branch is written once, and the reserve grows by twice its size. */
-    private static final int PREPARE_FACTOR = 3;
+    /** A prepared branch needs room for itself, two copies by compaction, and its commit. */
+    private static final int PREPARE_FACTOR = 4;
 
     /** A copy leaves this much for the records that drop its segment. */
     private static final int COPY_MARGIN = 896;
@@ -132,7 +132,7 @@ public final class DiskReserve {
                     case PREPARED_SENDS -> fitsOutsideReserve(records, length) || fitsAsPrepared(records, length);
                     case DEFINITIONS -> !journal.isFull() || length <= roomAbove(DEFINITIONS_HEADROOM);
                     case DELIVERY_COUNTS -> tryChargeDeliveryCounts(length);
-                    case SEGMENT_COPY -> !journal.isFull() || fitsAsSegmentCopy(bytes);
+                    case SEGMENT_COPY -> !journal.isFull() || fitsAsSegmentCopy(records, bytes);
                     case COPY, SITE_STATE -> fitsAsCopy(length);
                 };
         areMessagesAdmitted |= isAdmitted && use.hasMessages();
@@ -215,7 +215,12 @@ public final class DiskReserve {
         return hasOmittedDeliveryCounts;
     }
 
-    /** The branch has enlarged the reserve by twice its size, and its commit ends the need for that. */
+    /** By how much the sends of a prepared branch must enlarge the reserve, so that their commit is always admitted. */
+    public static long lengthToCommit(int records, long bytes, long queueEntries) {
+        return 2 * lengthOf(DiskUse.PREPARED_SENDS, records, bytes, queueEntries);
+    }
+
+    /** A commit takes the branch's own {@linkplain #lengthToCommit part of the reserve}. */
     private boolean fitsAsPrepared(int records, long length) {
         long ownLength = Math.min(setAsideLength(), 2 * length);
         long growth = growth(records, length);
@@ -252,13 +257,20 @@ public final class DiskReserve {
     /**
      * Whether compaction can start on a segment with so much to copy. A copy that stops halfway would only take space.
      */
-    private boolean fitsAsSegmentCopy(long length) {
+    private boolean fitsAsSegmentCopy(int records, long length) {
         // If dropped segments await their removal, it is better to wait for them: after a crash they are back.
         // That holds for an empty segment too, since its drop takes records.
         boolean isRemovalDue = journal.capacity() - journal.logLength() > journal.freeLength();
         long margin = isRemovalDue
                 ? journal.segmentLength() / MIN_FREE_DIVISOR
                 : Math.min(length, journal.segmentLength() / MARGIN_DIVISOR);
+        long rest = restOfSegment();
+        // The estimate for a segment that is all live is its size, but its records fit into an empty one as before.
+        boolean fitsAsBefore = length == journal.segmentLength() && rest + length <= journal.freeLength();
+        if (length > 0 && length + COPY_MARGIN > rest && !fitsAsBefore) {
+            // The record that starts the next segment is taken to be of average size.
+            margin = Math.max(margin, Math.min(rest, length / records + COPY_MARGIN) + COPY_MARGIN);
+        }
         return length + margin < journal.freeLength();
     }
 

@@ -19,7 +19,7 @@ public enum DiskUse {
      * keeps rolling back costs no space.
      */
     DELIVERY_COUNTS,
-    /** All copies of a segment, before the first. Each is admitted again, as a {@link #COPY}. */
+    /** All copies of a segment, by its live size, before the first. Each is admitted again, as a {@link #COPY}. */
     SEGMENT_COPY,
     /** A record of compaction. It may take the whole reserve. */
     COPY,

@@ -68,6 +68,7 @@ public final class XaBranch {
     private int shards;
     private long position;
     private long recordedLength;
+    private long commitLength;
     private long reportedAgeMs = Long.MAX_VALUE;
     /** Null unless a client has begun the first phase, and that waits for another shard. */
     private BooleanSupplier isPreparerConnected;
@@ -334,7 +335,13 @@ public final class XaBranch {
         return recordedLength;
     }
 
-    void recordedAt(long newPosition, long length) {
+    /** The part of the disk's reserve that is kept for the commit. */
+    long commitLength() {
+        return commitLength;
+    }
+
+    void recordedAt(long newPosition, long length, long newCommitLength) {
+        commitLength = newCommitLength;
         position = newPosition;
         recordedLength = length;
     }

@@ -13,6 +13,7 @@ import io.epona.broker.storage.effect.XaBranchRecordEncoder;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.large.LargeTransactionStore;
@@ -40,6 +41,8 @@ public final class XaBranchStore implements JournaledState {
     private final Set<XaBranch> recorded = new LinkedHashSet<>();
 
     private long recordedLength;
+    private long commitLength;
+    private final DestinationLookup lookup;
     private final XaOutcomeTable outcomes;
     private Consumer<XaBranch> onPrepared = branch -> {};
     private final InMemoryMessageStore memory;
@@ -47,7 +50,12 @@ public final class XaBranchStore implements JournaledState {
     private final EpochClock clock;
 
     public XaBranchStore(
-            CoreSettings settings, InMemoryMessageStore memory, LargeTransactionStore transactions, EpochClock clock) {
+            CoreSettings settings,
+            InMemoryMessageStore memory,
+            LargeTransactionStore transactions,
+            DestinationLookup lookup,
+            EpochClock clock) {
+        this.lookup = lookup;
         this.transactions = transactions;
         this.outcomes =
                 new XaOutcomeTable(settings.limits().outcomes(), settings.xa().outcomeRetentionMs());
@@ -91,16 +99,27 @@ public final class XaBranchStore implements JournaledState {
     private void leaveRecorded(XaBranch branch) {
         if (recorded.remove(branch)) {
             recordedLength -= branch.recordedLength();
+            commitLength -= branch.commitLength();
         }
     }
 
     /** Records the positions of the first and last effect of a branch's prepare. */
     public void recordedAt(XaBranch branch, long first, long last) {
         leaveRecorded(branch);
+        XaBranchWork work = branch.work();
         // Checkpoint records have no positions from which their size could be derived.
-        branch.recordedAt(first, Math.max(last - first, branch.work().memoryLength()) + LAST_RECORD_LENGTH);
+        branch.recordedAt(
+                first,
+                Math.max(last - first, work.memoryLength()) + LAST_RECORD_LENGTH,
+                DiskReserve.lengthToCommit(work.memoryCount(), work.memoryLength(), work.maxFanOut(lookup)));
         recorded.add(branch);
         recordedLength += branch.recordedLength();
+        commitLength += branch.commitLength();
+    }
+
+    /** The disk space that must be reserved for the commits of all prepared branches. */
+    public long commitLength() {
+        return commitLength;
     }
 
     @Override
@@ -131,7 +150,7 @@ public final class XaBranchStore implements JournaledState {
     }
 
     /** How many messages prepared branches will add to a queue when they commit. */
-    public long countPreparedFor(MessageQueue queue, DestinationLookup lookup) {
+    public long countPreparedFor(MessageQueue queue) {
         long[] count = {0};
         for (XaBranch branch : recorded) {
             branch.work()

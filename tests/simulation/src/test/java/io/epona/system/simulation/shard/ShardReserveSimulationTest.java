@@ -32,6 +32,7 @@ import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Writes that could take the part of a shard's reserve without which compaction cannot free a full disk. */
@@ -184,6 +185,61 @@ class ShardReserveSimulationTest {
             shards.broker(0).setDiskSize(8_192 * KIB);
             assertDoesNotThrow(() -> shards.deadLetter(XID));
             assertEquals(40, admin.queue("dead").messages());
+        });
+    }
+
+    /** Other senders take all the room that the branch leaves them, and compaction may rewrite the branch meanwhile. */
+    @ParameterizedTest
+    @CsvSource({"1, 33000, false", "10, 33000, false", "10, 33000, true", "2000, 1, false", "2000, 1, true"})
+    void shouldCommitAPreparedBranchOnAFullDisk(int count, int length, boolean isCompacted) {
+        connect(SimulatedShards.withDefaultLimits());
+        shards.run(admin -> {
+            shards.broker(0).setDiskSize(4_096 * KIB);
+            XAResource resource = openXaSender();
+            assertDoesNotThrow(() -> {
+                resource.start(XID, XAResource.TMNOFLAGS);
+                for (int i = 0; i < count; i++) {
+                    sendBytes(ORDERS, length);
+                }
+                resource.end(XID, XAResource.TMSUCCESS);
+                resource.prepare(XID);
+            });
+            sender = shards.connect().createSession();
+            if (isCompacted) {
+                fillDisk();
+                admin.purge(REPORTS.getQueueName(), "", Long.MAX_VALUE, purged -> {});
+            }
+            fillDisk();
+
+            assertDoesNotThrow(() -> resource.commit(XID, false));
+
+            assertEquals(count, admin.queue(NAME).messages());
+            admin.purge(REPORTS.getQueueName(), "", Long.MAX_VALUE, purged -> {});
+            pass(PAST_DEADLINE_MS);
+            sendAwkwardMessages(1);
+        });
+    }
+
+    private void fillDisk() {
+        for (int round = 0; round < 3; round++) {
+            pass(PAST_DEADLINE_MS);
+            assertThrows(ResourceAllocationException.class, () -> {
+                while (true) {
+                    sendBytes(REPORTS, 20 * KIB);
+                }
+            });
+        }
+    }
+
+    @Test
+    void shouldNotPrepareABranchWhoseCommitWouldNotFit() {
+        connect(SimulatedShards.withDefaultLimits());
+        shards.run(admin -> {
+            shards.broker(0).setDiskSize(1_024 * KIB);
+
+            XAException e = assertThrows(XAException.class, () -> prepare(openXaSender(), 10));
+
+            assertEquals(XAException.XA_RBOTHER, e.errorCode);
         });
     }
 
