@@ -420,7 +420,7 @@ public final class SegmentJournal implements Journal {
 
     @Override
     public boolean hasRoomFor(long length) {
-        return capacity.hasRoomFor(appendPosition(), length);
+        return capacity.hasRoomFor(appendPosition(), durablePosition(), length);
     }
 
     @Override

@@ -131,12 +131,14 @@ public final class JournalCapacity {
     /**
      * Whether this many bytes after a position stay out of the reserve. For more than fits into a segment, queries the
      * file system: spares are of no use to a record that needs a larger file.
+     *
+     * @param durablePosition the files up to it have taken their space, even if no measurement has counted them yet
      */
-    public boolean hasRoomFor(long position, long bytes) {
+    public boolean hasRoomFor(long position, long durablePosition, long bytes) {
         long limit = end;
         if (bytes > segmentLength - SegmentHeader.LENGTH - JournalRecordFormat.BATCH_LENGTH) {
             long sparesEnd = newestEnd + (long) DiskFullSegmentReserve.COUNT * segmentLength;
-            limit = Math.min(allocatedEnd, sparesEnd) + unallocated(0);
+            limit = Math.max(durablePosition, Math.min(allocatedEnd, sparesEnd)) + unallocated(0);
         }
         return bytes == 0 || position + bytes <= limit - reserveLength();
     }

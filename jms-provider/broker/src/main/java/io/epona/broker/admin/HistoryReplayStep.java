@@ -14,6 +14,7 @@ import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.ProducerSequence;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.WriteDurabilityScope;
 import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.producer.DuplicateSendDetector;
@@ -113,7 +114,10 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         }
         try {
             SendDestination destination = requireTarget();
-            effects.deferrable(true).run(() -> publishSome(destination));
+            WriteDurabilityScope scope = effects.deferrable(true);
+            try (scope) {
+                publishSome(destination);
+            }
         } catch (RequestRejectedException e) {
             history.close();
             end();
@@ -145,19 +149,21 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
         if (destinations.findQueue(parameters.target()) == null) {
             throw new RequestRejectedException(
                     ErrorCode.NO_SUCH_DESTINATION, "queue was deleted: name=" + parameters.target());
-        } else if (!effects.reserve().admit(DiskUse.MESSAGES, 2, JournalReadBudget.STEP_LENGTH)) {
-            throw effects.reserve().rejection();
+
         } else if (!throttle.heap().tryChargeBatch(HeapBudget.Use.STORAGE, JournalReadBudget.STEP_LENGTH)) {
             throw throttle.heap().reject(ErrorCode.RESOURCES_EXHAUSTED, ObjectSizeEstimates.ENTRY);
         }
         return destinations.target(parameters.target(), true, DestinationAuthorizer.BROKER);
     }
 
-    private void publishSome(SendDestination destination) {
+    private void publishSome(SendDestination destination) throws RequestRejectedException {
         history.refill();
         while (history.next(last)) {
             StoredMessage copy =
                     copier.replayToQueue(history.message(), parameters.target(), history.dueMs(replays.nowMs()));
+            if (!effects.reserve().admit(DiskUse.MESSAGES, 1, copy.length())) {
+                throw effects.reserve().rejection();
+            }
             ProducerSequence origin = new ProducerSequence(parameters.replay(), history.number());
             router.publish(destination, copy, origin);
             duplicateDetector.advance(parameters.replay(), history.number(), effects.lastPosition());

@@ -144,7 +144,9 @@ final class FullDiskPass {
         if (garbage < minimum) {
             end = NONE;
         } else if (end == NONE
-                && (isFull ? garbage >= worthwhile : !isYielding && isWorthStartingEarly(garbage - abandoned - pinnedLength))) {
+                && (isFull
+                        ? garbage >= worthwhile
+                        : !isYielding && isWorthStartingEarly(garbage - abandoned - pinnedLength))) {
             isEarly = !isFull;
             start = journal.oldestPosition();
             end = journal.appendPosition();
