@@ -107,9 +107,7 @@ public final class DestinationRetention implements HistoryArchiver {
         if (!isEnabled()) {
             return false;
         }
-        if (pass != null && pass.segmentEnd() <= journal.oldestPosition()) {
-            pass = null;
-        }
+        forgetDroppedPass();
         if (policies.update(pass == null ? 0 : pass.last())) {
             totals = null;
         }
@@ -213,6 +211,8 @@ public final class DestinationRetention implements HistoryArchiver {
 
     @Override
     public boolean archiveOldest(long appendLimit, long copiedLength, boolean isDiskFilling, Runnable onCold) {
+        // One duty cycle may drop several segments, and each needs a pass of its own.
+        forgetDroppedPass();
         if (pass == null && (archive.isEmpty() || !beginPass(isDiskFilling))) {
             return archive.isEmpty();
         }
@@ -227,6 +227,12 @@ public final class DestinationRetention implements HistoryArchiver {
             pass = null;
         }
         return pass != null;
+    }
+
+    private void forgetDroppedPass() {
+        if (pass != null && pass.segmentEnd() <= journal.oldestPosition()) {
+            pass = null;
+        }
     }
 
     /** @return false if the sizes, which decide what is kept, are not known yet */
