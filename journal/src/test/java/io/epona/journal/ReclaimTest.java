@@ -331,6 +331,7 @@ class ReclaimTest {
             appendSegments(test, 3);
             test.flushAndAwait();
             test.appendGroup(1);
+            test.flushAndAwait();
             long start = test.appended.get(1).position();
             disk.open(SegmentHeader.fileName(0))
                     .write(start, java.nio.ByteBuffer.allocate((int) (SEGMENT_LENGTH - start)));
@@ -357,6 +358,7 @@ class ReclaimTest {
             test.flushAndAwait();
             // Evicts the earlier records from memory.
             test.appendGroup(1);
+            test.flushAndAwait();
             ExpectedRecord damaged = test.appended.get(1);
             disk.open(SegmentHeader.fileName(0)).write(damaged.position() + 50, java.nio.ByteBuffer.allocate(8));
 
