@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.journal.read.DiskRead;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.testing.Seeds;
 import java.io.IOException;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -72,6 +74,50 @@ class JournalReadsTest {
         runUntil(() -> readers.stream().allMatch(Queue::isEmpty));
 
         assertEquals(0, ownerReadCount.get());
+    }
+
+    @Test
+    void shouldNotLetReadersEvictThePartsOfEachOthersRecordsForEver() {
+        append(400, 10_000);
+        attach(DiskRead::run);
+        List<ExpectedRecord> found = new ArrayList<>();
+        for (int i = 0; i < 400; i += 2) {
+            // Half of the readers learn the size of their record only from its header.
+            readOne(test.appended.get(i), i % 4 == 0 ? 0 : 10_100, found);
+        }
+        for (int i = 1; i < 400; i += 2) {
+            readOne(test.appended.get(i), 0, found);
+            tasks.remove().run();
+        }
+
+        runTasks();
+
+        assertEquals(400, found.size());
+    }
+
+    @Test
+    void shouldServeOtherReadersWhileOneReadHangs() {
+        append(100, 10_000);
+        List<DiskRead> hanging = new ArrayList<>();
+        attach(read -> {
+            if (hanging.isEmpty()) {
+                hanging.add(read);
+            } else {
+                read.run();
+            }
+        });
+        List<ExpectedRecord> found = new ArrayList<>();
+        readOne(test.appended.get(0), 10_100, found);
+        runTasks();
+
+        Queue<ExpectedRecord> wanted = new ArrayDeque<>(test.appended.subList(10, 100));
+        readAll(wanted);
+        runTasks();
+        assertEquals(0, wanted.size());
+
+        hanging.get(0).run();
+        runTasks();
+        assertEquals(1, found.size());
     }
 
     @Test
@@ -173,6 +219,35 @@ class JournalReadsTest {
         for (int i = 0; i < 3; i++) {
             test.appendGroup(4_000);
             test.flushAndAwait();
+        }
+    }
+
+    /** Replaces the reader threads, so that the order of all reads is fixed. */
+    private void attach(Consumer<DiskRead> reader) {
+        disk.beforeEachRead(() -> {});
+        ((SegmentReads) reads).setExecutors(owner -> (read, isAwaited) -> {
+            if (read.claim()) {
+                tasks.add(() -> reader.accept(read));
+            }
+        });
+        reads.attach((delayMs, task) -> tasks.add(task));
+    }
+
+    private void runTasks() {
+        for (int left = 20_000; left > 0 && !tasks.isEmpty(); left--) {
+            tasks.remove().run();
+        }
+    }
+
+    /** Like a queue, the reader continues only in the task after the one that has resumed it. */
+    private void readOne(ExpectedRecord wanted, int expectedLength, List<ExpectedRecord> found) {
+        if (reads.fetch(wanted.position(), expectedLength)) {
+            long readCount = disk.readCount();
+            assertEquals(wanted, test.read(wanted.position()));
+            assertEquals(readCount, disk.readCount());
+            found.add(wanted);
+        } else {
+            reads.park(() -> tasks.add(() -> readOne(wanted, expectedLength, found)));
         }
     }
 

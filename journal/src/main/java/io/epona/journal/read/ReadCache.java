@@ -102,6 +102,9 @@ public final class ReadCache {
 
     /** Whether a range of one segment is loaded, or has failed for good. If not, it is requested and awaited. */
     public boolean fetch(long segmentBase, long from, long to) {
+        if (waitingLength > maxLoadLength() / 2 && lacksPage(from, to)) {
+            return reads.await(requestWhole(segmentBase, from, to).read);
+        }
         boolean isLoaded = true;
         for (long at = from; at < to; ) {
             Extent extent = byPage.get(at / PAGE_LENGTH);
@@ -114,6 +117,31 @@ public final class ReadCache {
             at = extent.end;
         }
         return isLoaded;
+    }
+
+    private boolean lacksPage(long from, long to) {
+        for (long at = from; at < to; at = byPage.get(at / PAGE_LENGTH).end) {
+            if (!byPage.containsKey(at / PAGE_LENGTH)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Requests even the cached pages of a range, and returns the last read. Behind a long line of reads they would be
+     * evicted before the others arrive, and so on for ever. They keep their present extents until the new read starts.
+     */
+    private Extent requestWhole(long segmentBase, long from, long to) {
+        Extent last = waiting.getLast();
+        for (long at = from; at < to; at = last.end) {
+            if (at < last.start || at >= last.end) {
+                Extent present = byPage.get(at / PAGE_LENGTH);
+                last = request(segmentBase, at, 1);
+                byPage.put(at / PAGE_LENGTH, present == null ? last : present);
+            }
+        }
+        return last;
     }
 
     /** Requests a range of one segment, unless enough is being loaded. Returns the position up to which it did. */
@@ -167,20 +195,25 @@ public final class ReadCache {
             waitingLength -= extent.length();
             loadingLength += extent.length();
             loading.add(extent);
+            for (long at = extent.start; at < extent.end; at += PAGE_LENGTH) {
+                byPage.put(at / PAGE_LENGTH, extent);
+            }
             extent.validEnd = durablePosition.getAsLong();
             reads.start(extent.read, extent.length(), () -> load(extent));
         }
     }
 
-    /** Gives an extent its part of the ring. Returns false while a reader thread may still write there. */
+    /** Gives an extent its part of the ring. Returns false if the unfinished reads leave no gap for it. */
     private boolean place(Extent extent) {
-        int leftInSlab = slabLength - (int) (ringOffset % slabLength);
-        ringOffset += leftInSlab < extent.length() ? leftInSlab : 0;
-        while (!placed.isEmpty() && placed.peek().ringOffset + capacity < ringOffset + extent.length()) {
-            if (!placed.peek().read.isDone()) {
+        for (int skipped = 0; !makeRoom(extent.length()); skipped++) {
+            if (skipped == loading.size()) {
                 return false;
             }
-            forget(placed.remove());
+            // A slow read keeps its bytes for another lap, so that it delays nobody else.
+            Extent slow = placed.remove();
+            slow.ringOffset += capacity;
+            ringOffset = slow.ringOffset + slow.length();
+            placed.add(slow);
         }
         int slab = (int) (ringOffset % capacity / slabLength);
         if (slabs[slab] == null) {
@@ -190,6 +223,19 @@ public final class ReadCache {
         extent.ringOffset = ringOffset;
         ringOffset += extent.length();
         placed.add(extent);
+        return true;
+    }
+
+    /** Evicts what is in the way of the next extent. Returns false if a reader thread may still write there. */
+    private boolean makeRoom(int length) {
+        int leftInSlab = slabLength - (int) (ringOffset % slabLength);
+        ringOffset += leftInSlab < length ? leftInSlab : 0;
+        while (!placed.isEmpty() && placed.peek().ringOffset + capacity < ringOffset + length) {
+            if (!placed.peek().read.isDone()) {
+                return false;
+            }
+            forget(placed.remove());
+        }
         return true;
     }
 
