@@ -348,6 +348,8 @@ public final class BulkMessageOperations {
             if (isMove) {
                 reads.keep(foundChunks, foundIndexes);
             }
+            foundChunks.clear();
+            foundIndexes.clear();
             return null;
         }
         BulkCursor end = new BulkCursor(start.lastMessage(), Math.max(0, iterator.priority()), iterator.number());

@@ -113,6 +113,25 @@ class CrossShardRetrySimulationTest {
         }
     }
 
+    @Test
+    void shouldCountAndLimitMessagesThatAreReadFromTheDisk() {
+        try (SimulatedShards shards = new SimulatedShards(false)) {
+            shards.run(admin -> {
+                admin.setQueueProperties("orders", true, Map.of("maxDeliveries", "1"));
+                admin.shards().move("queue://orders", List.of(1), false, MoveOptions.DEFAULT);
+                Session session = shards.connect().createSession();
+                for (int i = 0; i < 200; i++) {
+                    session.createProducer(new EponaQueue("parked")).send(session.createTextMessage("x".repeat(4_000)));
+                }
+
+                long count = admin.move("parked", "orders", "", 50, done -> {}).count();
+
+                assertEquals(50, admin.queue("orders").messages());
+                assertEquals(50, count);
+            });
+        }
+    }
+
     /** The large message ends a step in the middle of the queue, on whichever shard its group is. */
     @Extended
     @ParameterizedTest
