@@ -78,7 +78,9 @@ final class BrowsePage {
     Progress send(ClientSocket socket) {
         while (count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES) && iterator.next(budget)) {
             int length = iterator.chunk().length(iterator.index());
-            if (length > connection.maxReceivableLength() || !fetch()) {
+            if (length > connection.maxReceivableLength()
+                    || !deliveries.isBrowsable(iterator.chunk(), iterator.index())
+                    || !fetch()) {
                 continue;
             } else if (length > Protocol.LARGE_FRAME_LENGTH && !socket.admitsLarge(iterator.number(), length)) {
                 iterator.stepBack();

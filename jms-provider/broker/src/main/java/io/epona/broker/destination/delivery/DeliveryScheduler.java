@@ -485,18 +485,18 @@ public final class DeliveryScheduler {
         return extensionMs > 0;
     }
 
+    /** False if a message has expired, or its delivery time has not come. One that awaits redelivery is browsable. */
+    public boolean isBrowsable(QueueEntryChunk chunk, int index) {
+        boolean isEarly = chunk.dueMs(index) > clock.time() && chunk.deliveryCount(index) == 0;
+        return !isEarly && !isExpired(chunk, index);
+    }
+
     /**
      * Reads a message for browsing, without delivering it. The result is valid until the next message is read.
      *
-     * @return null if the message does not match, is corrupt, has expired, or its delivery time has not come. A message
-     *     that awaits redelivery is returned
+     * @return null if the message does not match, or is corrupt
      */
     public QueuedMessageReader readForBrowsing(QueueEntryChunk chunk, int index, MessageSelector selector) {
-        long nowMs = clock.time();
-        boolean isEarly = chunk.dueMs(index) > nowMs && chunk.deliveryCount(index) == 0;
-        if (isEarly || isExpired(chunk, index)) {
-            return null;
-        }
         if (!message.read(chunk, index)) {
             return null;
         }

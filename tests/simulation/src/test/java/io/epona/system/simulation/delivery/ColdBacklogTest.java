@@ -103,6 +103,25 @@ class ColdBacklogTest {
         });
     }
 
+    @Test
+    void shouldBrowsePastDelayedMessagesWithoutReadingThem() {
+        world.run(() -> {
+            try (Session session = world.session(Session.AUTO_ACKNOWLEDGE, "")) {
+                MessageProducer producer = session.createProducer(session.createQueue(Jobs.NAME));
+                producer.setDeliveryDelay(3_600_000);
+                producer.send(session.createMessage());
+            }
+            disk.hold(true);
+            world.restartBroker();
+
+            List<Integer> found = new ArrayList<>();
+            read(Reader.BROWSER, found);
+
+            assertEquals(List.of(), found);
+            disk.hold(false);
+        });
+    }
+
     /** Leaves a broker that has none of the messages in memory, and whose reads hang. */
     private void fill(long timeToLiveMs) throws JMSException {
         try (Session session = world.session(Session.SESSION_TRANSACTED, "")) {
