@@ -151,6 +151,50 @@ class BacklogCompactionTest {
         disk.assertLedgerBalances();
     }
 
+    private int countFound(String state) {
+        return Collections.frequency(new WireAdmin(disk.simulation()).readReport("pastMessages", "* 0 0"), state);
+    }
+
+    @Test
+    void shouldFindEachMessageOnceBesideItsOriginal() {
+        start(Seeds.any(), 40, false);
+        disk.send(List.of(STREAM), 1, SEGMENT_LENGTH / 2);
+        disk.send(QUEUES, COUNT, LENGTH);
+
+        sort();
+
+        assertSorted(COUNT);
+        assertEquals(0, disk.journal().oldestPosition());
+        assertEquals(COUNT + 1, countFound("waiting"));
+    }
+
+    @Test
+    void shouldFindTheMessagesOfATransactionThatWasCopiedWhileOpen() {
+        start(Seeds.any(), 40, false);
+        int count = disk.sendLarge(QUEUES, 5_000);
+        long end = disk.journal().appendPosition();
+        while (disk.journal().oldestPosition() < end) {
+            stream(1);
+        }
+
+        disk.commit();
+
+        assertEquals(count, countFound("waiting"));
+    }
+
+    @Test
+    void shouldSortOnlyOnceNoReaderPinsTheOriginals() {
+        startWithBacklog(40);
+        new WireAdmin(disk.simulation()).inspect("pastMessages", "* 0 0", 0).accepted();
+
+        sort();
+        assertEquals(0, copies().size());
+        // The pin of the unfinished search expires.
+        broker.idle(30_000);
+
+        assertSorted(COUNT);
+    }
+
     @Test
     void shouldLeaveBacklogsThatArrivedInLongRuns() {
         start(Seeds.any(), 40, false);

@@ -345,14 +345,26 @@ final class FullDiskScenario {
      * Commits a transaction that is too large for the memory, so that its messages are journaled without their queues.
      */
     void commitLarge(ModelDestinationName destination, int length) {
+        sendLarge(List.of(destination), length);
+        commit();
+    }
+
+    /** Leaves such a transaction open, and returns the number of its messages. */
+    int sendLarge(List<ModelDestinationName> destinations, int length) {
+        int before = lastMessage;
         for (long total = 0; total < Limits.defaults().transactionMemory(true); total += 50L * length) {
-            List<ModelMessage> messages = Stream.generate(() -> message(destination, length))
+            List<ModelMessage> messages = Stream.generate(
+                            () -> message(destinations.get(lastMessage % destinations.size()), length))
                     .limit(50)
                     .toList();
-            messages.forEach(message -> ledgerOf(destination).add(message.id()));
+            messages.forEach(message -> ledgerOf(message.destination()).add(message.id()));
             clients.sendInTransaction(TRANSACTED, messages);
             simulation.settle();
         }
+        return lastMessage - before;
+    }
+
+    void commit() {
         assertTrue(clients.commit(TRANSACTED, List.of()).isAccepted());
     }
 

@@ -464,16 +464,21 @@ final class WireAdmin implements AdminDriver {
         }
     }
 
-    private void readReport(String report, String about) {
+    /** Returns the texts of all cells. */
+    List<String> readReport(String report, String about) {
+        List<String> texts = new ArrayList<>();
         InspectedDecoder page = null;
         while (page == null || page.complete() == 0) {
             WireConnection.Frame frame =
                     inspect(report, about, page == null ? 0 : page.next()).accepted();
             page = new InspectedDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
+            page.columns().forEach(InspectedDecoder.ColumnsDecoder::name);
+            page.cells().forEach(cell -> texts.add(cell.text()));
         }
+        return texts;
     }
 
-    private WireConnection.Frame inspect(String report, String about, long after) {
+    WireConnection.Frame inspect(String report, String about, long after) {
         return wire.ask(request -> new InspectEncoder()
                 .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                 .request(request)

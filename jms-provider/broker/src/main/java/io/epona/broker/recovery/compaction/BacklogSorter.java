@@ -10,7 +10,6 @@ import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
-import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
 import io.epona.logging.AsyncLogger;
@@ -47,7 +46,6 @@ public final class BacklogSorter {
     private final Journal journal;
     private final JournalEffectWriter effects;
     private final SiteStore site;
-    private final LargeTransactionStore largeTransactions;
     private final JournalCompactor compactor;
     private final BrokerEventLoop loop;
     private final ScatterSurvey survey;
@@ -81,7 +79,6 @@ public final class BacklogSorter {
         this.loop = loop;
         effects = state.effects();
         site = state.site();
-        largeTransactions = state.large();
         int capacity = SortBuffer.capacityFor(heapBudget);
         survey = new ScatterSurvey(journal, state, clock, capacity);
         copier = new SegmentCopier(
@@ -138,7 +135,7 @@ public final class BacklogSorter {
     }
 
     private boolean mayWork() {
-        if (isPaused || !compactor.hasAmpleRoom()) {
+        if (isPaused || !compactor.acceptsGarbage()) {
             return false;
         } else if (journal.isVolumeBusy()) {
             pause(delayMs);
@@ -225,8 +222,6 @@ public final class BacklogSorter {
     }
 
     private boolean isWanted(JournalMessageRecord stored, MessageQueue queue) {
-        return !stored.isRelocated()
-                && survey.isScattered(queue)
-                && (stored.transaction() == 0 || largeTransactions.find(stored.transaction()) == null);
+        return !stored.isRelocated() && survey.isScattered(queue) && !copier.isUncommitted(stored);
     }
 }

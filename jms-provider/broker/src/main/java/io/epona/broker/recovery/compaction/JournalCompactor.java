@@ -223,8 +223,12 @@ public final class JournalCompactor {
         return isOutOfRoom || isYielding;
     }
 
-    /** Whether the log can take more garbage without any risk of filling the disk. */
-    boolean hasAmpleRoom() {
+    /** Whether more garbage is harmless: the disk has room for it, and nothing keeps compaction from freeing it. */
+    boolean acceptsGarbage() {
+        return !isSuspended && !isAwaitingQuarantine && !retention.hasReaders() && hasAmpleRoom();
+    }
+
+    private boolean hasAmpleRoom() {
         return pass.hasAmpleRoom(journal.liveLength() + bodies.pinnedLength() + retention.length());
     }
 

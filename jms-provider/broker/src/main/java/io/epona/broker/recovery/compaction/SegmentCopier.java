@@ -27,7 +27,7 @@ import org.agrona.concurrent.EpochClock;
  * is decided only when its copy is written, so anything may change between steps. Event loop only.
  */
 final class SegmentCopier {
-    /** How many bytes of the segment one step scans. */
+    /** How many bytes of the segment one step scans, and how many it takes from the buffer, live or not. */
     private static final int SCAN_LENGTH = 1024 * 1024;
 
     /** A longer record is worth a read of its own, and is copied at once. */
@@ -120,15 +120,19 @@ final class SegmentCopier {
      */
     Progress step(long appendLimit) {
         long scanLimit = cursor.position() + SCAN_LENGTH;
+        long takenLength = 0;
         Progress progress = Progress.MORE;
         try {
             while (progress == Progress.MORE) {
                 if (isInOldest() && !journal.isOldestRetained()) {
                     return Progress.DONE;
-                } else if (cursor.position() >= scanLimit || journal.appendPosition() >= appendLimit) {
+                } else if (cursor.position() >= scanLimit
+                        || takenLength >= SCAN_LENGTH
+                        || journal.appendPosition() >= appendLimit) {
                     break;
                 }
                 HeldRecord held = buffer.peek(isScanned || isNearlyEmpty());
+                takenLength += held == null ? 0 : held.recordLength();
                 progress = held != null ? copyHeld(held) : isScanned ? Progress.DONE : scanNext();
             }
             return progress;
@@ -163,7 +167,7 @@ final class SegmentCopier {
         MessageQueue queue = longestQueueOf(stored);
         if (!isWanted.test(stored, queue)) {
             return Progress.MORE;
-        } else if (record.length() <= MAX_SORTED_LENGTH) {
+        } else if (record.length() <= MAX_SORTED_LENGTH && !isUncommitted(stored)) {
             byte[] body = new byte[record.length()];
             record.buffer().getBytes(record.offset(), body);
             buffer.add(keyOf(stored, queue), new HeldRecord(cursor.start(), scannedLength(), record.type(), body));
@@ -174,6 +178,14 @@ final class SegmentCopier {
             cursor = new VerifyingJournalCursor(journal.cursor(cursor.start(), end));
         }
         return progress;
+    }
+
+    /**
+     * Whether a record belongs to an open transaction. Those keep their order: their copies look like originals, and a
+     * search skips an ordinal that does not increase.
+     */
+    boolean isUncommitted(JournalMessageRecord stored) {
+        return stored.transaction() != 0 && largeTransactions.find(stored.transaction()) != null;
     }
 
     private int scannedLength() {
