@@ -286,6 +286,22 @@ class BacklogCompactionTest {
     }
 
     @Test
+    void shouldNotFillAStandbyOfTheRecommendedSizeWhileTheVolumeIsBusy() {
+        start(Seeds.any(), 100, false);
+        SimulatedSites sites = disk.addStandby(2 * 6 + 6 + 2 - 100);
+        disk.store(QUEUES, 5_000, 6L * SEGMENT_LENGTH);
+        setBusy(true);
+
+        for (int i = 0; i < 16; i++) {
+            stream(1);
+            sites.catchUp(sites.first);
+        }
+
+        disk.switchOver(sites);
+        QUEUES.forEach(queue -> disk.drain(queue, 100));
+    }
+
+    @Test
     void shouldBoundTheLogOnAVolumeThatStaysBusy() {
         startWithBacklog(100);
         setBusy(true);

@@ -342,7 +342,8 @@ public final class JournalCompactor {
         long spareLength = (isStateLarge ? 1L + LARGE_STATE_EXTRA_SEGMENTS : 1L) * journal.segmentLength();
         long keptLength = bodies.pinnedLength() + retention.length() + stateLength;
         boolean mustCopy = journal.isOldestRetained() || retention.isInOldest() || bodyCompactor.isOldestNeeded();
-        isYielding = mustCopy && journal.isVolumeBusy() && hasAmpleRoom();
+        // A standby keeps the same log, and does not report how much room it has.
+        isYielding = mustCopy && site.state().role() == SiteRole.NONE && journal.isVolumeBusy() && hasAmpleRoom();
         long lengthLimit =
                 (isYielding ? BUSY_LENGTH_FACTOR : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
         boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart, isYielding);
