@@ -33,9 +33,6 @@ final class FullDiskPass {
     /** An early pass copies at most this multiple of the garbage that it expects to free. */
     private static final int MAX_EARLY_COPY_FACTOR = 16;
 
-    /** Ample room is this fraction of the live data, which an early pass can still copy by slowing clients down. */
-    private static final int AMPLE_ROOM_DIVISOR = 4;
-
     /** With less room than this, history, backups and standbys would soon have to give way. */
     private static final int MIN_AMPLE_SEGMENTS = 4;
 
@@ -99,9 +96,9 @@ final class FullDiskPass {
         return unremoved > Math.max(0, journal.freeLength() - journal.reserveLength() - journal.segmentLength());
     }
 
-    /** Whether an early pass over this much live data could start later, and still keep the disk from filling. */
-    boolean hasAmpleRoom(long liveLength) {
-        long needed = Math.max(liveLength / AMPLE_ROOM_DIVISOR, (long) MIN_AMPLE_SEGMENTS * journal.segmentLength());
+    /** Whether the log can grow by this much, and by several segments, before anything has to give way. */
+    boolean hasAmpleRoom(long length) {
+        long needed = Math.max(length, (long) MIN_AMPLE_SEGMENTS * journal.segmentLength());
         return !journal.isFull() && room() >= needed && !awaitsRemovals();
     }
 

@@ -45,6 +45,9 @@ public final class JournalCompactor {
     /** The same while commits saturate a volume that has ample room. */
     private static final int BUSY_LENGTH_FACTOR = 4;
 
+    /** Sorting needs room for this fraction of the live data. Its garbage is mostly dropped without copies. */
+    private static final int SORT_ROOM_DIVISOR = 4;
+
     /** State to rewrite counts as large if it exceeds this fraction of a segment. */
     private static final int LARGE_STATE_DIVISOR = 64;
 
@@ -225,11 +228,15 @@ public final class JournalCompactor {
 
     /** Whether more garbage is harmless: the disk has room for it, and nothing keeps compaction from freeing it. */
     boolean acceptsGarbage() {
-        return !isSuspended && !isAwaitingQuarantine && !retention.hasReaders() && hasAmpleRoom();
+        return !isSuspended
+                && !isAwaitingQuarantine
+                && !retention.hasReaders()
+                && pass.hasAmpleRoom(passLength() / SORT_ROOM_DIVISOR);
     }
 
-    private boolean hasAmpleRoom() {
-        return pass.hasAmpleRoom(journal.liveLength() + bodies.pinnedLength() + retention.length());
+    /** What a pass over the whole log copies. If it starts with less room than that, it has to pause clients. */
+    private long passLength() {
+        return journal.liveLength() + bodies.pinnedLength() + retention.length();
     }
 
     /** Whether the oldest segment was dropped before the broker stopped, but its file was not removed. */
@@ -343,7 +350,10 @@ public final class JournalCompactor {
         long keptLength = bodies.pinnedLength() + retention.length() + stateLength;
         boolean mustCopy = journal.isOldestRetained() || retention.isInOldest() || bodyCompactor.isOldestNeeded();
         // A standby keeps the same log, and does not report how much room it has.
-        isYielding = mustCopy && site.state().role() == SiteRole.NONE && journal.isVolumeBusy() && hasAmpleRoom();
+        isYielding = mustCopy
+                && site.state().role() == SiteRole.NONE
+                && journal.isVolumeBusy()
+                && pass.hasAmpleRoom(passLength());
         long lengthLimit =
                 (isYielding ? BUSY_LENGTH_FACTOR : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
         boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart, isYielding);
