@@ -186,7 +186,9 @@ public final class DeadLetterMover {
         if (effects.reserve().isDiskFull()) {
             return DeadLetterOutcome.TO_BE_KEPT;
         }
-        if (isSaturated() || !fetch(queue, chunk, index)) {
+        // A queue that is not durable may end with the consumer that is returning the message, before a read does.
+        boolean mayBlock = !queue.isDurable() && chunk.isInFlight(index) && chunk.deliveryCount(index) > 0;
+        if (isSaturated() || !mayBlock && !fetch(queue, chunk, index)) {
             return DeadLetterOutcome.TO_BE_DEFERRED;
         }
         if (destinations.findQueue(target) == null
@@ -195,7 +197,7 @@ public final class DeadLetterMover {
         }
         try {
             MessageQueue to = destinations.deadLetterQueue(target);
-            if (!reader.read(chunk, index)
+            if (!(mayBlock ? readUnfetched(chunk, index) : reader.read(chunk, index))
                     || !effects.reserve()
                             .admit(DiskUse.MESSAGES, 1, reader.current().length())) {
                 return DeadLetterOutcome.TO_BE_KEPT;
@@ -207,6 +209,11 @@ public final class DeadLetterMover {
                     "message cannot be dead-lettered: queue={} to={} reason={}", queue.name(), target, e.getMessage());
             return DeadLetterOutcome.TO_BE_KEPT;
         }
+    }
+
+    /** May wait for the disk. It is a method of its own so that the simulations can allow just this read. */
+    private boolean readUnfetched(QueueEntryChunk chunk, int index) {
+        return reader.read(chunk, index);
     }
 
     private static Map<String, Object> properties(DeadLetterCause cause, long nowMs) {

@@ -9,14 +9,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.journal.SimulatedReaders;
 import io.epona.system.simulation.DeliveryFixture;
 import io.epona.system.simulation.world.Coroutine;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
+import jakarta.jms.Topic;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -83,6 +86,32 @@ class ColdBacklogTest {
     }
 
     @Test
+    void shouldKeepADeadLetterWhoseSubscriptionEndsWithItsConsumer() {
+        world.run(() -> {
+            world.admin().setTopicProperties("news", true, Map.of("maxDeliveries", "1", "deadLetterQueue", "dead"));
+            try (Connection connection = world.connection(world.process(), "")) {
+                Session session = connection.createSession(Session.SESSION_TRANSACTED);
+                Topic topic = session.createTopic("news");
+                // With a durable subscription, the message is in the journal for both.
+                session.createSharedDurableConsumer(topic, "durable").close();
+                MessageConsumer consumer = session.createConsumer(topic);
+                session.createProducer(topic).send(session.createTextMessage("7"));
+                session.commit();
+                assertNotNull(consumer.receive(1_000));
+                // Other messages displace it from the tail's buffers and the read cache.
+                send(0);
+                send(0);
+                read(Reader.BROWSER, new ArrayList<>());
+                disk.hold(true);
+                session.rollback();
+            }
+            disk.hold(false);
+
+            assertEquals(List.of(7), Jobs.takeAll(world, "dead"));
+        });
+    }
+
+    @Test
     void shouldSurviveAPurgeDuringARead() {
         world.run(() -> {
             fill(0);
@@ -124,6 +153,13 @@ class ColdBacklogTest {
 
     /** Leaves a broker that has none of the messages in memory, and whose reads hang. */
     private void fill(long timeToLiveMs) throws JMSException {
+        send(timeToLiveMs);
+        disk.delay(world.scheduler().random().nextLong(), 20);
+        disk.hold(true);
+        world.restartBroker();
+    }
+
+    private void send(long timeToLiveMs) throws JMSException {
         try (Session session = world.session(Session.SESSION_TRANSACTED, "")) {
             MessageProducer producer = session.createProducer(session.createQueue(Jobs.NAME));
             producer.setTimeToLive(timeToLiveMs);
@@ -137,9 +173,6 @@ class ColdBacklogTest {
                 }
             }
         }
-        disk.delay(world.scheduler().random().nextLong(), 20);
-        disk.hold(true);
-        world.restartBroker();
     }
 
     private void read(Reader reader, List<Integer> found) throws JMSException {
