@@ -2,9 +2,11 @@ package io.epona.broker.history.retention;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
@@ -54,6 +56,7 @@ class RetainedSizeCounterTest {
     /** A step with this budget cannot read the log. */
     private static final int NO_SCAN = 0;
 
+    private static final int SEGMENT_LENGTH = 256 * 1024;
     private static final int SCAN_LENGTH = 1024 * 1024;
 
     @TempDir
@@ -62,6 +65,7 @@ class RetainedSizeCounterTest {
     private final GeneratedMessageEncoder encoder = new GeneratedMessageEncoder();
     private Journal journal;
     private IndexedJournal indexedJournal;
+    private BrokerEventLoop loop;
     private BrokerState state;
     private RetentionPolicyTracker policies;
     private RetainedSizeCounter counter;
@@ -83,7 +87,9 @@ class RetainedSizeCounterTest {
                 queue -> {},
                 () -> NOW_MS);
         BrokerRecovery recovery = new BrokerRecovery(state);
-        journal = SegmentJournal.open(JournalConfig.builder(directory).build(), recovery, new DurabilityListener() {
+        JournalConfig config =
+                JournalConfig.builder(directory).segmentLength(SEGMENT_LENGTH).build();
+        journal = SegmentJournal.open(config, recovery, new DurabilityListener() {
             @Override
             public void onDurable(long position) {
                 // Nobody waits.
@@ -97,7 +103,7 @@ class RetainedSizeCounterTest {
         recovery.finish(NOW_MS);
         state.open(journal);
         state.effects().versions().activate(EffectsSchemaVersions.SUPPORTED, state.effects());
-        BrokerEventLoop loop = new BrokerEventLoop() {
+        loop = new BrokerEventLoop() {
             @Override
             public Timer schedule(long delayMs, Runnable task) {
                 return () -> {};
@@ -202,6 +208,44 @@ class RetainedSizeCounterTest {
         assertFalse(run.next());
     }
 
+    @Test
+    void shouldArchiveEachSegmentThatOneDutyCycleDrops() throws Exception {
+        DestinationRetention retention = new DestinationRetention(
+                state.destinations(),
+                state.router(),
+                state.numbers(),
+                state.ages(),
+                state.history(),
+                state.effects(),
+                indexedJournal,
+                loop,
+                () -> NOW_MS);
+        Topic topic = state.destinations().createTopic("news");
+        state.destinations().setProperties(topic, DestinationProperties.NONE.with(Map.of("retentionMs", "3600000")));
+        LongArrayList retained = new LongArrayList();
+        for (long segment = 1; segment <= 2; segment++) {
+            send("news", false, 1);
+            retained.addLong(state.numbers().last());
+            while (journal.appendPosition() <= segment * SEGMENT_LENGTH) {
+                send("news", false, 100);
+            }
+        }
+        for (int steps = 0; retention.step(); steps++) {
+            assertTrue(steps < 1_000, "the scan does not end");
+        }
+        RetainedDestination news = state.history().archive().find(topic.number());
+
+        // Like compaction that is behind, this runs no step of the retention between the drops.
+        for (long number : retained) {
+            for (int steps = 0; !retention.archiveOldest(Long.MAX_VALUE, 0, false, () -> {}); steps++) {
+                assertTrue(steps < 1_000, "the pass does not end");
+            }
+            journal.dropBefore(journal.oldestEndPosition());
+
+            assertNotNull(news.runAfter(number - 1), "no run has the message of the dropped segment");
+        }
+    }
+
     private Journal withColdSecondRecord() {
         JournalReads reads = new JournalReads() {
             private int count;
@@ -225,8 +269,12 @@ class RetainedSizeCounterTest {
 
     /** Returns the total size of the messages. */
     private long send(String queue, int count) throws Exception {
-        SendDestination destination = state.destinations().target(queue, true, DestinationAuthorizer.BROKER);
-        StoredMessage message = encoder.encode(new MessageContent(true, queue, "ID:1", Map.of(), ""), NOW_MS);
+        return send(queue, true, count);
+    }
+
+    private long send(String name, boolean isQueue, int count) throws Exception {
+        SendDestination destination = state.destinations().target(name, isQueue, DestinationAuthorizer.BROKER);
+        StoredMessage message = encoder.encode(new MessageContent(isQueue, name, "ID:1", Map.of(), ""), NOW_MS);
         SentMessage parsed = state.router().parser().parse(message, new SentMessage());
         state.router().publishSent(destination, Collections.nCopies(count, parsed), null, null, false);
         return (long) count * message.length();
