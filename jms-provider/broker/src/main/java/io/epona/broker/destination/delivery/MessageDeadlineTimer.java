@@ -30,6 +30,9 @@ public final class MessageDeadlineTimer {
     /** Retry interval for expired messages that a move spares. */
     private static final long SPARED_CHECK_MS = 250;
 
+    /** Keeps a parked chunk in the heap, like every chunk with a deadline, although it does not become due there. */
+    private static final long PARKED_MS = DeadlineHeap.NEVER - 1;
+
     private static final long NO_TIMER = Long.MAX_VALUE;
 
     private final DeadlineHeap<QueueEntryChunk> deadlines;
@@ -74,6 +77,8 @@ public final class MessageDeadlineTimer {
             if (chunk == null) {
                 return;
             }
+            // A chunk that was parked is still in the heap.
+            deadlines.remove(chunk);
             MessageQueue queue = MessageQueue.of(chunk);
             if (!queue.awaitedHolders().isEmpty()) {
                 QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
@@ -119,6 +124,7 @@ public final class MessageDeadlineTimer {
         MessageQueue queue = MessageQueue.of(chunk);
         parked.computeIfAbsent(queue, key -> new LinkedHashSet<>()).add(chunk);
         deadlines.remove(chunk);
+        deadlines.schedule(chunk, PARKED_MS);
     }
 
     private void process(MessageQueue queue, QueueEntryChunk chunk, long nowMs) {

@@ -75,6 +75,7 @@ class ColdBacklogTest {
             pass(TIME_TO_LIVE_MS);
 
             assertOthersAreServed();
+            assertEquals(List.of(), world.broker().audit());
             disk.hold(false);
             Jobs.awaitEmpty(world);
 

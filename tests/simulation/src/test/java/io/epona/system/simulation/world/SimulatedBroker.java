@@ -206,6 +206,11 @@ public final class SimulatedBroker {
         return store().readers();
     }
 
+    /** See {@link BrokerCore#audit}. */
+    public List<String> audit() {
+        return core.audit();
+    }
+
     public boolean isRunning() {
         return process != null && process.isAlive();
     }
