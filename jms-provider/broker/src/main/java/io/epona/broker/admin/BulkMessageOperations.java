@@ -3,6 +3,7 @@ package io.epona.broker.admin;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
@@ -62,7 +63,7 @@ public final class BulkMessageOperations {
 
     private static final long MAX_MOVED_BYTES = 1024 * 1024;
 
-    /** The polling interval while a queue awaits its consumers from before a restart, or the outcome of a transfer. */
+    /** The polling interval while a queue awaits its consumers from before a restart, its index, or a transfer. */
     private static final long HOLDER_CHECK_MS = 20;
 
     /**
@@ -164,7 +165,8 @@ public final class BulkMessageOperations {
 
     /** After a restart, a client that has not resumed yet may hold a message, and moving it would duplicate it. */
     private void enqueue(MessageQueue queue, boolean isForced, LongSupplier transfer, Runnable work) {
-        if (!isForced && (!queue.awaitedHolders().isEmpty() || awaits(transfer.getAsLong())) && !queue.isDiscarded()) {
+        boolean isUnsettled = !queue.awaitedHolders().isEmpty() || BacklogIndex.isReplacementOverdue(queue);
+        if (!isForced && (isUnsettled || awaits(transfer.getAsLong())) && !queue.isDiscarded()) {
             waitingCount++;
             loop.schedule(HOLDER_CHECK_MS, () -> {
                 waitingCount--;

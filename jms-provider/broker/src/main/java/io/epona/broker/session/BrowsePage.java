@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.queue.CandidateFetcher;
@@ -18,6 +19,7 @@ final class BrowsePage {
     private final BrokerConnection connection;
     private final int generation;
     private final BrowseRequest request;
+    private final MessageQueue queue;
     private final long last;
     private final QueueIterator iterator;
     private final MessageSelector selector;
@@ -52,6 +54,7 @@ final class BrowsePage {
         this.connection = connection;
         this.generation = connection.generation();
         this.request = request;
+        this.queue = queue;
         this.last = last;
         this.iterator = new QueueIterator(queue, last, request.priority(), request.afterMessage());
         this.selector = selector;
@@ -72,6 +75,11 @@ final class BrowsePage {
     /** The socket on which the request arrived; null if the client has lost it. */
     ClientSocket socket() {
         return connection.generation() == generation ? connection.clientSocket() : null;
+    }
+
+    /** Whether the socket has room, and the queue holds no last values that are yet to be replaced. */
+    boolean maySend(ClientSocket socket) {
+        return socket.isWritable(request.session()) && !BacklogIndex.isReplacementOverdue(queue);
     }
 
     /** Sends further messages, and the response once the page is complete. */

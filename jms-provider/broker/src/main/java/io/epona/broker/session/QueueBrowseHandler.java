@@ -114,17 +114,17 @@ public final class QueueBrowseHandler {
         schedule(RETRY_MS);
     }
 
-    /** Returns false if the client's socket is not writable. */
+    /** Returns false if the page cannot be sent yet. */
     private boolean tryRespond(BrowsePage page) {
         ClientSocket socket = page.socket();
         if (socket == null) {
             return true;
         }
-        boolean isWritable = socket.isWritable(page.request().session());
-        if (isWritable) {
+        boolean maySend = page.maySend(socket);
+        if (maySend) {
             responses.readOnly(page.connection(), page.request().request(), () -> respond(page, socket));
         }
-        return isWritable;
+        return maySend;
     }
 
     private void respond(BrowsePage page, ClientSocket socket) {

@@ -138,6 +138,14 @@ public final class BacklogIndex implements QueueEntryObserver {
         return (BacklogIndex) QueueObserverView.observerOf(queue);
     }
 
+    /**
+     * Whether a queue's index has fallen behind, so that it does not know yet which last values are replaced. Until it
+     * does, a reader could see an old value, and the removal of a new value would let the old one survive.
+     */
+    public static boolean isReplacementOverdue(MessageQueue queue) {
+        return QueueObserverView.isBlocked(queue) && of(queue).isBehind;
+    }
+
     /** The size of a queue's index, unless the heap budget has covered it with the backlog, or it is negligible. */
     public static long uncoveredBytes(MessageQueue queue) {
         return queue.isPaged() && queue.messageCount() > NEGLIGIBLE_COUNT ? ROW_BYTES * queue.messageCount() : 0;

@@ -1,5 +1,6 @@
 package io.epona.broker.destination.delivery;
 
+import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -42,7 +43,7 @@ public final class MessageDeadlineTimer {
     private final BrokerEventLoop loop;
     private final EpochClock clock;
 
-    /** The due chunks of the queues that wait for a read, so that they do not delay the deadlines of other queues. */
+    /** The due chunks of the queues that wait for a read or their index, so that they do not delay other queues. */
     private final Map<MessageQueue, Set<QueueEntryChunk>> parked = new LinkedHashMap<>();
 
     private BrokerEventLoop.Timer timer;
@@ -89,7 +90,7 @@ public final class MessageDeadlineTimer {
             } else if (chunk.liveCount() > 0) {
                 process(queue, chunk, nowMs);
             }
-            if (deadLetters.isAwaitingRead(queue)) {
+            if (mustWait(queue)) {
                 park(chunk);
             } else if (!parked.isEmpty()) {
                 parked.computeIfPresent(
@@ -113,11 +114,15 @@ public final class MessageDeadlineTimer {
             return null;
         }
         for (Map.Entry<MessageQueue, Set<QueueEntryChunk>> each : parked.entrySet()) {
-            if (!deadLetters.isAwaitingRead(each.getKey())) {
+            if (!mustWait(each.getKey())) {
                 return each.getValue().iterator().next();
             }
         }
         return null;
+    }
+
+    private boolean mustWait(MessageQueue queue) {
+        return deadLetters.isAwaitingRead(queue) || BacklogIndex.isReplacementOverdue(queue);
     }
 
     private void park(QueueEntryChunk chunk) {
@@ -142,7 +147,7 @@ public final class MessageDeadlineTimer {
     private void expire(QueueEntryChunk chunk, int index) {
         if (expiry.hold().sparesFromExpiry(chunk, index)) {
             hasSpared = true;
-        } else {
+        } else if (!BacklogIndex.isReplacementOverdue(MessageQueue.of(chunk))) {
             expiry.onEntry(chunk, index);
         }
     }
