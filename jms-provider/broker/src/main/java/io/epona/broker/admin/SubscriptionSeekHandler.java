@@ -10,6 +10,7 @@ import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.index.IndexedJournal;
+import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.broker.storage.index.MessageIndexQuery;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
@@ -27,8 +28,8 @@ import java.util.List;
  * Locates messages that serve as start positions, and seeks durable subscriptions to a new position. Event loop only.
  */
 public final class SubscriptionSeekHandler {
-    /** The maximum number of tasks per request. The next request may have to reread a segment to find its position. */
-    private static final int TASKS = 1024;
+    /** How many segments one request reads. The next request may have to reread one to find its position. */
+    private static final long SEGMENTS_PER_REQUEST = 4;
 
     private final DestinationRegistry destinations;
     private final MessageHistoryMetadata metadata;
@@ -120,13 +121,15 @@ public final class SubscriptionSeekHandler {
                         ? new StoredMessageSearch(
                                 journal, metadata, after, 0, MessageIndexQuery.messageId(messageId), this::mayHaveIt)
                         : search;
+                long formerResume = Math.max(after, resumeAfter());
                 boolean isFound = !search.isLost() && find();
                 taskCount += search.isInRuns() || search.isAwaitingRead() ? 0 : 1;
-                if (isFound || search.isLost() || search.isAtEnd() || taskCount == TASKS) {
+                boolean isComplete = isFound || search.isLost() || search.isAtEnd();
+                // Copies do not advance the number, so a request cannot end among them.
+                if (isComplete || hasReadEnough() && resumeAfter() > formerResume) {
                     search.close();
-                    long number = isFound ? search.found() : search.number();
-                    BulkResult result =
-                            BulkResult.ofHistory(isFound ? 1 : 0, number, number, isFound || taskCount < TASKS);
+                    long number = isFound ? search.found() : resumeAfter();
+                    BulkResult result = BulkResult.ofHistory(isFound ? 1 : 0, number, number, isComplete);
                     request.respond(socket -> AdminResponseEncoder.handled(socket, request.number(), result));
                 } else {
                     search.continueWith(this::run);
@@ -135,6 +138,16 @@ public final class SubscriptionSeekHandler {
                 throw new RequestRejectedException(
                         ErrorCode.ILLEGAL_STATE, "log cannot be read: cause=" + e.getMessage());
             }
+        }
+
+        /** The next request repeats the last message. After it, a scan would skip segments that hold only copies. */
+        private long resumeAfter() {
+            return search.number() - 1;
+        }
+
+        private boolean hasReadEnough() {
+            return (long) taskCount * JournalReadBudget.STEP_LENGTH
+                    >= SEGMENTS_PER_REQUEST * journal.journal().segmentLength();
         }
 
         private boolean mayHaveIt(RetainedDestination each) {

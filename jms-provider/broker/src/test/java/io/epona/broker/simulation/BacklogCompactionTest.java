@@ -2,6 +2,7 @@ package io.epona.broker.simulation;
 
 import static io.epona.broker.simulation.FullDiskScenario.SEGMENT_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.storage.effect.JournalMessageRecord;
@@ -166,6 +167,21 @@ class BacklogCompactionTest {
         assertSorted(COUNT);
         assertEquals(0, disk.journal().oldestPosition());
         assertEquals(COUNT + 1, countFound("waiting"));
+    }
+
+    @Test
+    void shouldLocateMessagesInAStretchOfCopiesThatOneRequestDoesNotCover() {
+        start(Seeds.any(), 40, false);
+        disk.send(QUEUES, 2 * COUNT, LENGTH);
+        sort();
+        disk.send(List.of(STREAM), 40, SEGMENT_LENGTH / 9);
+
+        assertTrue(disk.journal().oldestPosition() > 5L * SEGMENT_LENGTH);
+        for (int number = 1; number < 2 * COUNT; number += COUNT / 4) {
+            assertTrue(disk.isStored(QUEUES.get(0), number), "number=" + number);
+        }
+        assertTrue(disk.isStored(STREAM, 2 * COUNT + 40));
+        assertFalse(disk.isStored(STREAM, 1));
     }
 
     @Test

@@ -141,6 +141,13 @@ final class FullDiskScenario {
         return responses.stream().allMatch(BrokerResponse::isAccepted);
     }
 
+    /** Whether a search by id finds a message. They are numbered from 1, in the order of their sends. */
+    boolean isStored(ModelDestinationName destination, int number) {
+        var body = new SeededTestMessageBody(1, 0);
+        return admin.isStored(
+                new ModelMessage("m" + number, destination, true, 4, 0, 0, ModelMessageProperties.NONE, body));
+    }
+
     private List<String> ledgerOf(ModelDestinationName destination) {
         return ledger.computeIfAbsent(destination, key -> new ArrayList<>());
     }
