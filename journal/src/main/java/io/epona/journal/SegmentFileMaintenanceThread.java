@@ -287,6 +287,10 @@ final class SegmentFileMaintenanceThread {
         return () -> release.getAsBoolean() && state == State.RUNNING;
     }
 
+    boolean areSegmentsPinned() {
+        return recycler.isPinned();
+    }
+
     /** Owner thread: registers a new checkpoint, which is aborted if the pipeline stops first. */
     void begin(BackgroundCheckpointWriter newCheckpoint) {
         checkpoint = newCheckpoint;

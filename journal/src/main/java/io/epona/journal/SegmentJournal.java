@@ -266,6 +266,12 @@ public final class SegmentJournal implements Journal {
         return maintenance.pinSegments();
     }
 
+    /** A replica is behind while it copies the {@linkplain #pinSegments pinned} files. */
+    @Override
+    public boolean isReplicaBehind() {
+        return maintenance.areSegmentsPinned();
+    }
+
     /** The limit for background I/O on this volume. Any thread. */
     public BackgroundIoLimiter limiter() {
         return maintenance.limiter();

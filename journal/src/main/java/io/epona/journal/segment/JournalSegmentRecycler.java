@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
 /**
  * Removes dropped segments, oldest first, recycling some and deleting the others. The directory is synced after each
  * removal, so that a crash leaves no gap in the log, and before a recycled file is modified, so that it never reappears
- * as a segment. Failures are retried. Pipeline thread only, except for {@link #pin}.
+ * as a segment. Failures are retried. Pipeline thread only, except for the pins.
  */
 public final class JournalSegmentRecycler {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalSegmentRecycler.class);
@@ -55,7 +55,7 @@ public final class JournalSegmentRecycler {
     private long keptPosition = Long.MAX_VALUE;
 
     // Guarded by this
-    private int pinCount;
+    private volatile int pinCount;
     private long dropCount;
 
     /**
@@ -148,6 +148,11 @@ public final class JournalSegmentRecycler {
         pinCount++;
         long before = dropCount;
         return () -> unpin(before);
+    }
+
+    /** Any thread; does not block. */
+    public boolean isPinned() {
+        return pinCount > 0;
     }
 
     private synchronized boolean unpin(long dropCountBefore) {

@@ -473,7 +473,7 @@ final class ReplicatingLeaderJournal implements Journal {
 
     @Override
     public boolean isReplicaBehind() {
-        return !consensus.hasLogRoomForCopies();
+        return journal.isReplicaBehind() || !consensus.hasLogRoomForCopies();
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.epona.broker.storage.effect.JournalMessageRecord;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalRecordView;
+import io.epona.journal.SegmentJournal;
 import io.epona.testing.Extended;
 import io.epona.testing.Seeds;
 import io.epona.testing.driver.ModelDestinationName;
@@ -17,6 +18,7 @@ import io.epona.testing.driver.RestartKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -208,6 +210,19 @@ class BacklogCompactionTest {
         // The pin of the unfinished search expires.
         broker.idle(30_000);
 
+        assertSorted(COUNT);
+    }
+
+    @Test
+    void shouldSortOnlyOnceNoResyncPinsTheFiles() {
+        startWithBacklog(40);
+        BooleanSupplier release = ((SegmentJournal) disk.journal()).pinSegments();
+
+        sort();
+        assertEquals(0, copies().size());
+
+        assertTrue(release.getAsBoolean());
+        disk.settle();
         assertSorted(COUNT);
     }
 
