@@ -42,6 +42,11 @@ public interface JournalReads {
     /** Undoes {@link #attach}, and forgets the parked tasks. */
     default void detach() {}
 
+    /** Whether a record is recent enough to be in memory without a fetch. */
+    default boolean isInTail(long position) {
+        return false;
+    }
+
     /**
      * Whether {@link Journal#read} would return or throw without waiting for the disk. If not, starts to load the
      * record.

@@ -88,9 +88,14 @@ final class SegmentReads implements JournalReads {
         return segment < 0 || fetchFromFile(segment, position, expectedLength);
     }
 
+    @Override
+    public boolean isInTail(long position) {
+        return position >= hotTail.start();
+    }
+
     /** The segment of a record that is only in its file, otherwise -1. */
     private int segmentToLoad(long position) {
-        return position >= hotTail.start() || !isAttached() ? -1 : catalog.indexOf(position);
+        return isInTail(position) || !isAttached() ? -1 : catalog.indexOf(position);
     }
 
     /** As {@link #fetch}, even if the record is still in the tail's buffers. */

@@ -37,6 +37,9 @@ public final class QueuedMessageReader implements RunVerifier {
     /** A generous estimate of what precedes the message in a record for a few queues. */
     private static final int USUAL_RECORD_OVERHEAD = 256;
 
+    /** A reader that enters a chunk also gets the next one read ahead, so that it need not wait again. */
+    private static final int STREAMING_COUNT = 2 * QueueEntryChunk.CAPACITY;
+
     /** Matches no entry, so that {@link #readAgain} does not look into a record that could not be read. */
     private static final long NO_POSITION = Long.MIN_VALUE;
 
@@ -87,15 +90,20 @@ public final class QueuedMessageReader implements RunVerifier {
     @Override
     public boolean fetch(QueueEntryChunk chunk, int index, int aheadCount) {
         long at = chunk.position(index);
-        if (at < 0 || reads.fetch(at, chunk.length(index) + USUAL_RECORD_OVERHEAD)) {
+        if (at < 0 || reads.isInTail(at)) {
+            return true;
+        }
+        boolean isFetched = reads.fetch(at, chunk.length(index) + USUAL_RECORD_OVERHEAD);
+        if (isFetched && (index > 0 || aheadCount == 0)) {
             return true;
         }
         // A reader that has missed a record may try again several times before the read has even started.
         if (at != missedPosition) {
             missedPosition = at;
-            QueueReadAhead.visit(chunk, index, aheadCount, reads.maxReadAheadLength(), this::readAhead);
+            int count = isFetched ? Math.max(aheadCount, STREAMING_COUNT) : aheadCount;
+            QueueReadAhead.visit(chunk, index, count, reads.maxReadAheadLength(), this::readAhead);
         }
-        return false;
+        return isFetched;
     }
 
     private boolean readAhead(long at, int messagesLength) {
