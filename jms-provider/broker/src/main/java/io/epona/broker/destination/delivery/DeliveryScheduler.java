@@ -49,6 +49,9 @@ public final class DeliveryScheduler {
     /** The lower limit for a queue that delivers history, so that it does not delay live traffic. */
     private static final int HISTORY_TURN_LIMIT = 32;
 
+    /** A send waits for several dispatches, so a lone selector gets only this fraction of the scan budget in each. */
+    private static final int MIN_SHARERS = 4;
+
     /** With this many scheduled queues, a dispatch takes noticeably long. */
     private static final int MANY_QUEUES = 16;
 
@@ -385,7 +388,8 @@ public final class DeliveryScheduler {
         expiry.begin(nowMs);
         statistics.trace().begin(queue, nowMs);
         int limit = !historyQueues.isEmpty() && historyQueues.contains(queue) ? HISTORY_TURN_LIMIT : TURN_LIMIT;
-        turn.begin(durablePosition, nowMs, limit, sharers, expiry).allow(rates.beginTurn(queue));
+        turn.begin(durablePosition, nowMs, limit, Math.max(MIN_SHARERS, sharers), expiry)
+                .allow(rates.beginTurn(queue));
         long deliveredBefore = deliveredCount;
         SuspectDispatch.beginTurn(queue);
         DispatchStopReason result = queue.dispatch(turn);

@@ -10,9 +10,6 @@ public final class QueueDispatchTurn {
     /** How many messages are read ahead beyond those that a consumer has room for now. */
     private static final int EXTRA_READ_AHEAD = 32;
 
-    /** A send waits for several dispatches, so a lone selector gets only this fraction of the scan budget in each. */
-    private static final int MIN_SHARERS = 4;
-
     private static final RunVerifier TRUSTING = new RunVerifier() {
         @Override
         public boolean verifyFirst(QueueEntryChunk chunk, int index) {
@@ -85,7 +82,7 @@ public final class QueueDispatchTurn {
         isExhausted = false;
         isAwaitingRead = false;
         number++;
-        budget.refill(Math.max(MIN_SHARERS, sharers));
+        budget.refill(sharers);
         return this;
     }
 

@@ -5,7 +5,7 @@ public final class QueueReadAhead {
     /** The most entries that are visited at a time. */
     private static final int MAX_COUNT = 2048;
 
-    /** What a batch record needs for each message besides its bytes. */
+    /** The overhead of each message in a batch record. */
     private static final int MESSAGE_OVERHEAD = 8;
 
     /** Receives the records in the order of their messages. */

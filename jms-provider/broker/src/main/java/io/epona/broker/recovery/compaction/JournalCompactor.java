@@ -133,7 +133,7 @@ public final class JournalCompactor {
     private boolean isYielding;
     /** Whether the last step needs a record that is still being read. */
     private boolean isAwaitingRead;
-    /** What that step may still append. */
+    /** The bytes that this step may still append. */
     private long unspentLength;
     /** The steps since clients last had their turn, while a pass is behind. */
     private int catchUpStepCount;
@@ -234,7 +234,7 @@ public final class JournalCompactor {
                 && pass.hasAmpleRoom(passLength() / SORT_ROOM_DIVISOR);
     }
 
-    /** What a pass over the whole log copies. If it starts with less room than that, it has to pause clients. */
+    /** The bytes that a pass over the whole log copies. If it starts with less room, it has to pause clients. */
     private long passLength() {
         return journal.liveLength() + bodies.pinnedLength() + retention.length();
     }
