@@ -187,6 +187,26 @@ class BacklogCompactionTest {
     }
 
     @Test
+    void shouldFindAConsumedMessageOnceIfTheLogBeginsWithinATransaction() {
+        start(Seeds.any(), 100, false);
+        disk.sendLarge(List.of(STREAM), 5_000);
+        disk.send(List.of(ModelDestinationName.queue("kept")), 1, 4 * SEGMENT_LENGTH);
+        disk.commit();
+        disk.send(QUEUES, COUNT, LENGTH);
+        disk.drain(STREAM, 100);
+        sort();
+        assertTrue(copies().size() > COUNT / 2);
+        int foundCount = countFound("waiting") + countFound("gone");
+        long start = disk.journal().oldestPosition();
+
+        disk.drain(QUEUES.get(0), 100);
+
+        assertTrue(start > 0);
+        assertEquals(start, disk.journal().oldestPosition());
+        assertEquals(foundCount, countFound("waiting") + countFound("gone"));
+    }
+
+    @Test
     void shouldFindTheMessagesOfATransactionThatWasCopiedWhileOpen() {
         start(Seeds.any(), 40, false);
         int count = disk.sendLarge(QUEUES, 5_000);

@@ -17,6 +17,7 @@ import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
+import io.epona.shaded.org.agrona.collections.LongHashSet;
 
 /**
  * Scans the journal for the persistent messages after a given number, consumed or not, in number order. That is arrival
@@ -33,6 +34,7 @@ public final class JournalMessageScanner {
     /** The start positions of this many large transactions are remembered; others are read from the segment start. */
     private static final int BEGUN_LIMIT = 1_000;
 
+    private static final int ORIGINALS_LIMIT = 50_000;
     private static final int ANY_DESTINATION = -1;
 
     private final MessageHistoryMetadata history;
@@ -53,6 +55,9 @@ public final class JournalMessageScanner {
     private long copiesEnd;
 
     private long copiesStart;
+
+    /** The originals below {@link #copiesEnd} that were returned, so that their copies are not. */
+    private final LongHashSet originals = new LongHashSet();
     /** The position at which the scan ends. */
     private long end;
 
@@ -138,7 +143,7 @@ public final class JournalMessageScanner {
     JournalMessageScanner includeCopies(long after) {
         long dropped = history.segments().dropped();
         // A transaction that began before the oldest segment may have lost messages with higher numbers.
-        long last = history.isAnyCommittedAfter(0, dropped, dropped) ? Long.MAX_VALUE - 1 : dropped;
+        long last = history.lastNumberWithCommitsBegunBy(dropped);
         copiesStart = after;
         copiesEnd = after < last ? last + 1 : 0;
         return this;
@@ -296,7 +301,11 @@ public final class JournalMessageScanner {
 
     private boolean isWantedCopy(long last) {
         found = message.number();
-        return found > copiesStart && found <= last && found < copiesEnd && !message.isSpilled();
+        return found > copiesStart
+                && found <= last
+                && found < copiesEnd
+                && !originals.contains(found)
+                && !message.isSpilled();
     }
 
     private void enter(long last) {
@@ -347,6 +356,9 @@ public final class JournalMessageScanner {
         }
         number = next;
         found = next;
+        if (next < copiesEnd && originals.size() < ORIGINALS_LIMIT) {
+            originals.add(next);
+        }
         anchor = transaction == NONE ? recordPosition : anchor;
         return !message.isSpilled();
     }
@@ -382,7 +394,7 @@ public final class JournalMessageScanner {
      * @param position the message's current position
      */
     public boolean isRepeatedAt(long position) {
-        return found < copiesEnd && position > recordPosition && position < end;
+        return found < copiesEnd && !originals.contains(found) && position > recordPosition && position < end;
     }
 
     /** The number of the last message scanned, wanted or not. */

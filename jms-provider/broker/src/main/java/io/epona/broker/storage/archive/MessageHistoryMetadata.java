@@ -249,6 +249,15 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
         return false;
     }
 
+    /** An upper bound of this number, and of those in the committed large transactions that had begun by then. */
+    public long lastNumberWithCommitsBegunBy(long number) {
+        return commits.headMap(number, true).values().stream()
+                .filter(commit -> commit.lastMessage() > number)
+                .mapToLong(commit -> commit.destinations() == null ? Long.MAX_VALUE - 1 : commit.lastMessage())
+                .max()
+                .orElse(number);
+    }
+
     /** Whether the log may have a committed large transaction. */
     public boolean hasCommits() {
         return !commits.isEmpty();
