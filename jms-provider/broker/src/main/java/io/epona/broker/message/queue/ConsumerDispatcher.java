@@ -399,7 +399,7 @@ final class ConsumerDispatcher {
                 }
             } else if (!hasSelective() && (groups == null || !groups.hasOffers())) {
                 return turn.isOver() ? DispatchStopReason.LIMIT : turn.result();
-            } else if (!isEmpty()) {
+            } else if (!isEmpty() && turn.blockedBy() == null) {
                 pass(consumer);
             }
         }

@@ -129,6 +129,10 @@ public final class QueueDispatchTurn {
     /** Ends one consumer's scan. If that awaits a read, the other consumers still go on. */
     void endScan() {
         isAwaitingRead |= budget.endScan();
+        if (isAwaitingRead && isRateLimited) {
+            // The others would take the tokens of this consumer.
+            awaitRead();
+        }
     }
 
     /** Distinguishes this turn from earlier ones. */
