@@ -33,6 +33,8 @@ class ReplicationRoundsTest {
     void shouldReplicateOneBatchForEachBlockingSendAndOneForTheLastAcknowledgement() {
         List<ObservedDelivery> deliveries = deliverMessages();
         WireSession session = clients.session(SESSION);
+        // Zero-filling advances the simulated clock, which could make an acknowledgement overdue.
+        broker.setPipelineHeld(true);
         int before = broker.replicatedBatchCount();
 
         for (ObservedDelivery delivery : deliveries) {
