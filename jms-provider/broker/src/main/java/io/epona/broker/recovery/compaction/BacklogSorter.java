@@ -200,6 +200,7 @@ public final class BacklogSorter {
         }
         if (segments.isEmpty()) {
             survey.onSorted();
+            LOGGER.info("scattered backlogs are sorted: copiedBytesSinceStart={}", copiedLength);
         }
         return progress != Progress.AWAITING_READ;
     }
