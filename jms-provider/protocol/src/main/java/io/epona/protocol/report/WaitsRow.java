@@ -18,7 +18,8 @@ public record WaitsRow(
 
         @Metric(
                 name = "journal_cache_misses_total",
-                help = "Reads that a consumer or a background task had to wait for")
+                help = "Reads that a consumer or a background task had to wait for, because the broker's own cache"
+                        + " lacked the data. The page cache may have served them")
         long cacheMisses,
 
         @Metric(
