@@ -135,9 +135,9 @@ public final class BacklogSorter {
     }
 
     private boolean mayWork() {
-        if (isPaused || !compactor.acceptsGarbage()) {
+        if (isPaused) {
             return false;
-        } else if (journal.isVolumeBusy()) {
+        } else if (!compactor.acceptsGarbage() || journal.isVolumeBusy()) {
             pause(delayMs);
         } else if (journal.isReplicaBehind()) {
             pause(REPLICA_POLL_MS);
