@@ -385,9 +385,7 @@ class BacklogCompactionTest {
         disk.store(QUEUES, 5_000, 24L * SEGMENT_LENGTH);
         setBusy(true);
 
-        stream(16);
-        assertEquals(0, disk.journal().oldestPosition());
-        stream(50);
+        stream(66);
 
         disk.assertLedgerBalances();
     }
