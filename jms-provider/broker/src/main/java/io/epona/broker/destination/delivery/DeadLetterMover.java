@@ -186,8 +186,8 @@ public final class DeadLetterMover {
         if (effects.reserve().isDiskFull()) {
             return DeadLetterOutcome.TO_BE_KEPT;
         }
-        // A queue that is not durable may end with the consumer that is returning the message, before a read does.
-        boolean mayBlock = !queue.isDurable() && chunk.isInFlight(index) && chunk.deliveryCount(index) > 0;
+        // A returned message moves at once. During a read, a newer value could replace it, or its queue be deleted.
+        boolean mayBlock = chunk.isInFlight(index) && chunk.deliveryCount(index) > 0;
         if (isSaturated() || !mayBlock && !fetch(queue, chunk, index)) {
             return DeadLetterOutcome.TO_BE_DEFERRED;
         }
