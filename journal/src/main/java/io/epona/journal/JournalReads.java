@@ -15,8 +15,8 @@ import io.epona.journal.timing.DurationHistogram;
  * journal.read(position, view);
  * }</pre>
  *
- * <p>What a fetch has found stays in memory only until the owner flushes, or its current task ends. The cache is
- * bounded, so a reader must make progress with one record at a time. A read without a fetch is correct too, but may
+ * <p>What a fetch has found stays in memory only until another fetch fails, the owner flushes, or its current task
+ * ends. So a reader must make progress with one record at a time. A read without a fetch is correct too, but may
  * block. Owner thread only.
  */
 public interface JournalReads {

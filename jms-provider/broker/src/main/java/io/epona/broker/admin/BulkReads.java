@@ -63,7 +63,9 @@ final class BulkReads {
         Map<Long, StoredMessage> kept = new HashMap<>();
         for (int i = 0; i < chunks.size(); i++) {
             long number = chunks.get(i).number(indexes.getInt(i));
-            StoredMessage message = intact(chunks.get(i), indexes.getInt(i));
+            // The fetch that has missed may be reading a page again that this message shares.
+            boolean isFetched = fetch(chunks.get(i), indexes.getInt(i));
+            StoredMessage message = isFetched ? intact(chunks.get(i), indexes.getInt(i)) : null;
             if (message != null) {
                 kept.put(number, copyByNumber.containsKey(number) ? message : copyOf(message));
             }
