@@ -164,9 +164,10 @@ class SiteOperationsTest {
             scenario.transact();
         }
 
-        // Only the link and the standby run from here on, so nothing more is committed.
+        // Only the link, the standby and the primary's reads run from here on, so nothing more is committed.
         for (int turn = 0; turn < 1_000; turn++) {
             standby.loop.pass(TimeUnit.MILLISECONDS.toNanos(1));
+            primary.loop.runDueTasks();
             sites.linkFrom(standby).turn();
             standby.turn();
         }
