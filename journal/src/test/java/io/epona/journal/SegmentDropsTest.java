@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.disk.BackgroundIoLimiter;
+import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.JournalSegmentRecycler;
 import io.epona.journal.segment.SegmentHeader;
@@ -16,6 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is done with the files of segments that have gone out of the log. */
 class SegmentDropsTest {
@@ -75,6 +78,22 @@ class SegmentDropsTest {
         assertEquals(0, segmentCount());
         assertEquals(DiskFullSegmentReserve.COUNT, pool.recycledCount());
         assertFalse(recycler.isWaiting());
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, DiskFile.PAGE_LENGTH, DiskFile.PAGE_LENGTH + 8})
+    void shouldAllocateAllOfARestoredSegmentThatEndsWithItsRecords(int unusedLength) throws IOException {
+        recycler.step(END, true);
+        pool.take();
+        pool.take();
+        long base = 3L * SEGMENT_LENGTH;
+        int recordsLength = SEGMENT_LENGTH - unusedLength;
+        disk.put(SegmentHeader.fileName(base), new byte[recordsLength]);
+        recycler.add(new JournalSegmentRecycler.DroppedSegment(base, SEGMENT_LENGTH, base + recordsLength, base, 0));
+
+        recycler.step(END, true);
+
+        assertEquals(SEGMENT_LENGTH, disk.forcedLength(pool.take().name()));
     }
 
     @Test

@@ -229,9 +229,9 @@ public final class JournalSegmentRecycler {
     private void recycle(DroppedSegment segment) throws IOException {
         try (DiskFile file = limiter.limit(directory.open(spareName))) {
             // The rest may be sparse, and a spare must be fully allocated. This also erases data from an earlier use.
-            // The writer has zeroed the rest of the last record's page.
-            int recordsLength = (int) (segment.recordEnd - segment.base);
-            clear(file, (recordsLength + DiskFile.PAGE_LENGTH - 1) & -DiskFile.PAGE_LENGTH, segment.length);
+            // The writer has zeroed the rest of the last record's page, but a restored file ends with that record.
+            long pageEnd = (segment.recordEnd - segment.base + DiskFile.PAGE_LENGTH - 1) & -DiskFile.PAGE_LENGTH;
+            clear(file, (int) Math.min(pageEnd, file.length()), segment.length);
         } catch (IOException e) {
             LOGGER.warn("spare segment cannot be written: directory={} file={}", directory, spareName, e);
             directory.delete(spareName);
