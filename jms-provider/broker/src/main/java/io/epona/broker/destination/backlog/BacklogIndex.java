@@ -62,7 +62,7 @@ public final class BacklogIndex implements QueueEntryObserver {
     private final LongHashSet superseded;
     /** Messages that were replaced, and have yet to be removed. */
     private final LongArrayQueue replaced;
-    /** Delayed messages that have become ready: pairs of number and due time. */
+    /** Delayed messages that have become ready. */
     private final LongArrayQueue due;
 
     private final QueueEntryVisitor scanner = this::scan;
@@ -305,8 +305,10 @@ public final class BacklogIndex implements QueueEntryObserver {
         }
         backlog.count(chunk, index, 1);
         if (formerDueMs != 0) {
+            // The arrival is taken now, since newer values may be sent while this one is read. A rescheduled message is
+            // released and delayed again, so it cannot have arrived before that.
+            arrivals.put(number, Math.max(arrival(number), registry.source().arrivalOnRelease(formerDueMs)));
             due.addLong(number);
-            due.addLong(formerDueMs);
             markPending();
         } else if (!wasCandidate) {
             backlog.offer(chunk, index);
@@ -407,27 +409,23 @@ public final class BacklogIndex implements QueueEntryObserver {
 
     /** Returns false if a fetch has failed. */
     private boolean releaseDue() {
-        while (!due.isEmpty()) {
-            if (isKeyed && view.find(due.peekLong()) && !fetch(view.chunk(), view.index())) {
+        for (; !due.isEmpty(); due.removeLong()) {
+            if (view.find(due.peekLong()) && !release(view.chunk(), view.index())) {
                 return false;
             }
-            release(due.removeLong(), due.removeLong());
         }
         return true;
     }
 
-    private void release(long number, long dueMs) {
-        if (!view.find(number)) {
-            return;
-        }
-        QueueEntryChunk chunk = view.chunk();
-        int index = view.index();
-        // A rescheduled message is released and delayed again, so it cannot have arrived before that.
-        arrivals.put(number, Math.max(arrival(number), registry.source().arrivalOnRelease(dueMs)));
-        DestinationBacklog backlog = backlogOf(number);
+    private boolean release(QueueEntryChunk chunk, int index) {
+        DestinationBacklog backlog = backlogOf(chunk.number(index));
         if (backlog != null && !isNotYetDue(chunk, index)) {
+            if (isKeyed && !fetch(chunk, index)) {
+                return false;
+            }
             admit(backlog, chunk, index, isKeyed ? registry.source().read(chunk, index) : null);
         }
+        return true;
     }
 
     private void scan(QueueEntryChunk chunk, int index) {

@@ -187,7 +187,7 @@ public final class DeadLetterMover {
             return DeadLetterOutcome.TO_BE_KEPT;
         }
         // A returned message moves at once. During a read, a newer value could replace it, or its queue be deleted.
-        boolean mayBlock = chunk.isInFlight(index) && chunk.deliveryCount(index) > 0;
+        boolean mayBlock = chunk.isInFlight(index);
         if (isSaturated() || !mayBlock && !fetch(queue, chunk, index)) {
             return DeadLetterOutcome.TO_BE_DEFERRED;
         }
