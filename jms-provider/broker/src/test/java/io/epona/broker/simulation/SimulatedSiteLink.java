@@ -55,6 +55,10 @@ final class SimulatedSiteLink {
 
     void setMaxPollMs(int ms) {
         maxPollMs = ms;
+        pollAtOnce();
+    }
+
+    void pollAtOnce() {
         pollNs = 0;
     }
 

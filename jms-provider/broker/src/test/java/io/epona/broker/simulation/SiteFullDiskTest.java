@@ -5,12 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.epona.broker.site.SiteProblem;
+import io.epona.journal.Journal;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.RestartKind;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
@@ -64,15 +66,7 @@ class SiteFullDiskTest {
         SplittableRandom random = new SplittableRandom(seed).split();
         FullDiskScenario disk = new FullDiskScenario(seed, random.nextInt(14, 24));
         SimulatedSites sites = disk.addStandby(EXTRA_SEGMENTS);
-        // A pass over so small a disk takes a few milliseconds, and must not lap the standby.
-        SimulatedSiteLink link = sites.linkFrom(sites.second);
-        link.setMaxPollMs(1);
-        sites.beforeEachTurn(() -> {
-            int turnsLeft = STANDBY_TURNS;
-            while (turnsLeft > 0 && (sites.second.turn() || link.turn())) {
-                turnsLeft--;
-            }
-        });
+        followClosely(sites, disk.journal());
         disk.store(List.of(KEPT), 5_000, SEGMENT_LENGTH * random.nextInt(1, 5));
         disk.fill(
                 random.nextBoolean() ? List.of(DRAINED) : List.of(DRAINED, DRAINED, KEPT),
@@ -88,5 +82,24 @@ class SiteFullDiskTest {
         disk.assertAcceptsSends();
         disk.switchOver(sites);
         disk.assertLedgerBalances();
+    }
+
+    /**
+     * A pass over so small a disk can take less simulated time than the shortest pause between two polls, and would lap
+     * any standby. A real pass lasts for many polls, so this standby polls whenever the primary has synced more.
+     */
+    private static void followClosely(SimulatedSites sites, Journal primary) {
+        SimulatedSiteLink link = sites.linkFrom(sites.second);
+        AtomicLong polledPosition = new AtomicLong();
+        link.setMaxPollMs(1);
+        sites.beforeEachTurn(() -> {
+            if (polledPosition.getAndSet(primary.syncedPosition()) != primary.syncedPosition()) {
+                link.pollAtOnce();
+            }
+            int turnsLeft = STANDBY_TURNS;
+            while (turnsLeft > 0 && (sites.second.turn() || link.turn())) {
+                turnsLeft--;
+            }
+        });
     }
 }
