@@ -217,7 +217,7 @@ public interface Agreement extends AutoCloseable {
          */
         ResyncPinnedJournal pinJournal() throws IOException;
 
-        /** The last batch in the journal; on a leader, the last that it has proposed. Any thread; never blocks. */
+        /** The last committed batch in the journal, also on a leader. Any thread; never blocks. */
         LastCommittedJournalBatch head();
 
         /** The rate limit of the background scrub of this node's files, in bytes per second; 0 disables it. */

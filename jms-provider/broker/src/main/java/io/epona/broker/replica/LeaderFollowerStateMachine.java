@@ -357,7 +357,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
         snapshotEnd = leaderJournal != null ? leaderJournal.sync() : follower.sync();
         // Use the Raft log position that the journal records. A restart replays from there, and would not find the
         // snapshot's own position in the journal.
-        snapshotLogPosition = leaderJournal != null ? leaderJournal.recordedLogPosition() : progress.logPosition();
+        snapshotLogPosition = progress.logPosition();
         if (leaderJournal != null) {
             leaderJournal.onSnapshot(snapshot);
         }

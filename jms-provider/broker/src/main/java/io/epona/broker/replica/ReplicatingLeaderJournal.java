@@ -47,6 +47,9 @@ final class ReplicatingLeaderJournal implements Journal {
     /** Those of {@link #proposed} that are not known to be committed. Its monitor guards the removal. */
     private final Queue<ProposedBatch> unconfirmed = new ConcurrentLinkedQueue<>();
 
+    /** The journal's head once all proposals are committed. A successor may discard it, so it is never published. */
+    private LastCommittedJournalBatch lastProposed;
+
     private long sequence;
     private long lastCheckNs;
     /** The batch that must be committed before deliveries may continue. */
@@ -64,14 +67,17 @@ final class ReplicatingLeaderJournal implements Journal {
     private long appliedPosition;
 
     private volatile long logPosition;
-    private volatile long recordedLogPosition;
     private volatile long snapshotLogPosition;
     private volatile boolean isDeposed;
     private volatile boolean isDiskAwaited;
     private boolean isClosed;
 
-    /** A proposed batch, its end position in this journal, and the Raft log position that it records. */
-    private record ProposedBatch(long sequence, long end, long logPosition) {}
+    /** A proposed batch, and its end position in this journal. */
+    private record ProposedBatch(LastCommittedJournalBatch head, long end) {
+        long sequence() {
+            return head.batchId().sequence();
+        }
+    }
 
     /**
      * Continues from a follower's state.
@@ -100,7 +106,7 @@ final class ReplicatingLeaderJournal implements Journal {
         durablePosition = sealedPosition;
         appliedPosition = sealedPosition;
         logPosition = progress.logPosition();
-        recordedLogPosition = logPosition;
+        lastProposed = progress.head();
     }
 
     @Override
@@ -173,18 +179,14 @@ final class ReplicatingLeaderJournal implements Journal {
 
     private void propose() {
         BatchId batchId = new BatchId(term, ++sequence);
-        ReplicationBatchEncoder.Content content = batch.take(
-                clock.time(), dropped, nextClusterId(), progress.head().hash());
+        ReplicationBatchEncoder.Content content =
+                batch.take(clock.time(), dropped, nextClusterId(), lastProposed.hash());
         ReplicationBatchHeader header = content.link();
-        progress.complete(
-                new JournalEffectSink(journal),
-                new LastCommittedJournalBatch(
-                        batchId,
-                        logPosition,
-                        header == null ? 0 : header.clusterId(),
-                        header == null ? 0 : header.hash()));
+        lastProposed = new LastCommittedJournalBatch(
+                batchId, logPosition, header == null ? 0 : header.clusterId(), header == null ? 0 : header.hash());
+        progress.appendCommitRecord(new JournalEffectSink(journal), lastProposed);
         sealedPosition = journal.seal();
-        ProposedBatch proposal = new ProposedBatch(batchId.sequence(), sealedPosition, progress.logPosition());
+        ProposedBatch proposal = new ProposedBatch(lastProposed, sealedPosition);
         proposed.add(proposal);
         unconfirmed.add(proposal);
         consensus.propose(Place.of(batchId), content.bytes());
@@ -192,7 +194,7 @@ final class ReplicatingLeaderJournal implements Journal {
 
     /** The first leader whose effects version allows a cluster id chooses it. */
     private long nextClusterId() {
-        long known = progress.head().clusterId();
+        long known = lastProposed.clusterId();
         boolean isDue = known == 0 && progress.effectsVersion() >= ReplicationBatchHeader.SINCE_VERSION;
         return isDue ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : known;
     }
@@ -219,7 +221,7 @@ final class ReplicatingLeaderJournal implements Journal {
             leadershipCheckSequence = sequence;
         }
         lastCheckNs = nowNs;
-        if (progress.logPosition() < snapshotLogPosition && !batch.isGroupOpen()) {
+        if (lastProposed.logPosition() < snapshotLogPosition && !batch.isGroupOpen()) {
             propose();
         }
         return committedSequence >= leadershipCheckSequence;
@@ -254,7 +256,7 @@ final class ReplicatingLeaderJournal implements Journal {
                     + " proposed=" + agreed + " term=" + term);
         }
         logPosition = newLogPosition;
-        recordedLogPosition = agreed.logPosition();
+        progress.onCommitted(agreed.head());
         journal.writeTo(agreed.end(), DurabilityLevel.OS);
         appliedPosition = agreed.end();
         confirm(batchId);
@@ -279,11 +281,6 @@ final class ReplicatingLeaderJournal implements Journal {
             snapshotLogPosition = snapshot;
             listener.onDurable(durablePosition);
         }
-    }
-
-    /** From where a restart would replay the Raft log, once all that is committed is synced. */
-    long recordedLogPosition() {
-        return recordedLogPosition;
     }
 
     /** Stops the broker, because another node is or will be the leader. Any thread. */
@@ -522,7 +519,7 @@ final class ReplicatingLeaderJournal implements Journal {
             return new DiscardingCheckpointWriter();
         }
         CheckpointWriter checkpoint = journal.beginCheckpoint();
-        progress.complete(checkpoint);
+        progress.complete(checkpoint, lastProposed);
         return checkpoint;
     }
 

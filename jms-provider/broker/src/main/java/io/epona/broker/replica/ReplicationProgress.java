@@ -31,7 +31,7 @@ final class ReplicationProgress implements JournalRecoveryHandler {
         this.batchIndex = batchIndex;
     }
 
-    /** Any thread. */
+    /** The last committed batch; never one that a leader has only proposed. Any thread. */
     LastCommittedJournalBatch head() {
         return head;
     }
@@ -70,16 +70,26 @@ final class ReplicationProgress implements JournalRecoveryHandler {
         return batchIndex;
     }
 
-    /** Appends the commit record after the last record of a batch. */
+    /** Appends the commit record after the last record of a committed batch. */
     void complete(EffectSink files, LastCommittedJournalBatch newHead) {
-        head = newHead;
-        batchIndex.add(newHead.batchId(), commitRecord.write(files, newHead));
+        appendCommitRecord(files, newHead);
+        onCommitted(newHead);
     }
 
-    /** Writes the commit record to a checkpoint, because recovery does not read the log before it. */
-    void complete(CheckpointWriter checkpoint) {
+    /** A leader appends the record when it proposes the batch. It reaches the files only once that is committed. */
+    void appendCommitRecord(EffectSink files, LastCommittedJournalBatch batch) {
+        batchIndex.add(batch.batchId(), commitRecord.write(files, batch));
+    }
+
+    /** Any thread. */
+    void onCommitted(LastCommittedJournalBatch newHead) {
+        head = newHead;
+    }
+
+    /** Writes the last commit record to a checkpoint, because recovery does not read the log before it. */
+    void complete(CheckpointWriter checkpoint, LastCommittedJournalBatch last) {
         CheckpointEffectSink sink = new CheckpointEffectSink(checkpoint);
-        commitRecord.write(sink, head);
+        commitRecord.write(sink, last);
         sink.flush();
     }
 

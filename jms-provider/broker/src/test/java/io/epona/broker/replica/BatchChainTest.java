@@ -1,13 +1,17 @@
 package io.epona.broker.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.buffer.NioBuffer;
+import io.epona.journal.DurabilityLevel;
 import io.epona.journal.DurabilityListener;
+import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.SegmentJournal;
+import io.epona.journal.SimulatedStore;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 class BatchChainTest {
     private static final long CLUSTER = 77;
     private static final int TYPE = 999;
+    private static final DurabilityListener DEAF = new DurabilityListener() {
+        @Override
+        public void onDurable(long position) {}
+
+        @Override
+        public void onFailed(Throwable cause) {}
+    };
 
     @TempDir
     private Path directory;
@@ -69,6 +80,25 @@ class BatchChainTest {
         assertEquals(CLUSTER, apply(3, batch(CLUSTER, hash, "c")).clusterId());
     }
 
+    /** A node that stored an id which its successor discards could never join again. */
+    @Test
+    void shouldHaveAClusterIdOnlyOnceTheFirstLeadersBatchIsCommitted() throws Exception {
+        SimulatedCluster cluster = new SimulatedCluster(() -> 0, () -> 0);
+        JournalConfig config =
+                JournalConfig.builder(directory).segmentLength(64 * 1024).build();
+        Journal leader = cluster.takeOver(new SimulatedStore(config, () -> 0, () -> {}), view -> {}, DEAF);
+        leader.claim(TYPE, ReplicationBatchHeader.SINCE_VERSION, 1).putByte(leader.claimOffset(), (byte) 'a');
+        leader.commit(true);
+
+        leader.flush(DurabilityLevel.FSYNC);
+        assertEquals(0, leader.clusterId());
+
+        // The first call confirms the batch, and the second applies it.
+        cluster.commitNext();
+        cluster.commitNext();
+        assertNotEquals(0, leader.clusterId());
+    }
+
     @Test
     void shouldKeepItsJournalIdBesideSegmentsThatACrashLeftWithoutAHeader() throws Exception {
         apply(1, batch(CLUSTER, 0, "a"));
@@ -91,15 +121,8 @@ class BatchChainTest {
     @Test
     void shouldDistinguishATornBatchFromRecordsOfAnotherWriter() throws Exception {
         long hash = apply(1, batch(CLUSTER, 0, "a")).hash();
-        DurabilityListener deaf = new DurabilityListener() {
-            @Override
-            public void onDurable(long position) {}
-
-            @Override
-            public void onFailed(Throwable cause) {}
-        };
         try (SegmentJournal journal =
-                SegmentJournal.open(JournalConfig.builder(directory).build(), view -> {}, deaf)) {
+                SegmentJournal.open(JournalConfig.builder(directory).build(), view -> {}, DEAF)) {
             journal.claim(TYPE, ReplicationBatchHeader.SINCE_VERSION, 1).putByte(journal.claimOffset(), (byte) 'b');
             journal.commit(true);
         }
