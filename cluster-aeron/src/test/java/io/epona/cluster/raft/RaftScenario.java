@@ -27,6 +27,7 @@ final class RaftScenario {
     private static final int MAX_SESSIONS = 10;
     private static final int MAX_ELECTIONS = 40;
     private static final long VOTE_NS = TimeUnit.MILLISECONDS.toNanos(20);
+    private static final long SLOW_FSYNC_NS = TimeUnit.MILLISECONDS.toNanos(400);
     private static final long STEP_LIMIT_NS = TimeUnit.SECONDS.toNanos(6);
 
     private final SimulatedCluster cluster;
@@ -59,6 +60,7 @@ final class RaftScenario {
             case QUORUM_DURING_SNAPSHOT -> this::leaderTurnsDeafDuringSnapshot;
             case REPLAYED_SNAPSHOTS -> this::snapshotOutlivesALaterTerm;
             case MAJORITY_VOTE -> this::longestLogReachesOneNode;
+            case ADAPTIVE_BALLOTS -> this::votesAreSyncedSlowly;
             case ELECTION_TIMEOUTS -> this::leaderDiesBeforeItsFirstCommit;
             case STALE_SESSIONS -> this::leadersChangeQuickly;
         };
@@ -84,9 +86,7 @@ final class RaftScenario {
         await(node -> node.election() != ElectionState.CLOSED);
         isolate(former);
         await(node -> node.election() == ElectionState.FOLLOWER_BALLOT);
-        SimulatedNode candidate = await(node -> node.election() == ElectionState.CANDIDATE_BALLOT);
-        cluster.run(VOTE_NS, () -> false);
-        isolate(candidate);
+        isolate(await(node -> node.election() == ElectionState.LEADER_LOG_REPLICATION));
         runTimeouts(2);
         isolate(former);
         runTimeouts(4);
@@ -219,6 +219,21 @@ final class RaftScenario {
             }
         }
         await(SimulatedNode::isServing);
+    }
+
+    /** Each ballot would time out before the voter had stored its vote. */
+    private void votesAreSyncedSlowly() throws Exception {
+        SimulatedNode former = await(SimulatedNode::isServing);
+        cluster.listen(RaftScenario::syncVoteSlowly, () -> {});
+        former.kill();
+        await(SimulatedNode::isServing);
+        cluster.listen(node -> {}, () -> {});
+    }
+
+    private static void syncVoteSlowly(SimulatedNode node) {
+        if (node.election() == ElectionState.CANDIDATE_BALLOT || node.election() == ElectionState.FOLLOWER_BALLOT) {
+            node.pause(SLOW_FSYNC_NS);
+        }
     }
 
     /** The follower would wait for the commit position for ever, and neither canvass nor vote. */

@@ -75,7 +75,7 @@ class RaftSimulationTest {
     @EnumSource
     @Extended
     void shouldSurviveTheScenarioOfEachCorrection(Correction correction) throws Exception {
-        assertTrue(RaftScenario.run(correction, new RaftSimulation(2, ALL)).terms() > 1);
+        assertTrue(RaftScenario.run(correction, new RaftSimulation(3, ALL)).terms() > 1);
     }
 
     /** A node that refuses a truncation has passed the check of its log, and so has kept the entries. */
@@ -83,14 +83,14 @@ class RaftSimulationTest {
     @EnumSource
     @Full
     void shouldFailWithoutEachCorrection(Correction correction) throws Exception {
-        RaftSimulation simulation = new RaftSimulation(2, EnumSet.complementOf(EnumSet.of(correction)));
+        RaftSimulation simulation = new RaftSimulation(3, EnumSet.complementOf(EnumSet.of(correction)));
         String harm =
                 switch (correction) {
                     case OWN_TERM_ACKNOWLEDGEMENTS, TERM_BOUNDARIES, DELAYED_ANNOUNCEMENTS ->
                         "no quorum holds a confirmed batch";
                     case TERM_CHECK, TERM_BEFORE_ACKNOWLEDGEMENT, MONOTONIC_LOG_TERM ->
                         "NodeResyncRequiredException: leader lacks entries that this node has seen committed";
-                    case ELECTION_TIMEOUTS, QUORUM_DURING_SNAPSHOT, MAJORITY_VOTE ->
+                    case ELECTION_TIMEOUTS, QUORUM_DURING_SNAPSHOT, MAJORITY_VOTE, ADAPTIVE_BALLOTS ->
                         "cluster does not reach the scenario's next step";
                     case REPLAYED_SNAPSHOTS -> "a node does not catch up";
                     case STALE_SESSIONS -> "no leader confirms a new batch";

@@ -16,6 +16,9 @@ public final class CorrectedContext extends ConsensusModule.Context {
     /** In Aeron, only the appointed leader stands for election. No member has this id. */
     private static final int NO_CANDIDATE = Integer.MAX_VALUE;
 
+    /** The election timeout doubles this often, or until it exceeds the heartbeat timeout if that is longer. */
+    private static final int MAX_DOUBLINGS = 3;
+
     private final Set<Correction> corrections;
     private final long committedPosition;
     private final TruncationListener truncations;
@@ -23,6 +26,7 @@ public final class CorrectedContext extends ConsensusModule.Context {
     private CorrectedAgent agent;
     private long membershipVersion;
     private String learners = "";
+    private int doublings;
 
     /** @param committedPosition how far the node knows from earlier incarnations that its log is committed */
     public CorrectedContext(Set<Correction> corrections, long committedPosition, TruncationListener truncations) {
@@ -56,13 +60,37 @@ public final class CorrectedContext extends ConsensusModule.Context {
         return agent.election == null ? OptionalLong.empty() : OptionalLong.of(agent.election.appendPosition);
     }
 
+    /** The length of a ballot. Aeron also derives the random delay before a nomination from it. */
+    @Override
+    public long electionTimeoutNs() {
+        return super.electionTimeoutNs() << doublings;
+    }
+
+    void onElectionBegun() {
+        doublings = 0;
+    }
+
+    void onBallotTimedOut() {
+        if (has(Correction.ADAPTIVE_BALLOTS)
+                && (doublings < MAX_DOUBLINGS || electionTimeoutNs() < leaderHeartbeatTimeoutNs())) {
+            doublings++;
+        }
+    }
+
     /** Lets these members stand for election before others with the same log. Votes do not depend on it. */
     public void preferLeaders(Set<Integer> members) {
         preferredLeaders = members;
     }
 
+    /**
+     * Whether a member with the same log may stand first. Once a ballot has timed out, the lower number goes first,
+     * since two nodes that stand within one fsync split the vote.
+     */
     boolean yieldsTo(int member) {
-        return preferredLeaders.contains(member) && !preferredLeaders.contains(clusterMemberId());
+        boolean isPreferred = preferredLeaders.contains(member);
+        return isPreferred == preferredLeaders.contains(clusterMemberId())
+                ? doublings > 0 && member < clusterMemberId()
+                : isPreferred;
     }
 
     /**

@@ -48,6 +48,7 @@ public final class CorrectedElection extends Election {
                 context,
                 agent);
         this.context = (CorrectedContext) context;
+        this.context.onElectionBegun();
     }
 
     /** Abandons any ballot, leadership or leader. */
@@ -71,7 +72,7 @@ public final class CorrectedElection extends Election {
     }
 
     private boolean isAbandoned(long nowNs) {
-        long timeoutNs = context.leaderHeartbeatTimeoutNs();
+        long timeoutNs = Math.max(context.leaderHeartbeatTimeoutNs(), context.electionTimeoutNs());
         // After a slow fsync of this node's own, the others' messages are still in its sockets.
         resumedNs = nowNs - lastCycleNs > timeoutNs / 2 ? nowNs : resumedNs;
         lastCycleNs = nowNs;
@@ -111,8 +112,28 @@ public final class CorrectedElection extends Election {
         }
     }
 
+    /** Aeron would wait for the votes of all members until the ballot times out. */
+    @Override
+    public int candidateBallot(long nowNs) {
+        boolean isWon =
+                context.has(Correction.MAJORITY_VOTE) && ClusterMember.isQuorumLeader(clusterMembers, candidateTermId);
+        if (!isWon) {
+            return super.candidateBallot(nowNs);
+        }
+        leaderMember = thisMember;
+        leadershipTermId = candidateTermId;
+        state(ElectionState.LEADER_LOG_REPLICATION, nowNs, "quorum leader");
+        return 1;
+    }
+
     @Override
     public void state(ElectionState next, long nowNs, String reason) {
+        boolean isInBallot = state == ElectionState.CANDIDATE_BALLOT || state == ElectionState.FOLLOWER_BALLOT;
+        if (isInBallot
+                && next == ElectionState.CANVASS
+                && nowNs - timeOfLastStateChangeNs >= context.electionTimeoutNs()) {
+            context.onBallotTimedOut();
+        }
         super.state(next, nowNs, reason);
         switch (next) {
             case NOMINATE -> isDeferred = false;

@@ -33,8 +33,11 @@ public enum Correction {
     /** The consensus module takes part in every snapshot that its service takes, also in one of an earlier term. */
     REPLAYED_SNAPSHOTS,
 
-    /** A quorum of votes wins a ballot, whoever denies theirs. */
+    /** A quorum of votes wins a ballot at once, whoever denies or withholds theirs. */
     MAJORITY_VOTE,
+
+    /** A ballot that times out makes the next one longer, until the fsyncs of the votes fit into it. */
+    ADAPTIVE_BALLOTS,
 
     /** A node starts its election over when its leader, or its quorum, stays silent. */
     ELECTION_TIMEOUTS,

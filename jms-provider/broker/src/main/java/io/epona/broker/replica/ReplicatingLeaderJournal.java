@@ -28,8 +28,11 @@ import org.agrona.MutableDirectBuffer;
  * discarded when the leader is deposed.
  */
 final class ReplicatingLeaderJournal implements Journal {
-    /** A leader that paused for less than this cannot have been replaced. */
-    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(250);
+    /**
+     * A leader that paused for less than this cannot have been replaced. It is the shortest heartbeat timeout, less the
+     * interval of the heartbeats.
+     */
+    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final SegmentJournal journal;
     private final ReplicationProgress progress;
