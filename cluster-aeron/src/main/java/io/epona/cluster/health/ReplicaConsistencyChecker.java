@@ -88,7 +88,8 @@ final class ReplicaConsistencyChecker {
         lastStatus = status;
         long limitMs = Math.max(MIN_SILENCE_MS, 2L * settings.heartbeatTimeoutMs());
         if (silentRounds == limitMs / PeerHealthMonitor.INTERVAL_MS) {
-            LOGGER.error("Raft thread is blocked, and is restarted: at={}", membership.raftStack());
+            LOGGER.error(
+                    "Raft thread is blocked, and is restarted; check this node's disk: at={}", membership.raftStack());
             membership.restart();
         }
     }
@@ -158,7 +159,8 @@ final class ReplicaConsistencyChecker {
             ClusterParticipation membership, Optional<RaftStatus> status, List<NodeStatusReport> reports) {
         if (status.filter(own -> own.role().isHealthy()).isPresent()) {
             return ProgressWatchdog.Condition.HEALTHY;
-        } else if (membership.isApplying() || membership.isSuspended()) {
+        } else if (status.isEmpty() || membership.isApplying()) {
+            // Aeron stays stopped while the disk is full, hangs or fails, which is no evidence against the files.
             return ProgressWatchdog.Condition.BUSY;
         } else if (reports.stream().filter(NodeStatusReport::isParticipating).count() + 1 < settings.quorum()) {
             return ProgressWatchdog.Condition.NO_QUORUM;

@@ -3,11 +3,14 @@ package io.epona.cluster.log;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.journal.disk.DiskFile;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.NodeStateFile;
 import io.epona.shaded.io.aeron.cluster.RecordingLog;
 import io.epona.shaded.io.aeron.cluster.client.ClusterException;
 import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -136,9 +139,17 @@ public final class RaftLogStartupRepair {
         try (RecordingLog terms = new RecordingLog(agreement(directory).toFile(), false)) {
             return terms.entries().stream().filter(entry -> entry.isValid).toList();
         } catch (RuntimeException e) {
-            throw new NodeResyncRequiredException(
-                    NodeResyncReason.RAFT_STATE_LOST, "list of terms is damaged: cause=" + e, e);
+            throw damagedTerms(e);
         }
+    }
+
+    /** @throws FileSystemException if the list could only not be opened, as on a file system that is read-only */
+    private static NodeResyncRequiredException damagedTerms(RuntimeException cause) throws FileSystemException {
+        if (cause.getCause() instanceof FileSystemException unopened) {
+            throw unopened;
+        }
+        return new NodeResyncRequiredException(
+                NodeResyncReason.RAFT_STATE_LOST, "list of terms is damaged: cause=" + cause, cause);
     }
 
     /** The list has no checksums, but Aeron leaves no term out. Returns the last one. */
@@ -237,26 +248,42 @@ public final class RaftLogStartupRepair {
             recovered = new Recovered(
                     scan(from, journalEnd), List.copyOf(snapshots), log.layout().mtu(), journalEnd);
             invalidateSnapshotsAfter(from);
+            rewrite(RecordingLog.RECORDING_LOG_FILE_NAME, Integer.MAX_VALUE);
             log.cutAt(recovered.extent().end());
         }
         long end = recovered.extent().end();
         // Any other open recording is a snapshot that was never finished.
         catalog.repair(recording -> recording == log ? end : recording.start());
         RaftVoteFile.raise(directory, RaftVoteFile.NONE);
+        // The rest of that file is sparse.
+        rewrite(NodeStateFile.FILENAME, DiskFile.PAGE_LENGTH);
         return recovered;
     }
 
-    private void invalidateSnapshotsAfter(long position) {
+    private void invalidateSnapshotsAfter(long position) throws IOException {
         try (RecordingLog terms = new RecordingLog(agreement(directory).toFile(), false)) {
             RecordingLog.Entry latest = terms.getLatestSnapshot(ConsensusModule.Configuration.SERVICE_ID);
             while (latest != null && latest.logPosition != position && terms.invalidateLatestSnapshot()) {
                 LOGGER.info("snapshot is not used: position={} replayFrom={}", latest.logPosition, position);
                 latest = terms.getLatestSnapshot(ConsensusModule.Configuration.SERVICE_ID);
             }
-            terms.force(1);
         } catch (ClusterException e) {
-            throw new NodeResyncRequiredException(
-                    NodeResyncReason.RAFT_STATE_LOST, "list of terms is damaged: cause=" + e, e);
+            throw damagedTerms(e);
+        }
+    }
+
+    /**
+     * Writes the start of a file again, and syncs it. After a failed fsync, the page cache may hold a term or a vote
+     * that is not on the disk, and that another fsync would not write.
+     */
+    private void rewrite(String name, int maxLength) throws IOException {
+        try (RandomAccessFile file =
+                new RandomAccessFile(agreement(directory).resolve(name).toFile(), "rw")) {
+            byte[] content = new byte[(int) Math.min(maxLength, file.length())];
+            file.readFully(content);
+            file.seek(0);
+            file.write(content);
+            file.getChannel().force(true);
         }
     }
 

@@ -56,7 +56,7 @@ public final class ClusterParticipation {
     private long startDueNs;
 
     /** The latest incarnation of Aeron on this node; null before its first start. */
-    private AeronNodeLifecycle lastIncarnation;
+    private volatile AeronNodeLifecycle lastIncarnation;
 
     /** The running incarnation of Aeron; null while Aeron is stopped. */
     private volatile AeronNodeLifecycle node;
@@ -128,8 +128,9 @@ public final class ClusterParticipation {
         return current != null && !current.events().isEmpty();
     }
 
+    /** Whether the Raft thread has been blocked for this long, also while it is asked to stop. */
     public boolean isStalled(long durationMs) {
-        AeronNodeLifecycle current = node;
+        AeronNodeLifecycle current = lastIncarnation;
         return current != null && current.isStalled(durationMs);
     }
 

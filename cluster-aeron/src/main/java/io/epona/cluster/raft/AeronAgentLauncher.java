@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import org.agrona.CloseHelper;
+import org.agrona.ErrorHandler;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.NoOpLock;
@@ -157,14 +158,25 @@ final class AeronAgentLauncher {
         };
     }
 
-    /** Whether an agent has terminated by itself. */
+    /**
+     * Aeron only stops a recording that it cannot write. A leader would then go on sending heartbeats, but commit
+     * nothing.
+     */
+    private ErrorHandler endingAtWriteFailure(ErrorHandler logger) {
+        return cause -> {
+            hasWriteFailed |= AeronErrorLogger.isWriteFailure(cause);
+            logger.onError(cause);
+        };
+    }
+
+    /** Whether an agent has terminated by itself, or could not write one of its files. */
     boolean hasEnded() {
         for (int i = 0; i < invokers.size(); i++) {
             if (invokers.get(i).isClosed()) {
                 return true;
             }
         }
-        return false;
+        return hasWriteFailed;
     }
 
     /**
@@ -320,7 +332,7 @@ final class AeronAgentLauncher {
                 .electionStatusIntervalNs(TimeUnit.MILLISECONDS.toNanos(30))
                 .startupCanvassTimeoutNs(TimeUnit.MILLISECONDS.toNanos(Math.max(minCanvassMs, 2 * timeoutMs)))
                 .idleStrategySupplier(() -> loop)
-                .errorHandler(errors);
+                .errorHandler(endingAtWriteFailure(errors));
         consensus = module.launch();
     }
 

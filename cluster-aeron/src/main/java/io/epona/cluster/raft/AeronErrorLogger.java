@@ -1,13 +1,16 @@
 package io.epona.cluster.raft;
 
 import io.aeron.exceptions.AeronException;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.agrona.ErrorHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,8 +60,19 @@ public final class AeronErrorLogger implements ErrorHandler {
         this.nanoTime = nanoTime;
     }
 
+    /** Whether an error of the archive or the consensus module means that one of its files could not be written. */
+    static boolean isWriteFailure(Throwable error) {
+        // These agents have no sockets of their own, and get the driver's errors as text.
+        return !isUnreadableLog(error)
+                && Stream.iterate(error, Objects::nonNull, Throwable::getCause).anyMatch(IOException.class::isInstance);
+    }
+
+    private static boolean isUnreadableLog(Throwable error) {
+        return UNREADABLE_LOG.matcher(error.toString()).matches();
+    }
+
     void onArchiveError(Throwable cause) {
-        if (UNREADABLE_LOG.matcher(cause.toString()).matches()) {
+        if (isUnreadableLog(cause)) {
             onUnreadableLog.run();
         }
         onError(cause);

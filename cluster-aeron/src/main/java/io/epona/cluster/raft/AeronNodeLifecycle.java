@@ -86,6 +86,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private volatile long leaderTerm = NOT_LEADER;
     private volatile Throwable fault;
     private volatile boolean isStopping;
+    private volatile boolean hasShutDown;
     private volatile boolean hasLeft;
 
     /**
@@ -195,6 +196,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         leaderTerm = NOT_LEADER;
         onChange.run();
         CloseHelper.closeAll(errors, proposals::disconnect, agents::close, sockets);
+        hasShutDown = true;
     }
 
     /** Its counters are valid while the node {@link #isRunning}. */
@@ -326,9 +328,9 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         return status;
     }
 
-    /** Whether the Raft thread is overdue with its status by this much. */
+    /** Whether the Raft thread is overdue with its status, or with its end, by this much. */
     public boolean isStalled(long durationMs) {
-        return !isStopping && clock.nanoTime() - statusDueNs > TimeUnit.MILLISECONDS.toNanos(durationMs);
+        return !hasShutDown && clock.nanoTime() - statusDueNs > TimeUnit.MILLISECONDS.toNanos(durationMs);
     }
 
     /** The term that this node leads, or {@link #NOT_LEADER}. */
