@@ -32,6 +32,7 @@ import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.cluster.raft.AeronErrorLogger;
 import io.epona.cluster.raft.AeronNodeLifecycle;
 import io.epona.journal.JournalConfig;
+import io.epona.journal.timing.DurationHistogram;
 import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import java.io.Closeable;
 import java.io.IOException;
@@ -261,6 +262,11 @@ public final class AeronAgreement implements Agreement {
      */
     public void reportConfiguredMembers(Supplier<Optional<List<ClusterMember>>> source) {
         nextMembers = source;
+    }
+
+    @Override
+    public DurationHistogram syncTimes() {
+        return counters.syncTimes;
     }
 
     @Override

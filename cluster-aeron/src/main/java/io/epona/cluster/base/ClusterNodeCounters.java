@@ -1,14 +1,18 @@
 package io.epona.cluster.base;
 
 import io.epona.broker.replica.ClusterView;
+import io.epona.journal.timing.DurationHistogram;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A node's counters across restarts of Aeron, for {@link ClusterView.Counters}. Thread-safe. */
+/** A node's counters across restarts of Aeron. Thread-safe. */
 public final class ClusterNodeCounters {
     public final AtomicLong elections = new AtomicLong();
     public final AtomicLong resyncs = new AtomicLong();
     public final AtomicLong copiedBytes = new AtomicLong();
     public final AtomicLong totalBytes = new AtomicLong();
+
+    /** Only the Raft thread adds to it. */
+    public final DurationHistogram syncTimes = new DurationHistogram();
 
     public ClusterView.Counters read(long droppedDatagrams) {
         long copied = copiedBytes.get();

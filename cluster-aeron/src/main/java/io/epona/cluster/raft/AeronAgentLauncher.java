@@ -2,6 +2,7 @@ package io.epona.cluster.raft;
 
 import io.aeron.Aeron;
 import io.aeron.CncFileDescriptor;
+import io.aeron.Counter;
 import io.aeron.RethrowingErrorHandler;
 import io.aeron.archive.Archive;
 import io.aeron.archive.ArchiveThreadingMode;
@@ -19,6 +20,7 @@ import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.consensus.CorrectedContext;
 import io.epona.journal.disk.PrivateFileModes;
+import io.epona.journal.timing.DurationHistogram;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.service.ClusteredServiceContainer;
 import io.epona.shaded.io.aeron.cluster.service.RecoveryState;
@@ -84,6 +86,7 @@ final class AeronAgentLauncher {
     private final NodeSettings settings;
     private final AeronAgentLoop loop;
     private final AeronErrorLogger errors;
+    private final DurationHistogram syncTimes;
 
     /**
      * Aeron recreates its directory with the default mode, so only a private parent keeps other users from its buffers.
@@ -99,8 +102,15 @@ final class AeronAgentLauncher {
     private Archive archive;
     private AgentInvoker service;
     private ConsensusModule consensus;
+    private boolean hasWriteFailed;
 
-    AeronAgentLauncher(NodeSettings settings, AeronAgentLoop loop, AeronErrorLogger errors, SteadyClock clock) {
+    AeronAgentLauncher(
+            NodeSettings settings,
+            AeronAgentLoop loop,
+            AeronErrorLogger errors,
+            DurationHistogram syncTimes,
+            SteadyClock clock) {
+        this.syncTimes = syncTimes;
         this.clock = clock;
         this.settings = settings;
         this.loop = loop;
@@ -256,8 +266,21 @@ final class AeronAgentLauncher {
                 .catalogFileSyncLevel(1)
                 .recordChecksum(Checksums.crc32c())
                 .replayChecksum(Checksums.crc32c())
-                .errorHandler(errors::onArchiveError));
-        loop.archive.set(dutyCycle(archive.invoker()));
+                .errorHandler(endingAtWriteFailure(errors::onArchiveError)));
+        loop.archive.set(measuringSyncs(dutyCycle(archive.invoker())));
+    }
+
+    /** A duty cycle of the archive writes and syncs one block of the log at most. */
+    private IntSupplier measuringSyncs(IntSupplier archiveCycle) {
+        Counter totalNs = archive.context().totalWriteTimeCounter();
+        return () -> {
+            long beforeNs = totalNs.isClosed() ? 0 : totalNs.get();
+            int work = archiveCycle.getAsInt();
+            if (work > 0 && !totalNs.isClosed() && totalNs.get() > beforeNs) {
+                syncTimes.add(totalNs.get() - beforeNs);
+            }
+            return work;
+        };
     }
 
     private static String udp(String endpoint) {

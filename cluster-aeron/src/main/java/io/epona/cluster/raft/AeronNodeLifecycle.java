@@ -145,7 +145,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         events = new RaftCommittedEventQueue(onChange);
         sockets = clusterSocketFactory.openSockets(clock);
         loop = new AeronAgentLoop(sockets, clock);
-        agents = new AeronAgentLauncher(settings, loop, errors, platform.clock());
+        agents = new AeronAgentLauncher(settings, loop, errors, counters.syncTimes, platform.clock());
         proposals = new PendingRaftProposals(loop, clock);
         tasks = new RaftTaskQueue(loop::wake);
         status = RaftStatus.starting(log.extent());

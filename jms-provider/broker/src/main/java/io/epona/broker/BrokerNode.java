@@ -12,6 +12,7 @@ import io.epona.broker.site.NodeStop;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.site.link.SiteLink;
 import io.epona.broker.users.Users;
+import io.epona.journal.timing.DurationHistogram;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.tls.ReloadingSslContext;
 import java.io.IOException;
@@ -250,6 +251,11 @@ public final class BrokerNode implements AutoCloseable {
     /** Returns the cluster as this node sees it; empty if its {@link Agreement} provides no view. Never blocks. */
     public Optional<ClusterView> view() {
         return consensus().flatMap(Agreement::view);
+    }
+
+    /** Returns the durations of the writes and fsyncs of the node's Raft log; empty without a cluster. Never blocks. */
+    public Optional<DurationHistogram> syncTimes() {
+        return consensus().map(Agreement::syncTimes);
     }
 
     /** False for a single broker that has a second site. */

@@ -1,5 +1,6 @@
 package io.epona.broker.replica;
 
+import io.epona.journal.timing.DurationHistogram;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -116,6 +117,11 @@ public interface Agreement extends AutoCloseable {
     /** Whether the consensus thread is running, but has made no progress for this long. Any thread; never blocks. */
     default boolean isStalled(long durationMs) {
         return false;
+    }
+
+    /** How long this node has taken for each write and fsync of its log. Any thread; never blocks. */
+    default DurationHistogram syncTimes() {
+        return new DurationHistogram();
     }
 
     /** The cluster as this node sees it, or empty if the implementation has no such view. Any thread; never blocks. */

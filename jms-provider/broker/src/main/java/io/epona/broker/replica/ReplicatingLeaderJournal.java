@@ -331,9 +331,10 @@ final class ReplicatingLeaderJournal implements Journal {
         journal.discountCopies(length);
     }
 
+    /** Clients wait for the fsyncs of the Raft log, and not for those of this journal. */
     @Override
     public DurationHistogram syncTimes() {
-        return journal.syncTimes();
+        return consensus.syncTimes();
     }
 
     @Override

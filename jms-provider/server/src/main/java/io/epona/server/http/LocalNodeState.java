@@ -7,6 +7,7 @@ import io.epona.broker.replica.ClusterView;
 import io.epona.broker.site.SitePhase;
 import io.epona.broker.site.SiteStatus;
 import io.epona.broker.users.Users;
+import io.epona.journal.timing.DurationHistogram;
 import io.epona.protocol.report.SiteRow;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
@@ -22,8 +23,7 @@ import java.util.Optional;
 final class LocalNodeState {
     private final boolean isConfiguredAsNode;
 
-    /** Empty without a second site. */
-    private final Optional<Path> siteJournal;
+    private final Path journal;
     /** Null for a single broker, and while the node starts. */
     private volatile BrokerNode node;
     /** The most recently started broker; null before the first. */
@@ -31,9 +31,7 @@ final class LocalNodeState {
 
     LocalNodeState(ServerConfiguration configuration) {
         isConfiguredAsNode = configuration.has(ConfigKey.CLUSTER_MEMBERS);
-        siteJournal = configuration.has(ConfigKey.SITE_PARTNER)
-                ? Optional.of(Path.of(configuration.text(ConfigKey.DATA), DataDirectoryLayout.JOURNAL))
-                : Optional.empty();
+        journal = Path.of(configuration.text(ConfigKey.DATA), DataDirectoryLayout.JOURNAL);
     }
 
     void onStarted(BrokerNode started) {
@@ -109,14 +107,15 @@ final class LocalNodeState {
                 .isPresent();
     }
 
-    /**
-     * The free space on the journal's disk. Empty without a second site, and while a reseed has removed the journal.
-     */
-    Optional<Long> siteDiskFreeBytes() {
+    /** The times of the Raft log's fsyncs. Empty without a cluster, and while the node starts. */
+    Optional<DurationHistogram> syncTimes() {
+        return Optional.ofNullable(node).flatMap(BrokerNode::syncTimes);
+    }
+
+    /** The free space on the journal's disk. Empty while there is no journal, as during a reseed. */
+    Optional<Long> diskFreeBytes() {
         try {
-            return siteJournal.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(Files.getFileStore(siteJournal.get()).getUsableSpace());
+            return Optional.of(Files.getFileStore(journal).getUsableSpace());
         } catch (IOException e) {
             return Optional.empty();
         }

@@ -66,7 +66,8 @@ final class PrometheusMetricsHandler implements HttpRequestHandler {
             List<MetricSnapshot> metrics = new ArrayList<>();
             local.view().map(PrometheusCollector::ofPassive).ifPresent(metrics::addAll);
             local.passiveSite().map(PrometheusCollector::ofSite).ifPresent(metrics::addAll);
-            local.siteDiskFreeBytes().map(PrometheusCollector::ofFreeDisk).ifPresent(metrics::add);
+            local.syncTimes().map(PrometheusCollector::ofSyncs).ifPresent(metrics::add);
+            local.diskFreeBytes().map(PrometheusCollector::ofFreeDisk).ifPresent(metrics::add);
             return metrics;
         }
     }

@@ -6,6 +6,7 @@ import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.site.SiteProblem;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.journal.timing.DurationHistogram;
 import io.epona.protocol.report.DestinationRow;
 import io.epona.protocol.report.LatencyBucketRow;
 import io.epona.protocol.report.QuotaRow;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /** Converts a broker's reports to Prometheus metric snapshots. */
 public final class PrometheusCollector {
@@ -79,11 +81,7 @@ public final class PrometheusCollector {
             snapshots.addAll(MetricGroup.SHARD.snapshots(List.of(ShardMetricsRow.of(membership)), row -> shard));
         }
         status.site().map(PrometheusCollector::ofSite).ifPresent(snapshots::addAll);
-        snapshots.add(HistogramSnapshot.builder()
-                .name(SYNC_SECONDS)
-                .help("Time to write to the journal and fsync it")
-                .dataPoint(histogram(BrokerReports.list(admin, ReportType.SYNCS, ""), broker.syncNs(), shard))
-                .build());
+        snapshots.add(syncs(histogram(BrokerReports.list(admin, ReportType.SYNCS, ""), broker.syncNs(), shard)));
         WaitsRow waits = BrokerReports.list(admin, ReportType.WAITS, "").get(0);
         snapshots.addAll(MetricGroup.WAITS.snapshots(List.of(waits), row -> shard));
         snapshots.add(HistogramSnapshot.builder()
@@ -103,6 +101,22 @@ public final class PrometheusCollector {
                 ReportType.STATUS.read(Map.of("reloadError", view.self().reloadError()));
         snapshots.add(statusMetric(RELOAD_FAILED, status));
         return snapshots;
+    }
+
+    /** The broker's metric of fsync latency, for a node that syncs a Raft log without a broker. */
+    public static MetricSnapshot ofSyncs(DurationHistogram times) {
+        List<LatencyBucketRow> rows = IntStream.range(0, times.size())
+                .mapToObj(bucket -> new LatencyBucketRow(times.boundNs(bucket), times.count(bucket)))
+                .toList();
+        return syncs(histogram(rows, times.sumNs(), Labels.EMPTY));
+    }
+
+    private static MetricSnapshot syncs(HistogramDataPointSnapshot times) {
+        return HistogramSnapshot.builder()
+                .name(SYNC_SECONDS)
+                .help("Time to write to the journal, or in a cluster to the Raft log, and fsync it")
+                .dataPoint(times)
+                .build();
     }
 
     /** The broker's metric of free disk space, for a node that stores a journal without a broker. */

@@ -53,8 +53,16 @@ class ClusterMonitoringTest {
         assertTrue(
                 metrics.body()
                         .lines()
-                        .allMatch(line -> line.matches("(#|jvm_|process_|epona_(cluster|build|reload)_).*")),
+                        .allMatch(line ->
+                                line.matches("(#|jvm_|process_|epona_(cluster|build|reload|sync|disk_free)_).*")),
                 metrics.body());
+        assertReportsItsDisk(metrics.body());
+    }
+
+    private static void assertReportsItsDisk(String metrics) {
+        for (String name : List.of("epona_sync_seconds_count", "epona_disk_free_bytes")) {
+            assertTrue(metrics.lines().anyMatch(line -> line.matches(name + " [1-9].*")), metrics);
+        }
     }
 
     private static void assertLeads(MonitoredNodes nodes, int node, int term) {
@@ -69,6 +77,7 @@ class ClusterMonitoringTest {
                 "epona_disk_full 0",
                 "# TYPE epona_journal_read_seconds histogram",
                 "# TYPE epona_event_loop_longest_stall_seconds gauge");
+        assertReportsItsDisk(nodes.get(node, "/metrics").body());
     }
 
     @Test
