@@ -3,7 +3,7 @@ package io.epona.broker.message.collections;
 import java.util.Arrays;
 
 /**
- * A min-heap of nodes, ordered by deadline. A node holds its own deadline and index, so it is in the heap at most once,
+ * A min-heap of nodes, ordered by deadline and then by rank. A node holds its own deadline and index, so it is in the heap at most once,
  * and is found without a search.
  *
  * @param <T> the type of the nodes
@@ -18,11 +18,19 @@ public final class DeadlineHeap<T extends DeadlineHeap.Node> {
     private int size;
 
     /** The base class of what a heap holds. A node belongs to one heap at most. */
-    public static class Node {
+    public abstract static class Node {
         private long deadlineMs = NEVER;
+        private long rank;
         private int heapIndex = NOT_IN_HEAP;
 
         protected Node() {}
+
+        /** Of nodes with the same deadline, the lowest rank is due first. It is read when the node enters the heap. */
+        protected abstract long rank();
+
+        private boolean isBefore(Node other) {
+            return deadlineMs < other.deadlineMs || deadlineMs == other.deadlineMs && rank < other.rank;
+        }
 
         /** Whether this node is in a heap. */
         public final boolean isScheduled() {
@@ -57,6 +65,7 @@ public final class DeadlineHeap<T extends DeadlineHeap.Node> {
             if (size == heap.length) {
                 heap = Arrays.copyOf(heap, size * 2);
             }
+            node.rank = node.rank();
             put(size++, node);
         }
         siftUp(node.heapIndex);
@@ -89,7 +98,7 @@ public final class DeadlineHeap<T extends DeadlineHeap.Node> {
         int child = start;
         while (child > 0) {
             int parent = (child - 1) / 2;
-            if (heap[parent].deadlineMs <= node.deadlineMs) {
+            if (!node.isBefore(heap[parent])) {
                 break;
             }
             put(child, heap[parent]);
@@ -103,10 +112,10 @@ public final class DeadlineHeap<T extends DeadlineHeap.Node> {
         int parent = start;
         while (2 * parent + 1 < size) {
             int child = 2 * parent + 1;
-            if (child + 1 < size && heap[child + 1].deadlineMs < heap[child].deadlineMs) {
+            if (child + 1 < size && heap[child + 1].isBefore(heap[child])) {
                 child++;
             }
-            if (heap[child].deadlineMs >= node.deadlineMs) {
+            if (!heap[child].isBefore(node)) {
                 break;
             }
             put(parent, heap[child]);

@@ -215,6 +215,12 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         return isPagedOut() ? page.summary().lastNumber() : columns.number(size - 1);
     }
 
+    /** Consumers are served between the releases of two chunks, so those with one due time must keep their order. */
+    @Override
+    protected long rank() {
+        return lastNumber();
+    }
+
     void append(long number, long position, int length, long expirationMs, long dueMs, int newTraits) {
         assert size == 0 || lastNumber() < number : "message numbers must increase";
         insert(size, number, position, length, expirationMs, newTraits);
