@@ -143,7 +143,7 @@ public final class RaftLogStartupRepair {
         }
     }
 
-    /** @throws FileSystemException if the list could only not be opened, as on a file system that is read-only */
+    /** @throws FileSystemException if the list cannot be opened, as on a read-only file system; that is no damage */
     private static NodeResyncRequiredException damagedTerms(RuntimeException cause) throws FileSystemException {
         if (cause.getCause() instanceof FileSystemException unopened) {
             throw unopened;
