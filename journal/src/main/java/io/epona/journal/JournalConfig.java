@@ -71,7 +71,7 @@ public record JournalConfig(
         private DurabilityLevel level = DurabilityLevel.FSYNC;
         private int segmentLength = 64 * MIB;
         private int writeBufferLength = MIB;
-        private int hotTailLength = 16 * MIB;
+        private int hotTailLength = 8 * MIB;
         private int readCacheLength = 16 * MIB;
         private int saturationLength = 32 * MIB;
         private int spareSegments = 2;

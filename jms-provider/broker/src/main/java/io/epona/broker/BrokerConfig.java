@@ -39,6 +39,8 @@ record BrokerConfig(
         int busyPollUs,
         CoreSettings.XaSettings xa,
         List<Supplier<String>> applicationReloadChecks) {
+    /** Covers a consumer that is 8,000 messages of 1 KiB behind. Offline tools keep the journal's smaller default. */
+    private static final int HOT_TAIL_LENGTH = 16 * 1024 * 1024;
 
     /**
      * @param directory null if none was set
@@ -86,8 +88,9 @@ record BrokerConfig(
 
     JournalConfig journalConfig() {
         DurabilityLevel level = storage.durability() == Durability.FSYNC ? DurabilityLevel.FSYNC : DurabilityLevel.OS;
-        JournalConfig.Builder defaults =
-                JournalConfig.builder(directory().resolve("journal")).level(level);
+        JournalConfig.Builder defaults = JournalConfig.builder(directory().resolve("journal"))
+                .level(level)
+                .hotTailLength(HOT_TAIL_LENGTH);
         JournalConfig.Builder builder = storage.journalSettings().apply(defaults);
         JournalConfig wanted = builder.build();
         long share = budgets().journalBuffers();
