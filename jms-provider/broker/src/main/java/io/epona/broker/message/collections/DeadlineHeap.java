@@ -3,8 +3,8 @@ package io.epona.broker.message.collections;
 import java.util.Arrays;
 
 /**
- * A min-heap of nodes, ordered by deadline and then by rank. A node holds its own deadline and index, so it is in the heap at most once,
- * and is found without a search.
+ * A min-heap of nodes, ordered by deadline and then by rank. A node holds its own deadline and index, so it is in the
+ * heap at most once, and is found without a search.
  *
  * @param <T> the type of the nodes
  */
