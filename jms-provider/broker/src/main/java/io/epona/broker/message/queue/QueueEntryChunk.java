@@ -218,7 +218,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     /** Consumers are served between the releases of two chunks, so those with one due time must keep their order. */
     @Override
     protected long rank() {
-        return lastNumber();
+        return size == 0 ? 0 : lastNumber();
     }
 
     void append(long number, long position, int length, long expirationMs, long dueMs, int newTraits) {
