@@ -161,10 +161,10 @@ class BacklogIndexTest {
                 apply(entry, queue::requeue);
             } else {
                 entry.state = State.READY;
-                apply(entry, (chunk, index) -> QueueEntryDeadlines.moveTo(queue, chunk, index, 0));
                 if (former == State.NOT_DUE) {
                     arrive(entry, ++lastNumber);
                 }
+                apply(entry, (chunk, index) -> QueueEntryDeadlines.moveTo(queue, chunk, index, 0));
             }
         }
 
