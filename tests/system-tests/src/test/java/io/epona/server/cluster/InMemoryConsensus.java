@@ -8,6 +8,7 @@ import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ReplicationBatchAssembler;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.buffer.NioBuffer;
+import io.epona.journal.timing.DurationHistogram;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -250,6 +251,14 @@ public final class InMemoryConsensus {
 
         Node(int number) {
             this.number = number;
+        }
+
+        /** The fake has no disk, so it reports one fsync. */
+        @Override
+        public DurationHistogram syncTimes() {
+            DurationHistogram times = new DurationHistogram();
+            times.add(1);
+            return times;
         }
 
         @Override
