@@ -183,7 +183,7 @@ public final class AeronAgreement implements Agreement {
 
     private void listen(NodeDataDirectories opened, NodeDiskBudget budget) throws IOException {
         node = new ClusterNode(settings, budget, opened, peers, counters, runner, new SystemEnvironment());
-        server = PeerRequestServer.open(settings.own(), sockets, node);
+        server = PeerRequestServer.open(sockets, node);
         settings.membership().listen(this::onMembership);
         if (!sockets.isTlsRequired() && !settings.isOnOneMachine()) {
             LOGGER.warn(

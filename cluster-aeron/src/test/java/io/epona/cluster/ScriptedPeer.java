@@ -28,7 +28,7 @@ record ScriptedPeer(NodeSettings settings, NodeJoinState state, Supplier<Bootstr
     private static final long RUN = 1;
 
     PeerRequestServer listen() throws IOException {
-        return PeerRequestServer.open(settings.own(), new ClusterSocketFactory(settings), this);
+        return PeerRequestServer.open(new ClusterSocketFactory(settings), this);
     }
 
     @Override

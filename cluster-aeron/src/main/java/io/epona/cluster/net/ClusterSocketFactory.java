@@ -8,8 +8,10 @@ import io.epona.protocol.tls.TlsFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -106,6 +108,29 @@ public final class ClusterSocketFactory {
                 .filter(node -> members.get(node).hasEndpoint(endpoint))
                 .findFirst()
                 .orElse(ClusterDatagramCipher.ANY_RECEIVER);
+    }
+
+    /** Opens this node's TCP port. */
+    public ServerSocket listen() throws IOException {
+        MemberEndpoints own = settings.own();
+        InetAddress host;
+        try {
+            host = dnsCache.refresh(own.host());
+        } catch (UnknownHostException e) {
+            throw new IOException("host name of this node is not known: member=" + own.text(), e);
+        }
+        ServerSocket server = new ServerSocket();
+        try {
+            server.setReuseAddress(true);
+            server.bind(new InetSocketAddress(host, own.port()));
+        } catch (IOException e) {
+            server.close();
+            throw new IOException(
+                    "cannot listen for other nodes, does this one run already? host=" + own.host() + " port="
+                            + own.port() + " cause=" + e.getMessage(),
+                    e);
+        }
+        return server;
     }
 
     /** Connects to a member's TCP port; the result is an {@code SSLSocket} if the member is authenticated. */

@@ -2,7 +2,6 @@ package io.epona.cluster.peer;
 
 import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.ClusterNodeThreads;
-import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.files.BootstrapFile;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.net.ClusterSocketFactory;
@@ -10,12 +9,9 @@ import io.epona.cluster.net.InterNodeTls;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.ProtocolException;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -138,26 +134,8 @@ public final class PeerRequestServer implements AutoCloseable {
     }
 
     /** Listens for others. */
-    public static PeerRequestServer open(MemberEndpoints own, ClusterSocketFactory sockets, Node node)
-            throws IOException {
-        InetAddress host;
-        try {
-            host = sockets.dnsCache().refresh(own.host());
-        } catch (UnknownHostException e) {
-            throw new IOException("host name of this node is not known: member=" + own.text(), e);
-        }
-        ServerSocket server = new ServerSocket();
-        try {
-            server.setReuseAddress(true);
-            server.bind(new InetSocketAddress(host, own.port()));
-        } catch (IOException e) {
-            server.close();
-            throw new IOException(
-                    "cannot listen for other nodes, does this one run already? host=" + own.host() + " port="
-                            + own.port() + " cause=" + e.getMessage(),
-                    e);
-        }
-        PeerRequestServer peerRequestServer = new PeerRequestServer(server, sockets, node);
+    public static PeerRequestServer open(ClusterSocketFactory sockets, Node node) throws IOException {
+        PeerRequestServer peerRequestServer = new PeerRequestServer(sockets.listen(), sockets, node);
         peerRequestServer.acceptor.start();
         return peerRequestServer;
     }
