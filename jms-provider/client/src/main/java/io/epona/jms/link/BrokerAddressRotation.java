@@ -1,13 +1,12 @@
 package io.epona.jms.link;
 
 import io.epona.protocol.EponaUri.Host;
+import io.epona.protocol.transport.HostAddressCache;
 import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 
@@ -29,10 +28,10 @@ final class BrokerAddressRotation {
         this.hosts = hosts;
     }
 
-    /** Returns all addresses of a host, or one unresolved address if the name is unknown. Blocks; any thread. */
-    static List<InetSocketAddress> resolve(Host host) {
+    /** Returns all addresses of a host, or an unresolved one if its name has never resolved. Blocks; any thread. */
+    static List<InetSocketAddress> resolve(Host host, HostAddressCache names) {
         try {
-            return Arrays.stream(InetAddress.getAllByName(host.name()))
+            return names.resolve(host.name()).stream()
                     .distinct()
                     .map(address -> new InetSocketAddress(address, host.port()))
                     .toList();
@@ -91,6 +90,11 @@ final class BrokerAddressRotation {
     /** Whether the URI leads to several nodes, as far as is known. */
     boolean areSeveral() {
         return hosts.size() > 1 || hasSeveralAddresses;
+    }
+
+    /** Whether the address that was taken last is a name that does not resolve. */
+    boolean isNameUnknown() {
+        return last != null && last.isUnresolved();
     }
 
     /** The address that was taken last, for error messages. */

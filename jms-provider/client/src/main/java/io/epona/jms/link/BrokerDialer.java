@@ -207,11 +207,14 @@ final class BrokerDialer {
 
     /** Whether a first connection should be tried again after the round that has just failed. */
     boolean isWorthRetrying() {
-        return mayReachCluster() && !isRejected;
+        return (mayReachCluster() || brokerAddressRotation.isNameUnknown()) && !isRejected;
     }
 
     /** The remedy for a round in which no broker has responded. */
     String advice() {
+        if (brokerAddressRotation.isNameUnknown()) {
+            return "the host name does not resolve, so check the URI and the name server";
+        }
         String question = isPeerSlow
                 ? "the port is open, so raise connectTimeoutMs in the URI if either machine is busy. Otherwise, "
                 : "is it running? If so, ";

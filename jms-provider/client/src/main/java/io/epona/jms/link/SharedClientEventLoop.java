@@ -4,6 +4,7 @@ import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.session.CutTokens;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.transport.HostAddressCache;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -22,6 +23,9 @@ final class SharedClientEventLoop {
 
     /** Outlives the loop. */
     private final KnownEpochs epochs = new KnownEpochs();
+
+    /** Outlives the loop, for an application that has only one connection at a time. */
+    private final HostAddressCache names = new HostAddressCache();
 
     private final Map<Lease, AtomicInteger> userCounts = new IdentityHashMap<>();
     /** The lease for new connections; null while there is none. */
@@ -55,7 +59,7 @@ final class SharedClientEventLoop {
                     epochs,
                     new CutTokens(loop::nowNs),
                     new IsolationTurns(),
-                    new SharedDnsLookups(loop, platform),
+                    new SharedDnsLookups(loop, platform, names),
                     new LargeArrayAllocator(task -> platform.offload(task, "epona-client-allocator")),
                     platform);
         }

@@ -4,6 +4,7 @@ import io.epona.jms.session.ClientPlatform;
 import io.epona.protocol.EponaUri.Host;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.EventLoops;
+import io.epona.protocol.transport.HostAddressCache;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,11 +19,13 @@ import java.util.function.Consumer;
 final class SharedDnsLookups {
     private final ClientLoop loop;
     private final ClientPlatform platform;
+    private final HostAddressCache names;
     private final Map<Host, List<Consumer<List<InetSocketAddress>>>> pending = new HashMap<>();
 
-    SharedDnsLookups(ClientLoop loop, ClientPlatform platform) {
+    SharedDnsLookups(ClientLoop loop, ClientPlatform platform, HostAddressCache names) {
         this.loop = loop;
         this.platform = platform;
+        this.names = names;
     }
 
     /** @param onResolved receives the result of {@link BrokerAddressRotation#resolve} later, on the event loop */
@@ -46,7 +49,7 @@ final class SharedDnsLookups {
     private void lookUp(Host host) {
         List<InetSocketAddress> addresses = List.of(InetSocketAddress.createUnresolved(host.name(), host.port()));
         try {
-            addresses = BrokerAddressRotation.resolve(host);
+            addresses = BrokerAddressRotation.resolve(host, names);
         } finally {
             // Also after an unexpected exception, or every later lookup of the name would wait for this one.
             complete(host, addresses);

@@ -5,7 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.EponaUri.Host;
+import io.epona.protocol.transport.HostAddressCache;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -32,6 +34,20 @@ class BrokerAddressRotationTest {
             tried.add(addresses.nextAddress());
         }
         return tried;
+    }
+
+    @Test
+    void shouldReportANameThatHasNeverResolved() {
+        HostAddressCache names = new HostAddressCache(host -> {
+            throw new UnknownHostException(host);
+        });
+        addresses.startRound();
+        addresses.nextHost();
+
+        addresses.onResolved(BrokerAddressRotation.resolve(addresses.host(), names));
+        addresses.nextAddress();
+
+        assertTrue(addresses.isNameUnknown());
     }
 
     @Test
