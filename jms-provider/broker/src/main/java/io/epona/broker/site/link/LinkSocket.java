@@ -5,6 +5,7 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.tls.CertificateSubjectNames;
 import io.epona.protocol.tls.ClientTls;
 import io.epona.protocol.tls.TlsException;
+import io.epona.protocol.transport.HostAddressCache;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
@@ -34,6 +35,7 @@ final class LinkSocket implements AutoCloseable {
     private static final int TLS_MAJOR_VERSION = 3;
 
     private final Socket socket;
+    private final HostAddressCache names;
     /** Null without TLS. */
     private SSLSocket secured;
 
@@ -50,8 +52,9 @@ final class LinkSocket implements AutoCloseable {
         int run() throws IOException;
     }
 
-    LinkSocket(Socket socket, long loginMs) {
+    LinkSocket(Socket socket, HostAddressCache names, long loginMs) {
         this.socket = socket;
+        this.names = names;
         timeoutMs = loginMs;
         deadline = Deadline.in(loginMs);
     }
@@ -59,7 +62,7 @@ final class LinkSocket implements AutoCloseable {
     /** @param tls null for none */
     void connect(EponaUri.Host address, ClientTls tls) throws IOException {
         timed(() -> {
-            socket.connect(new InetSocketAddress(address.name(), address.port()));
+            socket.connect(new InetSocketAddress(names.resolve(address.name()).get(0), address.port()));
             use(socket, socket.getInputStream());
             try {
                 if (tls != null) {

@@ -1,6 +1,7 @@
 package io.epona.broker.site.link;
 
 import io.epona.protocol.loop.SharedDaemonThreadFactory;
+import io.epona.protocol.transport.HostAddressCache;
 import java.net.Socket;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ final class LinkThreads implements AutoCloseable {
 
     private final Set<Thread> threads = new HashSet<>();
     private final Set<LinkSocket> sockets = new HashSet<>();
+    private final HostAddressCache names = new HostAddressCache();
     private boolean isClosed;
 
     LinkThreads() {
@@ -39,7 +41,7 @@ final class LinkThreads implements AutoCloseable {
 
     /** @param loginMs the time until {@link LinkSocket#onLoggedIn} must be called */
     synchronized LinkSocket watch(Socket socket, long loginMs) {
-        LinkSocket watched = new LinkSocket(socket, loginMs);
+        LinkSocket watched = new LinkSocket(socket, names, loginMs);
         sockets.add(watched);
         if (isClosed) {
             watched.close();
