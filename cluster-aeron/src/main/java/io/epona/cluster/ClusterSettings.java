@@ -3,6 +3,7 @@ package io.epona.cluster;
 import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.MembershipStore;
 import io.epona.cluster.base.NodeSettings;
+import io.epona.protocol.transport.HostAddressCache;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -150,6 +151,8 @@ public record ClusterSettings(
                 network.tls(),
                 network.tls() != null && network.isTlsRequired(),
                 preferredLeaders.nodes(),
-                preferredLeaders.delayMs());
+                preferredLeaders.delayMs(),
+                network.bindAddress(),
+                new HostAddressCache());
     }
 }

@@ -1,8 +1,10 @@
 package io.epona.cluster.base;
 
 import io.aeron.CommonContext;
+import io.epona.protocol.transport.HostAddressCache;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.util.List;
 import java.util.stream.IntStream;
 
 /**
@@ -44,9 +46,14 @@ public record MemberEndpoints(String host, int port) {
         return IntStream.range(0, PORTS).mapToObj(this::endpoint).anyMatch(endpoint::equals);
     }
 
-    boolean isLoopback() {
-        InetAddress address = new InetSocketAddress(host, port).getAddress();
-        return address != null && address.isLoopbackAddress();
+    /** Whether the host leads to loopback on this machine. Blocks only for a name that has never been resolved. */
+    public boolean isLoopback(HostAddressCache names) {
+        try {
+            List<InetAddress> known = names.lastKnown(host);
+            return (known.isEmpty() ? names.resolve(host) : known).get(0).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
     }
 
     public String consensus() {

@@ -1,6 +1,7 @@
 package io.epona.cluster.base;
 
 import io.epona.protocol.tls.TlsFiles;
+import io.epona.protocol.transport.HostAddressCache;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -13,10 +14,12 @@ import java.util.TreeMap;
 /**
  * A node's {@code ClusterSettings} after their validation, and the values that follow from them.
  *
- * @param membership the only part that changes while the node runs
+ * @param membership changes while the node runs
  * @param configuredMtu 0 for the default
  * @param tls null for no encryption
  * @param isTlsRequired false without certificates
+ * @param bindAddress empty for the default
+ * @param names the last known addresses of the members
  */
 public record NodeSettings(
         int node,
@@ -29,7 +32,9 @@ public record NodeSettings(
         TlsFiles tls,
         boolean isTlsRequired,
         Set<Integer> preferredLeaders,
-        int handoverDelayMs) {
+        int handoverDelayMs,
+        String bindAddress,
+        HostAddressCache names) {
     public static final int LOG_TERM_LENGTH = 16 << 20;
     public static final int SOCKET_BUFFER_LENGTH = 2 << 20;
 
@@ -47,6 +52,35 @@ public record NodeSettings(
 
     private static final int NETWORK_MTU = 1_408;
     private static final int LARGE_INTERFACE_MTU = 65_536;
+
+    /** With the default bind address, and the JVM's resolver. */
+    public NodeSettings(
+            int node,
+            MembershipStore membership,
+            Path directory,
+            long logLength,
+            int heartbeatTimeoutMs,
+            int configuredMtu,
+            String sourcePorts,
+            TlsFiles tls,
+            boolean isTlsRequired,
+            Set<Integer> preferredLeaders,
+            int handoverDelayMs) {
+        this(
+                node,
+                membership,
+                directory,
+                logLength,
+                heartbeatTimeoutMs,
+                configuredMtu,
+                sourcePorts,
+                tls,
+                isTlsRequired,
+                preferredLeaders,
+                handoverDelayMs,
+                "",
+                new HostAddressCache());
+    }
 
     /** Without preferred leaders. */
     public NodeSettings(
@@ -139,14 +173,17 @@ public record NodeSettings(
     }
 
     public int mtu() {
-        return mtu(configuredMtu, members());
+        return configuredMtu != 0 ? configuredMtu : defaultMtu(isOnOneMachine());
     }
 
     /** The largest frame of a new Raft log of these members. Resolves their names. */
     public static int mtu(int configured, List<MemberEndpoints> members) {
-        return configured != 0
-                ? configured
-                : members.stream().allMatch(MemberEndpoints::isLoopback) ? loopbackMtu() : NETWORK_MTU;
+        HostAddressCache names = new HostAddressCache();
+        return configured != 0 ? configured : defaultMtu(members.stream().allMatch(member -> member.isLoopback(names)));
+    }
+
+    private static int defaultMtu(boolean isOnOneMachine) {
+        return isOnOneMachine ? loopbackMtu() : NETWORK_MTU;
     }
 
     private static int loopbackMtu() {
@@ -165,7 +202,8 @@ public record NodeSettings(
 
     /** Whether the nodes reach each other without a network. */
     public boolean isOnOneMachine() {
-        return members().stream().allMatch(MemberEndpoints::isLoopback);
+        // The node's own name is known once it listens, and usually decides without a lookup.
+        return own().isLoopback(names) && members().stream().allMatch(member -> member.isLoopback(names));
     }
 
     /** The form that Aeron reads. */

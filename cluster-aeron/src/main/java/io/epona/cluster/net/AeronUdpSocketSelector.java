@@ -51,6 +51,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private static final long MAX_QUIET_NS = TimeUnit.MILLISECONDS.toNanos(50);
 
     private final Selector selector = Selector.open();
+    private final InetAddress bindAddress;
     private final ClusterUdpSourcePorts sourcePorts;
     private final ToIntFunction<String> memberAt;
     private final NanoClock clock;
@@ -77,22 +78,25 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     /**
      * Opens the selector.
      *
+     * @param bindAddress replaces the address that Aeron resolves for this node's member name
      * @param cipher null for none
      * @param memberAt the number of the member with a {@code HOST:PORT}, or {@link ClusterDatagramCipher#ANY_RECEIVER}
      */
     public AeronUdpSocketSelector(
             MemberEndpoints own,
+            InetAddress bindAddress,
             ClusterUdpSourcePorts sourcePorts,
             ClusterDatagramCipher cipher,
             ToIntFunction<String> memberAt,
             NanoClock clock)
             throws IOException {
+        this.bindAddress = bindAddress;
         this.sourcePorts = sourcePorts;
         this.cipher = cipher;
         this.memberAt = memberAt;
         this.clock = clock;
         logPort = own.logPort();
-        idlePorts = new IdleUdpPorts(own.port());
+        idlePorts = new IdleUdpPorts(bindAddress, own.port());
         failoverPorts = new FailoverPortProber(this, clock);
     }
 
@@ -195,17 +199,20 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
 
     @Override
     public InetSocketAddress getManagedPort(UdpChannel channel, InetSocketAddress wanted) throws BindException {
-        idlePorts.onTaken(wanted);
+        idlePorts.onTaken(wanted.getPort());
         // A closed socket keeps its port until the selector has dropped its key.
         await(0);
+        // Aeron asks for the address of the member name for the five ports, and for the sockets that send votes. Peers
+        // never learn the replacement, because Aeron tells them its channels by name.
+        InetAddress address = wanted.getAddress().isAnyLocalAddress() ? wanted.getAddress() : bindAddress;
         if (wanted.getPort() != 0 || sourcePorts.first() == 0) {
-            return wanted;
+            return new InetSocketAddress(address, wanted.getPort());
         }
         int count = sourcePorts.last() - sourcePorts.first() + 1;
         for (int attempt = 0; attempt < count; attempt++) {
             nextPort = (nextPort + 1) % count;
             if (takenPorts.add(sourcePorts.first() + nextPort)) {
-                return new InetSocketAddress(wanted.getAddress(), sourcePorts.first() + nextPort);
+                return new InetSocketAddress(address, sourcePorts.first() + nextPort);
             }
         }
         throw new BindException("all of cluster.sourcePorts are in use");

@@ -1,43 +1,55 @@
 package io.epona.cluster.net;
 
+import io.epona.cluster.base.ChangedConditionLogger;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.agrona.concurrent.NanoClock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Opens a node's sockets, with or without encryption as configured. Thread-safe. */
 public final class ClusterSocketFactory {
+    private static final Logger LOGGER = LoggerFactory.getLogger(ClusterSocketFactory.class);
     private static final int CONNECT_TIMEOUT_MS = 500;
+    private static final long ADDRESS_RETRY_MS = 500;
 
     /** The first handshake of a JVM is slow. */
     private static final int HANDSHAKE_TIMEOUT_MS = 3_000;
 
     private final NodeSettings settings;
-    private final MemberDnsCache dnsCache = new MemberDnsCache();
+    private final MemberDnsCache dnsCache;
+    private final CountDownLatch stopped = new CountDownLatch(1);
 
     /** Both null without certificates. */
     private final InterNodeTls tls;
 
     private final ClusterDatagramCipher cipher;
 
+    /** Null until it is decided. It then stays, so that all sockets of a node have the same address. */
+    private volatile InetAddress bindAddress;
+
     /** @throws IllegalArgumentException if a certificate file cannot be used */
     public ClusterSocketFactory(NodeSettings settings) {
         this.settings = settings;
+        dnsCache = new MemberDnsCache(settings.names());
         TlsFiles files = settings.tls();
         try {
             tls = files == null ? null : new InterNodeTls(files, settings.own().host(), this::knownHosts);
@@ -94,12 +106,17 @@ public final class ClusterSocketFactory {
 
     public AeronUdpSocketSelector openSockets(NanoClock clock) throws IOException {
         return new AeronUdpSocketSelector(
-                settings.own(), ClusterUdpSourcePorts.parse(settings.sourcePorts()), cipher, this::memberAt, clock);
+                settings.own(),
+                awaitBindAddress(),
+                ClusterUdpSourcePorts.parse(settings.sourcePorts()),
+                cipher,
+                this::memberAt,
+                clock);
     }
 
     /** Aeron cannot start until the caller has closed them. */
     public UdpEchoPorts openEchoPorts() throws IOException {
-        return new UdpEchoPorts(settings, datagramLength(settings.mtu()));
+        return new UdpEchoPorts(settings, awaitBindAddress(), datagramLength(settings.mtu()));
     }
 
     private int memberAt(String endpoint) {
@@ -110,15 +127,53 @@ public final class ClusterSocketFactory {
                 .orElse(ClusterDatagramCipher.ANY_RECEIVER);
     }
 
+    /**
+     * Returns the address of this node's ports. The first call blocks until the node's name resolves and the machine
+     * has that address, since either may be late after a boot.
+     *
+     * @throws IOException after {@link #stopWaiting}, or an interrupt
+     */
+    public InetAddress awaitBindAddress() throws IOException {
+        ChangedConditionLogger waiting = new ChangedConditionLogger();
+        while (bindAddress == null) {
+            NodeBinding binding = NodeBinding.of(
+                    settings.bindAddress(), settings.own(), settings.members(), isTlsRequired(), settings.names());
+            NodeBinding.Outcome outcome = binding.outcome();
+            if (outcome == NodeBinding.Outcome.WIDENED) {
+                LOGGER.info("node listens on all addresses, since {}: {}", outcome.cause(), binding.values());
+            } else if (!outcome.remedy().isEmpty() && waiting.isDue(outcome + binding.values())) {
+                String action = outcome.canListen() ? "is isolated" : "waits";
+                LOGGER.warn("node {}, since {}; {}: {}", action, outcome.cause(), outcome.remedy(), binding.values());
+            }
+            if (outcome.canListen()) {
+                bindAddress = binding.address();
+            } else {
+                pause();
+            }
+        }
+        return bindAddress;
+    }
+
+    private void pause() throws IOException {
+        try {
+            if (stopped.await(ADDRESS_RETRY_MS, TimeUnit.MILLISECONDS)) {
+                throw new IOException("node was stopped");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("node was interrupted while it waited for its address");
+        }
+    }
+
+    /** Makes {@link #awaitBindAddress} fail instead of waiting, now and later. */
+    public void stopWaiting() {
+        stopped.countDown();
+    }
+
     /** Opens this node's TCP port. */
     public ServerSocket listen() throws IOException {
         MemberEndpoints own = settings.own();
-        InetAddress host;
-        try {
-            host = dnsCache.refresh(own.host());
-        } catch (UnknownHostException e) {
-            throw new IOException("host name of this node is not known: member=" + own.text(), e);
-        }
+        InetAddress host = awaitBindAddress();
         ServerSocket server = new ServerSocket();
         try {
             server.setReuseAddress(true);

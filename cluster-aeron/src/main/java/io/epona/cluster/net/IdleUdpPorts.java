@@ -21,24 +21,25 @@ final class IdleUdpPorts implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(IdleUdpPorts.class);
     private static final int MAX_DATAGRAMS_PER_POLL = 256;
 
+    private final InetAddress host;
     private final int firstPort;
     private final DatagramChannel[] channels = new DatagramChannel[MemberEndpoints.PORTS];
     private final Set<Integer> aeronPorts = new HashSet<>();
     private final ByteBuffer received = ByteBuffer.allocate(UdpReachabilityProbe.MIN_LENGTH);
 
-    /** The address to which Aeron binds; null until it has. */
-    private InetAddress host;
+    private boolean hasAeronStarted;
 
-    IdleUdpPorts(int firstPort) {
+    IdleUdpPorts(InetAddress host, int firstPort) {
+        this.host = host;
         this.firstPort = firstPort;
     }
 
     /** Frees a port that Aeron is about to bind. */
-    void onTaken(InetSocketAddress address) {
-        int index = address.getPort() - firstPort;
+    void onTaken(int port) {
+        int index = port - firstPort;
         if (index >= 0 && index < channels.length) {
-            host = address.getAddress();
-            aeronPorts.add(address.getPort());
+            hasAeronStarted = true;
+            aeronPorts.add(port);
             close(index);
         }
     }
@@ -49,7 +50,7 @@ final class IdleUdpPorts implements AutoCloseable {
 
     /** Binds the ports that are free, and echoes the probes that have arrived. */
     void poll() {
-        for (int index = 0; host != null && index < channels.length; index++) {
+        for (int index = 0; hasAeronStarted && index < channels.length; index++) {
             try {
                 if (!aeronPorts.contains(firstPort + index)) {
                     echo(open(index));

@@ -1,38 +1,43 @@
 package io.epona.cluster.net;
 
 import io.aeron.driver.NameResolverAgent;
+import io.epona.protocol.transport.HostAddressCache;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.Map;
-import java.util.Optional;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
 
 /** Resolves the members' names for Aeron without blocking its thread, which also sends the heartbeats. Thread-safe. */
 public final class MemberDnsCache implements NameResolverAgent {
-    private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|\\[.*]");
+    private final HostAddressCache names;
 
-    private final Map<String, Optional<InetAddress>> byHost = new ConcurrentHashMap<>();
+    /** The hosts that another thread looks up. */
+    private final Set<String> refreshed = ConcurrentHashMap.newKeySet();
 
-    /** Looks a member's host up, which may block. A failure keeps the last known address. */
+    MemberDnsCache(HostAddressCache names) {
+        this.names = names;
+    }
+
+    /** Looks a member's host up, which may block. After a failure, returns the last known address if there is one. */
     public InetAddress refresh(String host) throws UnknownHostException {
-        byHost.putIfAbsent(host, Optional.empty());
-        InetAddress address = InetAddress.getByName(host);
-        byHost.put(host, Optional.of(address));
-        return address;
+        refreshed.add(host);
+        return names.resolve(host).get(0);
     }
 
     /** Whether {@link #resolve} has this host's address without a lookup. */
     public boolean isResolved(String host) {
-        Optional<InetAddress> known = byHost.get(host);
-        return known == null ? IP_ADDRESS.matcher(host).matches() : known.isPresent();
+        return HostAddressCache.isAddress(host) || !names.lastKnown(host).isEmpty();
     }
 
     @Override
     public InetAddress resolve(String name, String uriParamName, boolean isReResolution) {
-        Optional<InetAddress> known = byHost.get(name);
+        List<InetAddress> known = names.lastKnown(name);
+        if (!known.isEmpty()) {
+            return known.get(0);
+        }
         // Aeron also passes addresses that it has resolved before.
-        return known != null ? known.orElse(null) : new InetSocketAddress(name, 0).getAddress();
+        return refreshed.contains(name) ? null : new InetSocketAddress(name, 0).getAddress();
     }
 }

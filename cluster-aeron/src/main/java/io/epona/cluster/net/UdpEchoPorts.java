@@ -3,6 +3,7 @@ package io.epona.cluster.net;
 import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
+import io.epona.protocol.transport.HostAddressCache;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
@@ -25,20 +26,22 @@ public final class UdpEchoPorts implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(UdpEchoPorts.class);
 
     private final List<MemberEndpoints> others;
+    private final HostAddressCache names;
     private final ClusterUdpSourcePorts sourcePorts;
     private final int datagramLength;
     private final List<DatagramChannel> channels = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
 
     /** Binds the ports. The probes have the source ports and the length that Aeron's datagrams will have. */
-    UdpEchoPorts(NodeSettings settings, int datagramLength) throws IOException {
+    UdpEchoPorts(NodeSettings settings, InetAddress bindAddress, int datagramLength) throws IOException {
         MemberEndpoints own = settings.own();
         others = List.copyOf(settings.peers(settings.membership().current()).values());
+        names = settings.names();
         sourcePorts = ClusterUdpSourcePorts.parse(settings.sourcePorts());
         this.datagramLength = datagramLength;
         for (int port = own.port(); port < own.port() + MemberEndpoints.PORTS; port++) {
             try {
-                listen(new InetSocketAddress(InetAddress.getByName(own.host()), port));
+                listen(new InetSocketAddress(bindAddress, port));
             } catch (IOException e) {
                 close();
                 throw new IOException("cannot open a UDP port: port=" + port + " cause=" + e.getMessage(), e);
@@ -72,7 +75,8 @@ public final class UdpEchoPorts implements AutoCloseable {
         for (MemberEndpoints member : others) {
             for (int port = member.port(); port < member.port() + MemberEndpoints.PORTS; port++) {
                 try (DatagramSocket socket = openSource()) {
-                    InetSocketAddress address = new InetSocketAddress(member.host(), port);
+                    InetSocketAddress address =
+                            new InetSocketAddress(names.resolve(member.host()).get(0), port);
                     if (!UdpReachabilityProbe.isEchoed(socket, address, datagramLength)) {
                         throw new SocketTimeoutException("no echo");
                     }

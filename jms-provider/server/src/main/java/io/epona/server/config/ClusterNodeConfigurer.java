@@ -116,7 +116,8 @@ public final class ClusterNodeConfigurer {
                 configuration.integer(ConfigKey.CLUSTER_MTU),
                 configuration.text(ConfigKey.CLUSTER_SOURCE_PORTS),
                 tls.equals(new TlsFiles(null, null, null, null)) ? null : tls,
-                configuration.flag(ConfigKey.CLUSTER_TLS_REQUIRED));
+                configuration.flag(ConfigKey.CLUSTER_TLS_REQUIRED),
+                configuration.text(ConfigKey.CLUSTER_BIND_ADDRESS));
     }
 
     /** Empty if the nodes use no TLS, or this one's number is invalid. */

@@ -61,6 +61,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.SITE_TLS_CERTIFICATE,
             ConfigKey.SITE_TLS_KEY,
             ConfigKey.SITE_TLS_PASSWORD_FILE,
+            ConfigKey.CLUSTER_BIND_ADDRESS,
             ConfigKey.CLUSTER_SOURCE_PORTS,
             ConfigKey.CLUSTER_TLS_CERTIFICATE,
             ConfigKey.CLUSTER_TLS_KEY,

@@ -447,6 +447,12 @@ public enum ConfigKey {
             "0",
             ConfigValueRule.multiple(0, 8_192, 32, "bytes"),
             "maximum frame size between nodes, fixed when the cluster is created; 0: 1408, or up to 65408 on loopback"),
+    /** Bind address. */
+    CLUSTER_BIND_ADDRESS(
+            "cluster.bindAddress",
+            "",
+            ConfigValueRule.text(),
+            "host name or address of the node's cluster ports; if unset, it [follows from the member name](../operations/cluster-addresses.md#bind-address)"),
     /** Source ports. */
     CLUSTER_SOURCE_PORTS(
             "cluster.sourcePorts",
