@@ -182,10 +182,11 @@ public final class AeronAgreement implements Agreement {
     }
 
     private void listen(NodeDataDirectories opened, NodeDiskBudget budget) throws IOException {
+        boolean isExposed = !sockets.awaitBindAddress().isLoopbackAddress();
         node = new ClusterNode(settings, budget, opened, peers, counters, runner, new SystemEnvironment());
         server = PeerRequestServer.open(sockets, node);
         settings.membership().listen(this::onMembership);
-        if (!sockets.isTlsRequired() && !settings.isOnOneMachine()) {
+        if (!sockets.isTlsRequired() && isExposed) {
             LOGGER.warn(
                     "whoever reaches this node's cluster ports can read and change all messages; {}: member={}",
                     settings.tls() == null ? "set cluster.tls.certificate" : "remove cluster.tls.required=false",
@@ -400,6 +401,7 @@ public final class AeronAgreement implements Agreement {
     @Override
     public void close() {
         isClosed = true;
+        sockets.stopWaiting();
         runner.wake();
         closeMembership();
         synchronized (admitting) {
