@@ -4,6 +4,7 @@ import io.epona.cluster.ClusterMember;
 import io.epona.cluster.ClusterSettings;
 import io.epona.cluster.NetworkSettings;
 import io.epona.cluster.net.InterNodeTls;
+import io.epona.cluster.net.NodeBinding;
 import io.epona.cluster.net.UdpReachabilityProbe;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
@@ -13,8 +14,10 @@ import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CommandErrorReporter;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -51,12 +54,15 @@ final class ClusterCheck {
             TlsFiles tls = network.tls();
             int datagramLength = network.datagramLength(network.mtuFor(members));
             checkCertificate(tls, now);
-            int own = configuration.has(ConfigKey.CLUSTER_NODE) ? configuration.integer(ConfigKey.CLUSTER_NODE) : -1;
+            int own = ownNode(configuration, members);
             for (int node = 0; node < members.size(); node++) {
                 if (node != own) {
                     checkPorts(node, members.get(node), datagramLength);
-                } else if (tls != null) {
-                    InterNodeTls.context(tls, members.get(node).host());
+                } else {
+                    checkBinding(node, network.bindingFor(members.get(node), members));
+                    if (tls != null) {
+                        InterNodeTls.context(tls, members.get(node).host());
+                    }
                 }
             }
         } catch (IllegalArgumentException | TlsException e) {
@@ -65,6 +71,34 @@ final class ClusterCheck {
         }
         checkBuffer("rmem_max");
         checkBuffer("wmem_max");
+    }
+
+    /**
+     * The number may be an option of {@code epona run}. A name that leads to loopback while others do not is then this
+     * machine's. Returns -1 if nothing tells.
+     */
+    private static int ownNode(ServerConfiguration configuration, List<ClusterMember> members) {
+        if (configuration.has(ConfigKey.CLUSTER_NODE)) {
+            return configuration.integer(ConfigKey.CLUSTER_NODE);
+        }
+        for (int node = 0; node < members.size(); node++) {
+            NodeBinding plain = NetworkSettings.DEFAULT.bindingFor(members.get(node), members);
+            if (plain.outcome() == NodeBinding.Outcome.LOOPBACK_ONLY) {
+                return node;
+            }
+        }
+        return -1;
+    }
+
+    private void checkBinding(int node, NodeBinding binding) {
+        NodeBinding.Outcome outcome = binding.outcome();
+        if (!outcome.remedy().isEmpty()) {
+            report.addFinding(
+                    CLUSTER,
+                    "node " + node + " cannot listen for the others, since " + outcome.cause() + ": "
+                            + binding.values(),
+                    outcome.remedy());
+        }
     }
 
     private void checkCertificate(TlsFiles files, Instant now) throws TlsException {
@@ -126,8 +160,18 @@ final class ClusterCheck {
             report.addFinding(
                     CLUSTER,
                     who + "is unreachable: host=" + member.host() + " port=" + member.port() + " cause=" + e,
-                    "start it, or open that TCP port between the nodes");
+                    remedy(e));
         }
+    }
+
+    private static String remedy(IOException connectFailure) {
+        if (connectFailure instanceof UnknownHostException) {
+            return NodeBinding.Outcome.UNKNOWN_NAME.remedy();
+        } else if (connectFailure instanceof ConnectException) {
+            return "start it; if it runs, run epona doctor there, since it may listen on loopback or wait for its"
+                    + " address; otherwise open that TCP port between the nodes";
+        }
+        return "start it, or open that TCP port between the nodes";
     }
 
     /** An earlier release answers no padded probe, however short, so its silence says nothing about the network. */

@@ -8,6 +8,7 @@ import io.epona.broker.users.UsersFile;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.TlsException;
+import io.epona.protocol.transport.LocalAddresses;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.GatewayConfigurer;
@@ -220,11 +221,14 @@ final class SettingsCheck {
             socket.setReuseAddress(true);
             socket.bind(address);
         } catch (IOException e) {
+            boolean hasAddress = !address.isUnresolved() && LocalAddresses.canBind(address.getAddress());
             report.addFinding(
                     "port",
                     "cannot be bound: " + hostKey.key() + "=" + host + " " + portKey.key() + "=" + port + " cause="
                             + CommandErrorReporter.cause(e),
-                    "stop the process that uses it, or change " + portKey.key());
+                    hasAddress
+                            ? "stop the process that uses it, or change " + portKey.key()
+                            : "set " + hostKey.key() + " to a name or address of this machine");
         }
     }
 }

@@ -97,6 +97,20 @@ class ClusterCheckTest {
                 lines.get(0).matches(".*node 1 accepts connections, but does not respond.*frozen.*"), lines::toString);
     }
 
+    @Test
+    void shouldNameAnOwnAddressThatTheMachineLacks() throws Exception {
+        DoctorReport report = new DoctorReport();
+        ServerConfiguration configuration = ServerConfiguration.defaults()
+                .override(ConfigKey.CLUSTER_NODE, 0)
+                .override(ConfigKey.CLUSTER_MEMBERS, "203.0.113.1:7670");
+
+        new ClusterCheck(root, report).run(configuration, Instant.EPOCH);
+
+        List<String> lines = report.findings().stream().map(HealthFinding::line).toList();
+        assertEquals(1, lines.size(), lines::toString);
+        assertTrue(lines.get(0).matches(".*does not have its address.*cluster.bindAddress.*"), lines::toString);
+    }
+
     private static void echo(DatagramSocket socket, int maxLength) {
         try {
             while (true) {
