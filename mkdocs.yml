@@ -128,6 +128,7 @@ nav:
       - Clusters:
           - operations/cluster.md
           - operations/cluster-encryption.md
+          - operations/cluster-addresses.md
           - operations/cluster-monitoring.md
           - operations/cluster-runbooks.md
           - operations/cluster-members.md
