@@ -5,6 +5,7 @@ import io.epona.perf.load.BenchmarkProgressListener.Tick;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.BrokerProcess;
 import io.epona.perf.provider.ConnectionSupplier;
+import io.epona.perf.provider.LeaderFault;
 import io.epona.perf.report.NumberFormat;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.workload.BenchmarkWorkload;
@@ -14,6 +15,7 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -46,6 +48,12 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
 
     @Option(names = "--rounds", defaultValue = "10", description = "Number of failovers (default: ${DEFAULT-VALUE}).")
     private int rounds;
+
+    @Option(
+            names = "--fault",
+            defaultValue = "KILL",
+            description = "What happens to the leader: ${COMPLETION-CANDIDATES} (default: ${DEFAULT-VALUE}).")
+    private LeaderFault fault;
 
     @Option(
             names = "--kill-after",
@@ -136,8 +144,19 @@ final class FailoverBenchmarkCommand implements Callable<Integer> {
             if (tick.stage() == Stage.MEASURING && killed < 0) {
                 sentPerS += (tick.sentPerS() - sentPerS) / ++ticks;
                 if (ticks >= killAfterS) {
-                    killed = broker.killLeader();
+                    killed = harmLeader();
                 }
+            }
+        }
+
+        private int harmLeader() {
+            try {
+                return broker.harmLeader(fault);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IllegalStateException("interrupted while the leader was signalled", e);
             }
         }
     }

@@ -79,7 +79,7 @@ public final class BrokerProcess implements AutoCloseable {
         int port = Ports.nextRange(preset.portCount());
         BrokerLaunchSpec launch = preset.launch(directory, port);
         // Create the factory first, so that the startup time excludes loading the client.
-        ConnectionFactorySpec factory = preset.factory(preset.url(port));
+        ConnectionFactorySpec factory = preset.factory(directory, port);
         BenchmarkDriver driver = factory.createDriver();
         long startNs = System.nanoTime();
         BrokerProcess broker = new BrokerProcess(preset, launch, directory, port, factory, environment);
@@ -155,14 +155,14 @@ public final class BrokerProcess implements AutoCloseable {
     }
 
     /**
-     * Kills the node that accepts clients.
+     * Ends or freezes the node that accepts clients, without waiting.
      *
      * @return its index, or -1 if there was none
      */
-    public int killLeader() {
+    public int harmLeader(LeaderFault fault) throws IOException, InterruptedException {
         int node = leaderIndex();
         if (node >= 0) {
-            nodes.get(node).sendKill();
+            fault.apply(nodes.get(node));
         }
         return node;
     }
@@ -189,8 +189,9 @@ public final class BrokerProcess implements AutoCloseable {
         return (System.nanoTime() - startNs) / 1e6;
     }
 
-    /** Restarts a killed node. */
+    /** Restarts a node, and first kills it if it has not ended. */
     public void restartNode(int node) throws IOException {
+        nodes.get(node).kill();
         nodes.set(node, startNode(node));
     }
 

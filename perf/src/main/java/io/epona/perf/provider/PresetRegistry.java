@@ -9,7 +9,7 @@ public final class PresetRegistry {
     private static final List<ProviderPreset> ALL = List.of(
             new EponaBenchmarkPreset(),
             EponaBenchmarkPreset.withoutFsync(),
-            new EponaClusterBenchmarkPreset(new EponaBenchmarkPreset()),
+            new EponaClusterBenchmarkPreset(new EponaBenchmarkPreset(), false),
             new ArtemisBenchmarkPreset(Variant.CREATED),
             new ArtemisBenchmarkPreset(Variant.BEST),
             new ArtemisBenchmarkPreset(Variant.AIO),
@@ -27,7 +27,8 @@ public final class PresetRegistry {
             new RocketMqBenchmarkPreset(),
             new AmqpBenchmarkPreset("epona-amqp", new EponaBenchmarkPreset()),
             new AmqpBenchmarkPreset("artemis-amqp", new ArtemisBenchmarkPreset(Variant.AMQP)),
-            new AmqpBenchmarkPreset("rabbitmq-amqp", new RabbitMqQuorumBenchmarkPreset(1, null)));
+            new AmqpBenchmarkPreset("rabbitmq-amqp", new RabbitMqQuorumBenchmarkPreset(1, null)),
+            new EponaClusterBenchmarkPreset(new EponaBenchmarkPreset(), true));
 
     private PresetRegistry() {}
 

@@ -95,6 +95,11 @@ public interface ProviderPreset {
     /** The specification of a connection factory for the URL. */
     ConnectionFactorySpec factory(String url) throws ProviderException;
 
+    /** The factory for a broker that was launched in this directory, which may hold its credentials. */
+    default ConnectionFactorySpec factory(Path directory, int port) throws ProviderException, IOException {
+        return factory(url(port));
+    }
+
     /**
      * The name of the XAConnectionFactory class.
      *
