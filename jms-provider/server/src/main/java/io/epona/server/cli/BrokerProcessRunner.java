@@ -126,6 +126,9 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         }
         if (node.failure().isEmpty()) {
             announceStarted(out);
+            if (node.isClustered()) {
+                FollowerWarmUp.schedule(node, BrokerConfigurer.tls(configuration));
+            }
         }
         node.awaitEnd();
         signals.release();
