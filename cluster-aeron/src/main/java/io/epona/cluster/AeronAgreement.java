@@ -267,7 +267,7 @@ public final class AeronAgreement implements Agreement {
 
     @Override
     public DurationHistogram syncTimes() {
-        return counters.syncTimes;
+        return counters.syncTimes.histogram();
     }
 
     @Override
@@ -339,7 +339,8 @@ public final class AeronAgreement implements Agreement {
                 members,
                 counters.read(dropped),
                 clocks.offsetsMs(settings.node()),
-                FitnessRule.of(reports, settings.members())));
+                FitnessRule.of(reports, settings.members()),
+                peers.disks(own)));
     }
 
     /** The system's clocks and threads, and the broker's configuration. */

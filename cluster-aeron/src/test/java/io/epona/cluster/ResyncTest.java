@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
 import io.epona.broker.replica.ClusterView.Role;
-import io.epona.broker.replica.NodeResyncReason;
 import io.epona.cluster.LocalCluster.Spot;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.jms.EponaConnectionFactory;
@@ -150,7 +149,7 @@ class ResyncTest {
         assertEquals(List.of("the-first", "second"), cluster.browse());
     }
 
-    /** No term tells the two histories apart, and the node resyncs only because it cannot follow. */
+    /** No term tells the two histories apart, so the node that cannot follow asks the leader for its last entry. */
     @Test
     void shouldKeepCommittedDataOfATermThatTheQuorumHasUsedAgain() throws Exception {
         cluster.stop(second, first, leader);
@@ -164,7 +163,6 @@ class ResyncTest {
         Files.delete(cluster.data(first).resolve("cluster/node"));
         cluster.start(first, second);
         cluster.send("later");
-        Files.writeString(cluster.data(leader).resolve("cluster/left-behind"), NodeResyncReason.LEFT_BEHIND.name());
 
         cluster.start(leader);
 

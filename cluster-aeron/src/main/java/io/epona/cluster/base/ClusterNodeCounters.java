@@ -1,7 +1,6 @@
 package io.epona.cluster.base;
 
 import io.epona.broker.replica.ClusterView;
-import io.epona.journal.timing.DurationHistogram;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** A node's counters across restarts of Aeron. Thread-safe. */
@@ -11,8 +10,7 @@ public final class ClusterNodeCounters {
     public final AtomicLong copiedBytes = new AtomicLong();
     public final AtomicLong totalBytes = new AtomicLong();
 
-    /** Only the Raft thread adds to it. */
-    public final DurationHistogram syncTimes = new DurationHistogram();
+    public final RaftLogSyncTimes syncTimes = new RaftLogSyncTimes();
 
     public ClusterView.Counters read(long droppedDatagrams) {
         long copied = copiedBytes.get();

@@ -74,9 +74,14 @@ public record MemberEndpoints(String host, int port) {
         return endpoint(ARCHIVE);
     }
 
+    /** Whether the two are known by their addresses alone to be on one machine. May resolve both names. */
+    public boolean sharesMachineWith(MemberEndpoints other, HostAddressCache names) {
+        return host.equals(other.host) || isLoopback(names) && other.isLoopback(names);
+    }
+
     /** Contains Aeron's shared memory. The name is the same after a crash, so that a start replaces what was left. */
     public String aeronDirectory() {
-        return CommonContext.getAeronDirectoryName() + "-epona-" + port;
+        return CommonContext.getAeronDirectoryName() + "-epona-" + host.replaceAll("[^A-Za-z0-9.-]", "_") + "-" + port;
     }
 
     private String endpoint(int offset) {

@@ -98,7 +98,10 @@ public final class NodeDiskSpaceMonitor {
 
     /** Begins a round. */
     ClusterNodeHealth measure(
-            Optional<ClusterParticipation> membership, Map<String, Integer> commonSettings, String reloadError) {
+            Optional<ClusterParticipation> membership,
+            long syncMicros,
+            Map<String, Integer> commonSettings,
+            String reloadError) {
         // A peer's report is from its own last round.
         proposedAtRoundBefore = proposedAtRound;
         proposedAtRound = proposed.get();
@@ -110,7 +113,7 @@ public final class NodeDiskSpaceMonitor {
         boolean isOut =
                 isSuspended || membership.isEmpty() || directory.resyncReason().isPresent();
         usage = isFull || isOut ? directory.diskUsage() + directory.draftUsage() + free - usable : 0;
-        return new ClusterNodeHealth(isFull, usable, commonSettings, reloadError);
+        return new ClusterNodeHealth(isFull, usable, syncMicros, commonSettings, reloadError);
     }
 
     boolean isSuspended() {

@@ -5,10 +5,12 @@ import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.ClusterNodeThreads;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
+import io.epona.cluster.base.RaftLogSyncTimes;
 import io.epona.cluster.clock.ClockOffsetMonitor;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.membership.ClusterParticipation;
@@ -45,6 +47,8 @@ public final class PeerHealthMonitor implements AutoCloseable {
     private final ReplicaConsistencyChecker checks;
     private final FormatVersionNegotiator formats;
     private final MemberListGuard memberList;
+    private final RaftLogSyncTimes syncTimes;
+    private final SlowDiskRule slowDisks = new SlowDiskRule();
     private final PreferredLeaderRule preference;
     private final ClusterWarningLogger warnings = new ClusterWarningLogger();
     private final ClockOffsetMonitor clockOffset = new ClockOffsetMonitor();
@@ -74,7 +78,9 @@ public final class PeerHealthMonitor implements AutoCloseable {
             PeerStatusPoller peers,
             Node node,
             Supplier<Map<String, Integer>> commonSettings,
+            ClusterNodeCounters counters,
             NanoClock clock) {
+        syncTimes = counters.syncTimes;
         this.settings = settings;
         this.directory = directory;
         this.peers = peers;
@@ -82,10 +88,10 @@ public final class PeerHealthMonitor implements AutoCloseable {
         this.clock = clock;
         this.commonSettings = commonSettings;
         disk = new NodeDiskSpaceMonitor(settings, budget, directory, clock);
-        checks = new ReplicaConsistencyChecker(settings, directory, clock);
+        checks = new ReplicaConsistencyChecker(settings, directory, peers, clock);
         memberList = new MemberListGuard(settings, directory, peers, clock);
         formats = new FormatVersionNegotiator(settings);
-        preference = new PreferredLeaderRule(settings.preferredLeaders(), settings.handoverDelayMs());
+        preference = new PreferredLeaderRule(settings.preferredLeaders(), settings.handoverDelayMs(), slowDisks);
     }
 
     public void start() {
@@ -126,7 +132,11 @@ public final class PeerHealthMonitor implements AutoCloseable {
 
     /** Polls the others, and acts. Called by its thread, or by a simulation in its place. */
     public void round() throws IOException {
-        health = disk.measure(node.membership(), preference.advertise(commonSettings.get()), node.checkFiles());
+        health = disk.measure(
+                node.membership(),
+                syncTimes.medianMicros(),
+                preference.advertise(commonSettings.get()),
+                node.checkFiles());
         alarm = directory.alarm();
         Membership members = settings.membership().current();
         Optional<ClusterParticipation> current = node.membership();
@@ -158,6 +168,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
         List<ClusterNodeHealth> healths =
                 reports.stream().map(NodeStatusReport::health).toList();
         if (clockOffset.run(view, clock.nanoTime())
+                || slowDisks.run(view, members.isChanging(), clock.nanoTime())
                 || preference.run(view, healths, members.isChanging(), clock.nanoTime())) {
             membership.stepDown();
         }

@@ -25,9 +25,7 @@ final class PreferredLeaderRule {
     /** A term that lasts this many delays ends the backoff. */
     private static final int CALM_DELAYS = 60;
 
-    /** The age of the acknowledgements and probes by which the other nodes count as caught up. */
-    private static final long MAX_EVIDENCE_AGE_MS = 1_000;
-
+    private final SlowDiskRule slowDisks;
     private final Set<Integer> preferred;
     private final long delayNs;
     private final int hash;
@@ -38,7 +36,8 @@ final class PreferredLeaderRule {
     private int unpreferredTerms;
     private boolean hadMember = true;
 
-    PreferredLeaderRule(Set<Integer> preferred, int delayMs) {
+    PreferredLeaderRule(Set<Integer> preferred, int delayMs, SlowDiskRule slowDisks) {
+        this.slowDisks = slowDisks;
         this.preferred = new TreeSet<>(preferred);
         delayNs = TimeUnit.MILLISECONDS.toNanos(delayMs);
         hash = preferred.stream().mapToInt(node -> 1 << node).sum();
@@ -73,7 +72,7 @@ final class PreferredLeaderRule {
             return false;
         }
         long waitNs = delayNs << Math.min(MAX_DOUBLINGS, Math.max(0, unpreferredTerms - 1));
-        if (nowNs - stableSinceNs < waitNs || !view.isFreshWithout(view.node(), MAX_EVIDENCE_AGE_MS)) {
+        if (nowNs - stableSinceNs < waitNs || !Handovers.areOthersCaughtUp(view)) {
             return false;
         }
         LOGGER.info("leader steps down for a preferred leader: preferred={} term={}", preferred, term);
@@ -105,21 +104,12 @@ final class PreferredLeaderRule {
         return peers.stream().allMatch(peer -> peer.settings().getOrDefault(SETTING, 0) == hash);
     }
 
-    /** An election would make a resync start over. */
     private boolean canHandOver(ClusterView view) {
-        return view.self().role() == Role.LEADER
-                && !preferred.contains(view.node())
-                && view.canStop(view.node())
-                && !view.risksLockoutWithout(view.node())
-                && !roles.contains(Role.RESYNCING)
-                && view.members().stream().anyMatch(member -> isSuccessor(member, view));
-    }
-
-    private boolean isSuccessor(ClusterView.Member member, ClusterView view) {
-        return preferred.contains(member.node())
-                && member.role() == Role.FOLLOWER
-                && member.reloadError().isEmpty()
-                && view.fitnessOf(member).listenError().isEmpty()
-                && !view.isClockWrong(member);
+        return !preferred.contains(view.node())
+                && Handovers.isPossible(view)
+                && view.members().stream()
+                        .anyMatch(member -> preferred.contains(member.node())
+                                && Handovers.isSuccessor(member, view)
+                                && !slowDisks.isSlow(view, member));
     }
 }

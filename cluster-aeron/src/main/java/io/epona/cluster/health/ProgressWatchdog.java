@@ -3,10 +3,7 @@ package io.epona.cluster.health;
 import java.util.HashMap;
 import java.util.Map;
 
-/**
- * The last resort for whatever keeps Aeron from following: restart it, and if that does not help, resync once. For one
- * thread.
- */
+/** Decides when to restart Aeron, the last resort for whatever keeps it from following. For one thread. */
 final class ProgressWatchdog {
     private static final int MAX_BACKOFF_FACTOR = 8;
 
@@ -28,12 +25,6 @@ final class ProgressWatchdog {
         BEHIND_LEADER
     }
 
-    enum Action {
-        NONE,
-        RESTART,
-        RESYNC
-    }
-
     ProgressWatchdog(long limitNs, long nowNs) {
         this.limitNs = limitNs;
         lastCheckNs = nowNs;
@@ -49,10 +40,12 @@ final class ProgressWatchdog {
     }
 
     /**
-     * A missing quorum pauses the timer, and does not reset it. Otherwise, of two survivors, the one with the shorter
-     * limit would reset the other's timer with each of its own restarts.
+     * Returns whether Aeron must be restarted.
+     *
+     * <p>A missing quorum pauses the timer, and does not reset it. Otherwise, of two survivors, the one with the
+     * shorter limit would reset the other's timer with each of its own restarts.
      */
-    Action check(Condition condition, long position, long nowNs) {
+    boolean isStalled(Condition condition, long position, long nowNs) {
         stalledNs += condition == Condition.NO_QUORUM ? 0 : nowNs - lastCheckNs;
         lastCheckNs = nowNs;
         stallsWithLeader = condition == Condition.HEALTHY ? 0 : stallsWithLeader;
@@ -63,9 +56,10 @@ final class ProgressWatchdog {
             stalledNs = 0;
         }
         if (stalledNs <= limitNs * Math.max(1, Math.min(stallsWithLeader, MAX_BACKOFF_FACTOR))) {
-            return Action.NONE;
+            return false;
         }
         stalledNs = 0;
-        return condition == Condition.BEHIND_LEADER && ++stallsWithLeader == 2 ? Action.RESYNC : Action.RESTART;
+        stallsWithLeader += condition == Condition.BEHIND_LEADER ? 1 : 0;
+        return true;
     }
 }

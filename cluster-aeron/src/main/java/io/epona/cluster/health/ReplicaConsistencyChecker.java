@@ -36,13 +36,16 @@ final class ReplicaConsistencyChecker {
     private final NanoClock clock;
     private final NodeSettings settings;
     private final NodeDataDirectories directory;
+    private final PeerStatusPoller peers;
     private final ProgressWatchdog watchdog;
     private long sparedSinceNs;
     private long steppedDownNs;
     private RaftStatus lastStatus;
     private int silentRounds;
 
-    ReplicaConsistencyChecker(NodeSettings settings, NodeDataDirectories directory, NanoClock clock) {
+    ReplicaConsistencyChecker(
+            NodeSettings settings, NodeDataDirectories directory, PeerStatusPoller peers, NanoClock clock) {
+        this.peers = peers;
         this.clock = clock;
         this.settings = settings;
         this.directory = directory;
@@ -141,17 +144,29 @@ final class ReplicaConsistencyChecker {
             ClusterParticipation membership, Optional<RaftStatus> status, List<NodeStatusReport> reports) {
         long position = Math.max(
                 membership.logPosition(), status.map(own -> own.log().end()).orElse(0L));
-        ProgressWatchdog.Action action =
-                watchdog.check(condition(membership, status, reports), position, clock.nanoTime());
-        if (action == ProgressWatchdog.Action.RESYNC) {
-            throw new NodeResyncRequiredException(
-                    NodeResyncReason.LEFT_BEHIND, "node cannot catch up: logEnd=" + position);
-        } else if (action == ProgressWatchdog.Action.RESTART) {
+        if (watchdog.isStalled(condition(membership, status, reports), position, clock.nanoTime())) {
+            PeerStatusPoller.leader(reports)
+                    .ifPresent(leader -> requireSameHistory(membership.member().head(), leader));
             LOGGER.warn(
                     "node makes no progress although a quorum responds, and restarts replication; if this repeats, check"
-                            + " with epona doctor that UDP passes between the nodes: logEnd={}",
+                            + " the disks, and with epona doctor that UDP passes between the nodes: logEnd={}",
                     position);
             membership.restart();
+        }
+    }
+
+    /**
+     * A stall is no evidence against the files, since the network or a disk may be the cause. But a quorum that has
+     * forgotten a term can use it again, and then only the entries tell the two histories apart.
+     */
+    private void requireSameHistory(LastCommittedJournalBatch lastCommitted, NodeStatusReport leader) {
+        long position = lastCommitted.logPosition();
+        if (leader.state().term() >= lastCommitted.batchId().term()
+                && peers.lacksEntryEndingAt(settings.members().get(leader.node()), position)) {
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.DIVERGED,
+                    "leader's log lacks an entry that this node has committed: logPosition=" + position + " leader="
+                            + leader.node());
         }
     }
 

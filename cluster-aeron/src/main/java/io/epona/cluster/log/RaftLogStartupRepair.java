@@ -301,6 +301,21 @@ public final class RaftLogStartupRepair {
     }
 
     /**
+     * Whether the log of a running node proves that none of its entries ends at a position. A log that is purged or
+     * damaged there proves nothing.
+     *
+     * @param knownEnd a position that the log has reached
+     */
+    public boolean lacksEntryEndingAt(long position, long knownEnd) throws IOException {
+        if (log == null || position <= log.start()) {
+            return false;
+        }
+        long end = new AeronRecordingScanner(log)
+                .run(Math.max(log.start(), log.segmentBase(position - 1)), position, IGNORE);
+        return end > position || end < position && end >= knownEnd;
+    }
+
+    /**
      * Whether the log agrees with the end of a journal. It does not if it was truncated below that, and continued by a
      * later leader. This reads the entries, since the list of terms may let an empty term begin too early.
      */

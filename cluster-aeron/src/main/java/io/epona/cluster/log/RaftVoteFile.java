@@ -7,8 +7,10 @@ import io.epona.journal.disk.PrivateFileModes;
 import io.epona.shaded.io.aeron.cluster.NodeStateFile;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.agrona.concurrent.SystemEpochClock;
 
 /** The latest term in which a node has voted or stood for election. Only while Aeron is not running. */
@@ -22,12 +24,16 @@ public final class RaftVoteFile {
      * Reads it; {@link #NONE} if there is no file.
      *
      * @throws NodeResyncRequiredException if the file is damaged
+     * @throws IOException if it cannot be opened, as on a read-only file system; that is no damage
      */
-    public static long read(Path directory) {
+    public static long read(Path directory) throws IOException {
         File agreement = RaftLogStartupRepair.agreement(directory).toFile();
         if (!new File(agreement, NodeStateFile.FILENAME).exists()) {
             return NONE;
         }
+        Path path = agreement.toPath().resolve(NodeStateFile.FILENAME);
+        FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
+                .close();
         try (NodeStateFile file = new NodeStateFile(agreement, false, 0)) {
             return file.candidateTerm().candidateTermId();
         } catch (IOException | RuntimeException e) {

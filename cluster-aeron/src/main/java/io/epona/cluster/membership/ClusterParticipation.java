@@ -9,6 +9,7 @@ import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.Place;
 import io.epona.broker.replica.ResyncPinnedJournal;
 import io.epona.cluster.base.ChangedConditionLogger;
+import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
@@ -169,6 +170,20 @@ public final class ClusterParticipation {
         } catch (IOException e) {
             journal.release().getAsBoolean();
             throw e;
+        }
+    }
+
+    /**
+     * A peer has closed the connection over which it polled this node, as the kernel does for a process that ends. If
+     * the leader's port is closed too, the election need not wait for the heartbeat timeout. Blocks for a connection.
+     */
+    public void checkLeader() {
+        AeronNodeLifecycle current = node;
+        int leader = current == null ? -1 : current.followedMember();
+        List<MemberEndpoints> members = settings.members();
+        if (leader >= 0 && leader < members.size() && peers.hasExited(members.get(leader))) {
+            LOGGER.info("leader has closed its port: leader={}", leader);
+            current.onMemberExit(leader);
         }
     }
 

@@ -342,6 +342,13 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
             return fanOut.send(buffer) ? buffer.remaining() : 0;
         }
 
+        /** The driver calls this in every idle duty cycle. */
+        @Override
+        public InetSocketAddress receive(ByteBuffer buffer) {
+            fanOut.repeatSetup();
+            return super.receive(buffer);
+        }
+
         @Override
         public void onStatusMessage(
                 StatusMessageFlyweight status,

@@ -24,6 +24,11 @@ import org.agrona.concurrent.NanoClock;
 final class LogFanOut {
     private static final long HEARTBEAT_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** Aeron sends a setup frame every 100 ms, and the first before any follower has subscribed to the new log. */
+    private static final int SETUP_REPEATS = 20;
+
+    private static final long SETUP_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(4);
+
     private final UnaryOperator<ByteBuffer> seal;
     private final ToIntBiFunction<ByteBuffer, InetSocketAddress> socket;
     private final NanoClock clock;
@@ -31,6 +36,11 @@ final class LogFanOut {
     private final DataHeaderFlyweight frame = new DataHeaderFlyweight();
     private final DataHeaderFlyweight heartbeat =
             new DataHeaderFlyweight(ByteBuffer.allocateDirect(DataHeaderFlyweight.HEADER_LENGTH));
+
+    private final ByteBuffer firstSetup = ByteBuffer.allocateDirect(SetupFlyweight.HEADER_LENGTH);
+    private boolean hasSetup;
+    private int setupsLeft;
+    private long setupDueNs;
 
     /** The latest stream of this socket; null if it has ended. */
     private NetworkPublication log;
@@ -106,6 +116,8 @@ final class LogFanOut {
     void onOpened(NetworkPublication stream) {
         log = stream;
         logEnd = 0;
+        hasSetup = false;
+        setupsLeft = 0;
         followers.forEach(follower -> follower.hasWindow = false);
     }
 
@@ -137,6 +149,22 @@ final class LogFanOut {
             initialTermId = setup.initialTermId();
             termLength = setup.termLength();
             logEnd = Math.max(logEnd, positionOf(setup.activeTermId(), setup.termOffset()));
+            if (!hasSetup) {
+                hasSetup = true;
+                setup.getBytes(0, firstSetup.clear(), SetupFlyweight.HEADER_LENGTH);
+                setupsLeft = SETUP_REPEATS;
+                setupDueNs = clock.nanoTime() + SETUP_INTERVAL_NS;
+            }
+        }
+    }
+
+    /** Repeats a new log's first setup frame for the followers that have not joined, which shortens a failover. */
+    void repeatSetup() {
+        if (setupsLeft > 0 && log != null && clock.nanoTime() - setupDueNs >= 0) {
+            setupsLeft--;
+            setupDueNs = clock.nanoTime() + SETUP_INTERVAL_NS;
+            ByteBuffer datagram = seal.apply(firstSetup.clear());
+            followers.stream().filter(follower -> !follower.hasWindow).forEach(follower -> sendTo(follower, datagram));
         }
     }
 

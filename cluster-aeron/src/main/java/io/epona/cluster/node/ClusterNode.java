@@ -16,6 +16,7 @@ import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.health.PeerHealthMonitor;
 import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.log.RaftSnapshotPolicy;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.membership.ClusterParticipation;
@@ -96,8 +97,8 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
         this.host = host;
         this.environment = environment;
         beginLifecycle(budget);
-        healthMonitor =
-                new PeerHealthMonitor(settings, budget, directory, peers, this, environment::commonSettings, host);
+        healthMonitor = new PeerHealthMonitor(
+                settings, budget, directory, peers, this, environment::commonSettings, counters, host);
     }
 
     private void beginLifecycle(NodeDiskBudget budget) throws IOException {
@@ -275,6 +276,19 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
     @Override
     public void scrub() {
         membership().ifPresent(current -> current.scanner().request());
+    }
+
+    @Override
+    public boolean lacksEntryEndingAt(long position) throws IOException {
+        Optional<RaftStatus> raft = membership().flatMap(ClusterParticipation::status);
+        return raft.filter(status -> status.role() == Role.LEADER).isPresent()
+                && new RaftLogStartupRepair(settings.directory())
+                        .lacksEntryEndingAt(position, raft.get().log().end());
+    }
+
+    @Override
+    public void onPollerClosed() {
+        membership().ifPresent(ClusterParticipation::checkLeader);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.epona.cluster.peer;
 
+import io.epona.broker.replica.ClusterView;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
@@ -13,12 +14,14 @@ import java.util.TreeSet;
  *
  * @param isFull whether its disk has no room for more messages
  * @param usableSpace of that disk, in bytes
+ * @param syncMicros see {@link ClusterView.Disk#syncMicros}
  * @param settings a hash of each setting that must be equal on all nodes, by key
  * @param reloadError why it cannot load a changed file, or an empty string
  */
-public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, Integer> settings, String reloadError) {
+public record ClusterNodeHealth(
+        boolean isFull, long usableSpace, long syncMicros, Map<String, Integer> settings, String reloadError) {
     /** For a node that reports no health; it is assumed to be healthy. */
-    public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, Map.of(), "");
+    public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, 0, Map.of(), "");
 
     /** Distinguishes this response from an earlier release's, which starts with a node number. */
     private static final int MAGIC = 0x4845414C;
@@ -28,6 +31,13 @@ public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, In
      * difference.
      */
     private static final String RELOAD_ERROR = "reloadError: ";
+
+    /** Likewise starts a key. With a hash of 0, earlier releases see no difference. */
+    private static final String SYNC_MICROS = "syncMicros ";
+
+    public ClusterView.Disk disk() {
+        return new ClusterView.Disk(usableSpace, syncMicros);
+    }
 
     /** The keys of the settings that differ, in order; none if either node has not reported its own. */
     public Set<String> differencesFrom(ClusterNodeHealth other) {
@@ -48,6 +58,9 @@ public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, In
         if (!reloadError.isEmpty()) {
             sent.put(RELOAD_ERROR + reloadError, 1);
         }
+        if (syncMicros > 0) {
+            sent.put(SYNC_MICROS + syncMicros, 0);
+        }
         out.writeInt(sent.size());
         for (Map.Entry<String, Integer> setting : sent.entrySet()) {
             out.writeUTF(setting.getKey());
@@ -63,15 +76,18 @@ public record ClusterNodeHealth(boolean isFull, long usableSpace, Map<String, In
         long usableSpace = in.readLong();
         Map<String, Integer> settings = new LinkedHashMap<>();
         String reloadError = "";
+        long syncMicros = 0;
         for (int left = in.readInt(); left > 0; left--) {
             String key = in.readUTF();
             int hash = in.readInt();
             if (key.startsWith(RELOAD_ERROR)) {
                 reloadError = key.substring(RELOAD_ERROR.length());
+            } else if (key.matches(SYNC_MICROS + "\\d{1,18}")) {
+                syncMicros = Long.parseLong(key.substring(SYNC_MICROS.length()));
             } else {
                 settings.put(key, hash);
             }
         }
-        return new ClusterNodeHealth(isFull, usableSpace, settings, reloadError);
+        return new ClusterNodeHealth(isFull, usableSpace, syncMicros, settings, reloadError);
     }
 }

@@ -148,6 +148,15 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return isKnown ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
     }
 
+    /** See {@link PeerRequestServer#ASK_ENTRY}. False from an earlier release. */
+    boolean lacksEntryEndingAt(long position) throws IOException {
+        socket.setSoTimeout(FILES_TIMEOUT_MS);
+        begin(PeerRequestServer.ASK_ENTRY);
+        out.writeLong(position);
+        out.flush();
+        return in.readInt() == PeerRequestServer.ENTRY_MAGIC && in.readBoolean();
+    }
+
     /**
      * Pins the node's files until {@link #release} or the close. Empty from an earlier release, which has closed the
      * connection.

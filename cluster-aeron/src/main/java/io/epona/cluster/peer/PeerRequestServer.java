@@ -86,6 +86,13 @@ public final class PeerRequestServer implements AutoCloseable {
     /** Like {@link #ASK_UDP_ECHO}, and the node also probes the ports of the other members. */
     static final int ASK_UDP_PROBE = 18;
 
+    /**
+     * Followed by a position in the Raft log. The response is {@link #ENTRY_MAGIC}, and whether the node's log proves
+     * that no entry ends there.
+     */
+    static final int ASK_ENTRY = 19;
+
+    static final int ENTRY_MAGIC = 0x454E5452;
     static final int UDP_MAGIC = 0x55445053;
     static final int PIN_MAGIC = 0x50494E53;
 
@@ -117,6 +124,14 @@ public final class PeerRequestServer implements AutoCloseable {
         ResyncPinnedFiles pin() throws IOException;
 
         void scrub();
+
+        /** Whether its Raft log proves that no entry ends at this position. Reads the log. */
+        default boolean lacksEntryEndingAt(long position) throws IOException {
+            return false;
+        }
+
+        /** A caller that has polled this node's reports has closed its connection. May block. */
+        default void onPollerClosed() {}
 
         BootstrapStatus bootstrapStatus();
 

@@ -4,6 +4,7 @@ import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP_FILE;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_BOOTSTRAP_FILES;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_CLOCK;
+import static io.epona.cluster.peer.PeerRequestServer.ASK_ENTRY;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_FILES;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_FORMAT;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_HEALTH;
@@ -18,6 +19,7 @@ import static io.epona.cluster.peer.PeerRequestServer.ASK_SCRUB;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_UDP_ECHO;
 import static io.epona.cluster.peer.PeerRequestServer.ASK_UDP_PROBE;
 import static io.epona.cluster.peer.PeerRequestServer.CLOCK_MAGIC;
+import static io.epona.cluster.peer.PeerRequestServer.ENTRY_MAGIC;
 import static io.epona.cluster.peer.PeerRequestServer.MAGIC;
 import static io.epona.cluster.peer.PeerRequestServer.PIN_MAGIC;
 import static io.epona.cluster.peer.PeerRequestServer.UDP_MAGIC;
@@ -40,6 +42,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.ProtocolException;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -75,6 +78,7 @@ public final class PeerSession implements AutoCloseable {
     private final PeerRequestServer.Node node;
     private final boolean isAuthenticated;
     private boolean hasReplication;
+    private boolean isPoller;
 
     /** Null unless the caller is copying. */
     private ResyncPinnedFiles pinned;
@@ -97,7 +101,7 @@ public final class PeerSession implements AutoCloseable {
 
     /** Reads a request and responds; returns whether the connection stays open for another. */
     public boolean serveNext() throws IOException {
-        if (in.readInt() != MAGIC || in.readUnsignedByte() != VERSION) {
+        if (awaitRequest() != MAGIC || in.readUnsignedByte() != VERSION) {
             throw new ProtocolException("it is no node of Epona");
         }
         int request = in.readUnsignedByte();
@@ -128,6 +132,7 @@ public final class PeerSession implements AutoCloseable {
                 out.writeInt(CLOCK_MAGIC);
                 out.writeLong(node.timeMs());
             }
+            case ASK_ENTRY -> findEntry(in.readLong());
             case ASK_MEMBER_LIST -> node.memberList().write(out);
             case ASK_MEMBERSHIP -> node.membershipReport().write(out);
             case ASK_SCRUB -> node.scrub();
@@ -139,7 +144,20 @@ public final class PeerSession implements AutoCloseable {
         return KEEP_ALIVE_REQUESTS.contains(request);
     }
 
+    /** Returns the first word of the next request. */
+    private int awaitRequest() throws IOException {
+        try {
+            return in.readInt();
+        } catch (IOException e) {
+            if (isPoller && !(e instanceof SocketTimeoutException)) {
+                node.onPollerClosed();
+            }
+            throw e;
+        }
+    }
+
     private void report() throws IOException {
+        isPoller = true;
         node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out, hasReplication);
         if (isAuthenticated) {
             ClusterDatagramCipher cipher = sockets.protection().orElseThrow();
@@ -150,6 +168,12 @@ public final class PeerSession implements AutoCloseable {
             }
             cipher.writeKey(out);
         }
+    }
+
+    private void findEntry(long position) throws IOException {
+        boolean isLacking = read(() -> node.lacksEntryEndingAt(position));
+        out.writeInt(ENTRY_MAGIC);
+        out.writeBoolean(isLacking);
     }
 
     /** Returns the problem, or an empty string. */

@@ -14,8 +14,11 @@ import io.epona.cluster.progress.ReplicationStatus;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.NoRouteToHostException;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,6 +35,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
@@ -91,6 +95,9 @@ public final class PeerStatusPoller implements AutoCloseable {
                 if (current.isEmpty() && wasConnected) {
                     throw new EOFException("connection was reset");
                 }
+                if (current.filter(this::isOfAnotherMember).isPresent()) {
+                    throw new UnknownHostException(member.host());
+                }
                 echoesProbes = connection.hasReplication();
                 contact = new Contact(
                         current.isPresent() ? current.get() : askEarlierRelease(), true, isEncrypted, clock.nanoTime());
@@ -107,6 +114,12 @@ public final class PeerStatusPoller implements AutoCloseable {
                 contact = new Contact(contact.report(), false, contact.isEncrypted(), contact.respondedNs());
                 return Optional.empty();
             }
+        }
+
+        /** The last known address of a deleted container may have gone to another node. */
+        private boolean isOfAnotherMember(NodeStatusReport report) {
+            int number = settings.members().indexOf(member);
+            return number >= 0 && report.node() != number && settings.names().isStale(member.host());
         }
 
         private void reconnect() throws IOException {
@@ -248,6 +261,26 @@ public final class PeerStatusPoller implements AutoCloseable {
         }
     }
 
+    /**
+     * Whether a member's machine refuses or resets a new connection. A broken link or a paused process lets it time out
+     * instead, which proves nothing. Blocks like {@link #poll}.
+     */
+    public boolean hasExited(MemberEndpoints member) {
+        try (PeerConnection call = connect(member)) {
+            NodeFormatVersions.read(call.request(PeerRequestServer.ASK_FORMAT));
+            return false;
+        } catch (IOException e) {
+            Throwable cause = e instanceof SSLException && e.getCause() != null ? e.getCause() : e;
+            return cause instanceof EOFException
+                    || cause instanceof SocketException && !(cause instanceof NoRouteToHostException);
+        }
+    }
+
+    /** Whether a member proves that no entry of its Raft log ends at this position. Blocks while it reads its log. */
+    public boolean lacksEntryEndingAt(MemberEndpoints member, long position) {
+        return askAt(member, call -> call.lacksEntryEndingAt(position)).orElse(false);
+    }
+
     /** The result of the last {@link #poll}. */
     public List<NodeStatusReport> latest() {
         return latest;
@@ -302,6 +335,19 @@ public final class PeerStatusPoller implements AutoCloseable {
             return ProbeSupport.ALL_PORTS;
         }
         return peer.echoesProbes ? ProbeSupport.CONSENSUS_PORT : ProbeSupport.NONE;
+    }
+
+    /**
+     * The disks of the members that have responded to the last {@link #poll}, by their numbers.
+     *
+     * @param own null before this node has a report
+     */
+    public Map<Integer, ClusterView.Disk> disks(NodeStatusReport own) {
+        Map<Integer, ClusterView.Disk> disks = new HashMap<>();
+        Stream.concat(latest.stream(), Stream.ofNullable(own))
+                .filter(report -> !report.health().equals(ClusterNodeHealth.UNKNOWN))
+                .forEach(report -> disks.put(report.node(), report.health().disk()));
+        return disks;
     }
 
     /**

@@ -16,11 +16,9 @@ import io.aeron.driver.reports.LossReport;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.SteadyClock;
-import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.consensus.CorrectedContext;
 import io.epona.journal.disk.PrivateFileModes;
-import io.epona.journal.timing.DurationHistogram;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.service.ClusteredServiceContainer;
 import io.epona.shaded.io.aeron.cluster.service.RecoveryState;
@@ -33,8 +31,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
+import org.agrona.concurrent.Agent;
 import org.agrona.concurrent.AgentInvoker;
 import org.agrona.concurrent.AgentRunner;
 import org.agrona.concurrent.NoOpLock;
@@ -59,12 +59,6 @@ final class AeronAgentLauncher {
     /** For the mark files. They are sparse and mapped, so a write that finds no space is a fault of the JVM. */
     private static final long LAUNCH_SPACE = 4L << 20;
 
-    /**
-     * For the driver's control file and the {@link PrivateLogBuffers}. The launch allocates both, and nothing is added
-     * later.
-     */
-    private static final long SHARED_MEMORY_SPACE = 28L << 20;
-
     /** The minimum time for which the nodes of a new cluster wait for the last one. */
     private static final long FIRST_CANVASS_MS = 5_000;
 
@@ -85,14 +79,11 @@ final class AeronAgentLauncher {
 
     private final NodeSettings settings;
     private final AeronAgentLoop loop;
+    private final DiskWaitHeartbeats heartbeats;
     private final AeronErrorLogger errors;
-    private final DurationHistogram syncTimes;
+    private final LongConsumer onLogWrite;
 
-    /**
-     * Aeron recreates its directory with the default mode, so only a private parent keeps other users from its buffers.
-     */
-    private final Path memoryParent;
-
+    private final NodeSharedMemory sharedMemory;
     private final String memory;
     private final SteadyClock clock;
     private final List<AgentInvoker> invokers = new ArrayList<>();
@@ -104,19 +95,22 @@ final class AeronAgentLauncher {
     private ConsensusModule consensus;
     private boolean hasWriteFailed;
 
+    /** @param onLogWrite is given the nanoseconds of each write to a recording, with its fsync */
     AeronAgentLauncher(
             NodeSettings settings,
             AeronAgentLoop loop,
+            DiskWaitHeartbeats heartbeats,
             AeronErrorLogger errors,
-            DurationHistogram syncTimes,
+            LongConsumer onLogWrite,
             SteadyClock clock) {
-        this.syncTimes = syncTimes;
+        this.onLogWrite = onLogWrite;
         this.clock = clock;
         this.settings = settings;
         this.loop = loop;
+        this.heartbeats = heartbeats;
         this.errors = errors;
-        memoryParent = Path.of(settings.own().aeronDirectory()).toAbsolutePath();
-        memory = memoryParent.resolve("driver").toString();
+        sharedMemory = new NodeSharedMemory(settings);
+        memory = sharedMemory.driverDirectory().toString();
     }
 
     /** The caller has locked the node's data. {@link #close} must follow, also after a failure. */
@@ -130,29 +124,13 @@ final class AeronAgentLauncher {
                 < LAUNCH_SPACE) {
             throw new IOException("disk is full: required=" + LAUNCH_SPACE + " directory=" + settings.directory());
         }
-        createSharedMemory();
+        buffers = sharedMemory.create();
         launchDriver(network);
         PrivateFileModes.createDirectories(RaftLogStartupRepair.archive(settings.directory()));
         launchArchive();
         PrivateFileModes.createDirectories(RaftLogStartupRepair.agreement(settings.directory()));
         launchService(log);
         launchConsensus(module, isNewCluster ? FIRST_CANVASS_MS : 0);
-    }
-
-    private void createSharedMemory() throws IOException {
-        NodeDataDirectories.delete(memoryParent);
-        if (!Files.isDirectory(memoryParent.getParent())) {
-            // The directories above may be shared with other users' nodes.
-            Files.createDirectories(memoryParent.getParent());
-        }
-        long usable = Files.getFileStore(memoryParent.getParent()).getUsableSpace();
-        if (usable < SHARED_MEMORY_SPACE) {
-            throw new IOException("shared memory is full: required=" + SHARED_MEMORY_SPACE + " usable=" + usable
-                    + " directory=" + memoryParent.getParent());
-        }
-        // This fails if another user has taken the name meanwhile.
-        Files.createDirectory(memoryParent, PrivateFileModes.ofDirectory(memoryParent));
-        buffers = new PrivateLogBuffers(memoryParent.resolve("zeros"));
     }
 
     /** Frees the memory of the streams that have ended. */
@@ -196,7 +174,7 @@ final class AeronAgentLauncher {
         // Aeron would wait for the file for as long as the liveness timeout.
         if (!Files.exists(Path.of(memory, CncFileDescriptor.CNC_FILE))) {
             throw new IllegalStateException(
-                    "shared memory was deleted; does another node on this machine have the same port? directory="
+                    "shared memory was deleted; does another node on this machine have the same address? directory="
                             + memory);
         }
         Aeron.Context context = new Aeron.Context()
@@ -204,15 +182,32 @@ final class AeronAgentLauncher {
                 .epochClock(clock)
                 .nanoClock(clock)
                 .useConductorAgentInvoker(true)
-                .driverAgentInvoker(driver.sharedAgentInvoker())
+                .driverAgentInvoker(exclusiveDriver())
                 .driverTimeoutMs(LIVENESS_TIMEOUT.toMillis())
                 .clientLock(NoOpLock.INSTANCE)
                 .subscriberErrorHandler(RethrowingErrorHandler.INSTANCE)
                 .errorHandler(errors);
-        AeronInternals.setLogBuffersFactory(context, buffers::open);
+        AeronInternals.setLogBuffersFactory(context, name -> heartbeats.exclusively(() -> buffers.open(name)));
         Aeron client = Aeron.connect(context);
         clients.add(client);
         return client;
+    }
+
+    /** A client runs the driver while it waits for a response. The archive's client does so within a disk wait. */
+    private AgentInvoker exclusiveDriver() {
+        AgentInvoker invoker = new AgentInvoker(errors, null, new Agent() {
+            @Override
+            public int doWork() {
+                return heartbeats.exclusively(driver.sharedAgentInvoker()::invoke);
+            }
+
+            @Override
+            public String roleName() {
+                return "driver";
+            }
+        });
+        invoker.start();
+        return invoker;
     }
 
     private void launchDriver(MediaDriver.Context network) {
@@ -267,17 +262,20 @@ final class AeronAgentLauncher {
                 .recordChecksum(Checksums.crc32c())
                 .replayChecksum(Checksums.crc32c())
                 .errorHandler(endingAtWriteFailure(errors::onArchiveError)));
-        loop.archive.set(measuringSyncs(dutyCycle(archive.invoker())));
+        IntSupplier cycle = measuringSyncs(dutyCycle(archive.invoker()));
+        loop.archive.set(() -> heartbeats.during(cycle));
     }
 
     /** A duty cycle of the archive writes and syncs one block of the log at most. */
     private IntSupplier measuringSyncs(IntSupplier archiveCycle) {
         Counter totalNs = archive.context().totalWriteTimeCounter();
+        Counter totalBytes = archive.context().totalWriteBytesCounter();
         return () -> {
             long beforeNs = totalNs.isClosed() ? 0 : totalNs.get();
+            long beforeBytes = totalBytes.isClosed() ? 0 : totalBytes.get();
             int work = archiveCycle.getAsInt();
-            if (work > 0 && !totalNs.isClosed() && totalNs.get() > beforeNs) {
-                syncTimes.add(totalNs.get() - beforeNs);
+            if (work > 0 && !totalBytes.isClosed() && totalBytes.get() > beforeBytes) {
+                onLogWrite.accept(totalNs.get() - beforeNs);
             }
             return work;
         };
@@ -356,7 +354,12 @@ final class AeronAgentLauncher {
                 .startupCanvassTimeoutNs(TimeUnit.MILLISECONDS.toNanos(Math.max(minCanvassMs, 2 * timeoutMs)))
                 .idleStrategySupplier(() -> loop)
                 .errorHandler(endingAtWriteFailure(errors));
+        module.waitForDiskIn(heartbeats);
         consensus = module.launch();
+        heartbeats.setHeartbeat(() -> {
+            module.repeatHeartbeat();
+            loop.turnNetwork();
+        });
     }
 
     /** The duty cycle of the consensus module, which the caller puts into the loop. */
@@ -375,6 +378,13 @@ final class AeronAgentLauncher {
 
     /** Closes what was launched. */
     void close() {
+        heartbeats.setHeartbeat(() -> {});
+        if (consensus != null && !consensus.conductorAgentInvoker().isClosed()) {
+            CloseHelper.close(errors, () -> {
+                module().resign();
+                loop.turnNetwork();
+            });
+        }
         loop.consensus.clear();
         loop.service.clear();
         loop.abortAfter(CLOSE_LIMIT_NS);
@@ -393,7 +403,7 @@ final class AeronAgentLauncher {
         CloseHelper.close(errors, driver);
         if (buffers != null) {
             CloseHelper.close(errors, buffers);
-            CloseHelper.close(errors, () -> NodeDataDirectories.delete(memoryParent));
+            CloseHelper.close(errors, sharedMemory::delete);
         }
     }
 }

@@ -13,7 +13,8 @@ import org.agrona.concurrent.NanoClock;
  * none has work. With a polling thread for each, a commit took three times as long.
  *
  * <p>Some calls of Aeron block until another agent has responded. They are given this as their {@link IdleStrategy},
- * which runs the other agents meanwhile. Confined to the Raft thread, except for {@link #wake} and {@link #abortAfter}.
+ * which runs the other agents meanwhile. Confined to the Raft thread, except for {@link #wake}, {@link #abortAfter}
+ * and the call of {@link #turnNetwork} by {@link DiskWaitHeartbeats}.
  */
 final class AeronAgentLoop implements IdleStrategy {
     /** The driver moves one datagram a stream in each call. Heartbeats must not wait until a flood of them ends. */
@@ -41,6 +42,10 @@ final class AeronAgentLoop implements IdleStrategy {
 
         void set(IntSupplier dutyCycle) {
             agent = dutyCycle;
+        }
+
+        IntSupplier get() {
+            return agent;
         }
 
         void clear() {
@@ -85,6 +90,12 @@ final class AeronAgentLoop implements IdleStrategy {
             sockets.await(0);
         }
         return hasMoved;
+    }
+
+    /** Sends and receives datagrams, and runs no other agent. */
+    void turnNetwork() {
+        sockets.await(0);
+        network();
     }
 
     /** Returns 0 once the driver has nothing left to do. */

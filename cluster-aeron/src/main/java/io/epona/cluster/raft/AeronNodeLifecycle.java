@@ -26,9 +26,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
+import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
@@ -61,10 +63,12 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private final Consumer<BatchId> onCommitted;
     private final AeronUdpSocketSelector sockets;
     private final AeronAgentLoop loop;
+    private final DiskWaitHeartbeats heartbeats;
     private final AeronAgentLauncher agents;
     private final PendingRaftProposals proposals;
     private final RaftTaskQueue tasks;
     private final Thread thread = new Thread(this::run, "epona-raft");
+    private final Thread heartbeatThread = ClusterNodeThreads.daemon("epona-raft-heartbeat", this::runHeartbeats);
     private final CompletableFuture<Void> launched = new CompletableFuture<>();
     private final int datagramLength;
     private final NanoClock clock;
@@ -84,6 +88,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private volatile RaftStatus status;
     private volatile long statusDueNs;
     private volatile long leaderTerm = NOT_LEADER;
+    private volatile int followedMember = -1;
     private volatile Throwable fault;
     private volatile boolean isStopping;
     private volatile boolean hasShutDown;
@@ -145,7 +150,10 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         events = new RaftCommittedEventQueue(onChange);
         sockets = clusterSocketFactory.openSockets(clock);
         loop = new AeronAgentLoop(sockets, clock);
-        agents = new AeronAgentLauncher(settings, loop, errors, counters.syncTimes, platform.clock());
+        heartbeats = new DiskWaitHeartbeats(clock, settings.heartbeatTimeoutMs());
+        LongConsumer onLogWrite =
+                spentNs -> counters.syncTimes.add(platform.onLogWrite().applyAsLong(spentNs));
+        agents = new AeronAgentLauncher(settings, loop, heartbeats, errors, onLogWrite, platform.clock());
         proposals = new PendingRaftProposals(loop, clock);
         tasks = new RaftTaskQueue(loop::wake);
         status = RaftStatus.starting(log.extent());
@@ -159,6 +167,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     /** Blocks until the agents are launched. */
     public void start() throws IOException {
         thread.start();
+        heartbeatThread.start();
         try {
             launched.join();
         } catch (CompletionException e) {
@@ -187,6 +196,17 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         }
     }
 
+    private void runHeartbeats() {
+        while (!isStopping) {
+            try {
+                heartbeats.tick();
+            } catch (RuntimeException e) {
+                errors.onError(e);
+            }
+            LockSupport.parkNanos(DiskWaitHeartbeats.TICK_NS);
+        }
+    }
+
     boolean isRunning() {
         return !isStopping && fault == null && !hasLeft && !agents.hasEnded();
     }
@@ -206,6 +226,10 @@ public final class AeronNodeLifecycle implements AutoCloseable {
 
     AeronAgentLoop loop() {
         return loop;
+    }
+
+    DiskWaitHeartbeats heartbeats() {
+        return heartbeats;
     }
 
     void launch() throws IOException {
@@ -274,7 +298,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         if (hasMoved) {
             return 0;
         } else if (election == ElectionState.CLOSED && !agents.hasEnded()) {
-            archive.preallocate();
+            heartbeats.execute(archive::preallocate);
         }
         boolean isUrgent = election != ElectionState.CLOSED || isOfferPending;
         return isUrgent ? ELECTION_TICK_MS : isLogMoving ? BUSY_TICK_MS : IDLE_TICK_MS;
@@ -294,6 +318,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         electedNs = clock.nanoTime();
         boolean isLeader = next == ElectionState.CLOSED
                 && Cluster.Role.get(module.clusterNodeRoleCounter()) == Cluster.Role.LEADER;
+        followedMember = module.followedMember();
         leaderTerm = isLeader ? module.leadershipTermIdCounter().get() : NOT_LEADER;
         publishStatus();
         onChange.run();
@@ -336,6 +361,17 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     /** The term that this node leads, or {@link #NOT_LEADER}. */
     public long leaderTerm() {
         return leaderTerm;
+    }
+
+    /** The number of the leader that this node follows; negative for a leader, and during an election. */
+    public int followedMember() {
+        return followedMember;
+    }
+
+    /** See {@link CorrectedContext#onMemberExit}. */
+    public void onMemberExit(int member) {
+        module.onMemberExit(member);
+        loop.wake();
     }
 
     public List<StackTraceElement> stack() {
@@ -408,5 +444,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
             loop.wake();
         }
         ClusterNodeThreads.join(thread);
+        LockSupport.unpark(heartbeatThread);
+        ClusterNodeThreads.join(heartbeatThread);
     }
 }

@@ -47,9 +47,13 @@ final class PrivateLogBuffers implements LogFactory {
     private final FileChannel zeros;
     private final Map<String, Log> byName = new HashMap<>();
 
-    /** Creates the file of zeros. It is not sparse, since a memory file system allocates a page even to read a hole. */
-    PrivateLogBuffers(Path file) throws IOException {
-        directory = file.getParent();
+    /**
+     * Creates the file of zeros. It is not sparse, since a memory file system allocates a page even to read a hole.
+     *
+     * @param directory for the files of the shared streams
+     */
+    PrivateLogBuffers(Path directory, Path file) throws IOException {
+        this.directory = directory;
         zeros = FileChannel.open(
                 file,
                 StandardOpenOption.CREATE_NEW,

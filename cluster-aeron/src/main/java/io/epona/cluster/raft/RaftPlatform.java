@@ -5,14 +5,17 @@ import io.epona.consensus.Correction;
 import java.util.EnumSet;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 
 /**
  * The parts of a Raft node that the simulation replaces, besides its sockets.
  *
  * @param random for the delay before a node stands for election
+ * @param onLogWrite is given the nanoseconds that each write to the Raft log has taken, and returns those to report
  */
-record RaftPlatform(SteadyClock clock, Random random, Set<Correction> corrections) {
+record RaftPlatform(SteadyClock clock, Random random, Set<Correction> corrections, LongUnaryOperator onLogWrite) {
     static RaftPlatform system() {
-        return new RaftPlatform(new SteadyClock(), new Random(), EnumSet.allOf(Correction.class));
+        return new RaftPlatform(
+                new SteadyClock(), new Random(), EnumSet.allOf(Correction.class), LongUnaryOperator.identity());
     }
 }

@@ -20,9 +20,10 @@ class PreferredLeaderRuleTest {
     private static final int NEVER = -1;
 
     private final Role[] roles = {Role.LEADER, Role.FOLLOWER, Role.FOLLOWER, Role.FOLLOWER, Role.FOLLOWER};
-    private PreferredLeaderRule rule = new PreferredLeaderRule(Set.of(1), 10_000);
+    private PreferredLeaderRule rule = new PreferredLeaderRule(Set.of(1), 10_000, new SlowDiskRule());
     private Map<String, Integer> peerSettings = rule.advertise(Map.of());
     private String reloadError = "";
+    private Map<Integer, ClusterView.Disk> disks = Map.of();
     private long clockOffsetMs;
     private boolean isChanging;
     private long lagMs;
@@ -54,6 +55,7 @@ class PreferredLeaderRuleTest {
                 "lagging",
                 "behind",
                 "disk",
+                "slow",
                 "clock",
                 "files",
                 "quorum",
@@ -67,14 +69,16 @@ class PreferredLeaderRuleTest {
             case "lagging" -> roles[1] = Role.LAGGING;
             case "behind" -> lagMs = 1_001;
             case "disk" -> roles[1] = Role.DISK_FULL;
+            case "slow" -> disks = Map.of(0, new ClusterView.Disk(0, 1_000), 1, new ClusterView.Disk(0, 20_000));
             case "clock" -> clockOffsetMs = 3_600_000;
             case "files" -> reloadError = "users file is invalid";
             case "quorum" -> Arrays.fill(roles, 3, 5, Role.UNREACHABLE);
             case "resync" -> roles[4] = Role.RESYNCING;
             case "change" -> isChanging = true;
-            case "setting" -> peerSettings = new PreferredLeaderRule(Set.of(0), 10_000).advertise(Map.of());
+            case "setting" ->
+                peerSettings = new PreferredLeaderRule(Set.of(0), 10_000, new SlowDiskRule()).advertise(Map.of());
             default -> {
-                rule = new PreferredLeaderRule(Set.of(0, 1), 10_000);
+                rule = new PreferredLeaderRule(Set.of(0, 1), 10_000, new SlowDiskRule());
                 peerSettings = rule.advertise(Map.of());
             }
         }
@@ -86,9 +90,9 @@ class PreferredLeaderRuleTest {
                 .mapToObj(node -> new ClusterView.Member(
                         node, "", roles[node], term, 0, 0, 0, 0, false, "", lagMs, Map.of(), reloadError))
                 .toList();
-        ClusterView view =
-                new ClusterView(0, 1, members, new ClusterView.Counters(0, 0, 0, 0, 0), Map.of(1, clockOffsetMs));
-        List<ClusterNodeHealth> peers = List.of(new ClusterNodeHealth(false, 0, peerSettings, ""));
+        ClusterView view = new ClusterView(
+                0, 1, members, new ClusterView.Counters(0, 0, 0, 0, 0), Map.of(1, clockOffsetMs), Map.of(), disks);
+        List<ClusterNodeHealth> peers = List.of(new ClusterNodeHealth(false, 0, 0, peerSettings, ""));
         for (int second = 0; second < limitS; second++) {
             if (rule.run(view, peers, isChanging, TimeUnit.SECONDS.toNanos(nowS++))) {
                 return second;

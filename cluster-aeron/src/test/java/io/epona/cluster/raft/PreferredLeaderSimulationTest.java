@@ -33,20 +33,13 @@ class PreferredLeaderSimulationTest {
         cluster.awaitRecovery(cluster::startAll);
         cluster.run(cluster.electionTimeoutNs(), () -> false);
 
-        SimulatedNode other = leader(cluster);
+        SimulatedNode other = cluster.leader();
         assertNotEquals(PREFERRED, other.id);
         other.propose(2);
         cluster.run(TimeUnit.MICROSECONDS.toNanos(500), () -> false);
         other.shutDown();
         long pauseMs = cluster.awaitService(() -> {});
-        assertEquals(PREFERRED, leader(cluster).id);
+        assertEquals(PREFERRED, cluster.leader().id);
         return pauseMs;
-    }
-
-    private static SimulatedNode leader(SimulatedCluster cluster) {
-        return cluster.nodes().stream()
-                .filter(SimulatedNode::isServing)
-                .findFirst()
-                .orElseThrow();
     }
 }

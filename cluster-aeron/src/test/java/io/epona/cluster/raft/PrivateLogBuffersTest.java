@@ -20,7 +20,7 @@ class PrivateLogBuffersTest {
 
     @Test
     void shouldGiveEachTermOfEachStreamItsOwnMemoryWithoutADirectory() throws IOException {
-        try (PrivateLogBuffers buffers = new PrivateLogBuffers(directory.resolve("zeros"))) {
+        try (PrivateLogBuffers buffers = new PrivateLogBuffers(directory, directory.resolve("zeros"))) {
             NodeDataDirectories.delete(directory);
             try (RawLog written = buffers.newPublication(1, TERM_LENGTH, true);
                     RawLog other = buffers.newImage(2, TERM_LENGTH, true);
@@ -36,7 +36,7 @@ class PrivateLogBuffersTest {
 
     @Test
     void shouldUnmapABufferOnceTheDriverAndAllClientsHaveClosedIt() throws IOException {
-        try (PrivateLogBuffers buffers = new PrivateLogBuffers(directory.resolve("zeros"))) {
+        try (PrivateLogBuffers buffers = new PrivateLogBuffers(directory, directory.resolve("zeros"))) {
             RawLog log = buffers.newPublication(1, TERM_LENGTH, true);
             buffers.open(log.fileName()).close();
             assertEquals(1, buffers.reclaim());

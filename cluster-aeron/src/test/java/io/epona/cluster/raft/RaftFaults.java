@@ -50,7 +50,12 @@ final class RaftFaults {
         POWER_LOSS_EVERYWHERE,
         SHUTDOWN,
         LOST_DISK,
-        SNAPSHOT
+        SNAPSHOT,
+        SLOW_DISK,
+        HANGING_DISK,
+        FAILING_DISK,
+        /** Followers are told that their leader has exited, although it has not. */
+        FALSE_HINT
     }
 
     private final SimulatedCluster cluster;
@@ -93,6 +98,7 @@ final class RaftFaults {
         List<String> all = new ArrayList<>();
         TRIGGERS.forEach(state -> all.add(state.name()));
         List.of(Fault.values()).forEach(fault -> all.add(fault.name()));
+        all.addAll(List.of("delayed write", "failed write"));
         return all;
     }
 
@@ -167,6 +173,11 @@ final class RaftFaults {
                 }
             }
             case SNAPSHOT -> nodes.stream().filter(SimulatedNode::isServing).forEach(SimulatedNode::takeSnapshot);
+            case SLOW_DISK -> node.diskHealth.slowDownTo(millis(1 << random.nextInt(11)));
+            case HANGING_DISK -> node.diskHealth.hangFor(millis(random.nextInt(1 << random.nextInt(10, 16))));
+            case FAILING_DISK -> node.diskHealth.failFor(millis(random.nextInt(4_000)));
+            case FALSE_HINT ->
+                nodes.stream().filter(each -> random.nextInt(4) > 0).forEach(SimulatedNode::suspectLeader);
             default -> disturb(fault, node);
         }
     }
@@ -199,7 +210,7 @@ final class RaftFaults {
             cluster.run(cluster.electionTimeoutNs(), () -> !node.isUp());
             doomed = null;
         }
-        node.kill();
+        node.killAndCloseSockets();
     }
 
     private void cutOneWay(int node, int channel, Effect effect) {
@@ -212,16 +223,23 @@ final class RaftFaults {
     }
 
     /**
-     * Unless a disk is lost, leaves one node deaf, mute or isolated; the others must serve without it. Returns whether
-     * it does.
+     * Unless a disk is lost, leaves one node deaf, mute or isolated, or with a disk that hangs or fails; the others
+     * must serve without it. Returns whether it does.
      */
     boolean leaveMinorityCutOff() {
         if (nodes.stream().anyMatch(SimulatedNode::isDamaged)) {
             return false;
         }
         SimulatedNode node = pickNode();
-        int kind = random.nextInt(3);
+        int kind = random.nextInt(5);
         cluster.trace(node.id, "stays cut off: kind=" + kind);
+        if (kind == 3) {
+            node.diskHealth.hangFor(TimeUnit.HOURS.toNanos(1));
+            return true;
+        } else if (kind == 4) {
+            node.diskHealth.failFor(TimeUnit.HOURS.toNanos(1));
+            return true;
+        }
         for (SimulatedNode other : nodes) {
             if (kind != 0) {
                 network.add(new LinkFault(node.id, other.id, SimulatedNetwork.ALL_CHANNELS, Effect.DROP));
@@ -237,12 +255,13 @@ final class RaftFaults {
         return erased.contains(node);
     }
 
-    /** Heals all links, and resumes the paused nodes. */
+    /** Heals all links and disks, and resumes the paused nodes. */
     void end() {
         network.heal();
         for (SimulatedNode node : nodes) {
             restartNs[node.id] = 0;
             node.pause(0);
+            node.diskHealth.heal();
         }
         cluster.trace(0, "faults end");
     }

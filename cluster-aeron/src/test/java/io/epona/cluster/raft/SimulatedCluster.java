@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 
 /**
  * Runs real Raft nodes under load on the calling thread and a virtual clock, and checks the {@link RaftInvariants}
@@ -159,8 +160,8 @@ final class SimulatedCluster {
         preferredLeaders = numbers;
     }
 
-    RaftPlatform platform(Set<Correction> corrections) {
-        return new RaftPlatform(clock, new Random(random.nextLong()), corrections);
+    RaftPlatform platform(Set<Correction> corrections, LongUnaryOperator onLogWrite) {
+        return new RaftPlatform(clock, new Random(random.nextLong()), corrections, onLogWrite);
     }
 
     long electionTimeoutNs() {
@@ -181,6 +182,11 @@ final class SimulatedCluster {
 
     List<SimulatedNode> nodes() {
         return nodes;
+    }
+
+    /** The first of the nodes that serve. */
+    SimulatedNode leader() {
+        return nodes.stream().filter(SimulatedNode::isServing).findFirst().orElseThrow();
     }
 
     List<String> trace() {

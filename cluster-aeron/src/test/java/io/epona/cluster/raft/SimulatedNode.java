@@ -29,6 +29,7 @@ final class SimulatedNode {
 
     final int id;
     final SimulatedDisk disk;
+    final SimulatedDiskHealth diskHealth;
     private final SimulatedCluster cluster;
     private final RaftInvariants invariants;
     private final Random load;
@@ -54,6 +55,7 @@ final class SimulatedNode {
         this.id = id;
         this.cluster = cluster;
         this.disk = disk;
+        diskHealth = new SimulatedDiskHealth(cluster::nowNs);
         this.corrections = corrections;
         load = new Random(seed);
         timing = new Random(~seed);
@@ -172,7 +174,8 @@ final class SimulatedNode {
         if (process.isRunning()) {
             observeConsensus(process);
             runner.applyEvents();
-        } else if (!process.isKilled() && (fault != null || !process.lifecycle().hasLeft())) {
+        } else if (!process.isKilled()
+                && (fault != null || !process.lifecycle().hasLeft() && !process.hasWriteFailed())) {
             checkLog();
             throw new AssertionError("node has ended: node=" + id + " fault=" + fault, fault);
         }
@@ -209,6 +212,7 @@ final class SimulatedNode {
             disk.close();
             cluster.trace(id, election + " term=" + vote + " committed=" + committed + " log=" + status().log());
             cluster.onElectionState(this);
+            process.sync(SimulatedDiskHealth.syncsBefore(election), false);
         }
     }
 
@@ -266,7 +270,7 @@ final class SimulatedNode {
     }
 
     /** The node is about to vote. Until now, the checks have counted a lost log among the minority that may be lost. */
-    RaftPlatform onLaunch() throws IOException {
+    Set<Correction> onLaunch() throws IOException {
         election = ElectionState.INIT;
         isElected = false;
         if (disk.releaseLog()) {
@@ -277,7 +281,7 @@ final class SimulatedNode {
             invariants.checkRestored(id, owedCount);
             isDamaged = false;
         }
-        return cluster.platform(corrections);
+        return corrections;
     }
 
     /**
@@ -335,6 +339,23 @@ final class SimulatedNode {
     /** May hit in the middle of a duty cycle or a job. {@link #shutDown} must follow. */
     void kill() throws IOException {
         crash(null);
+    }
+
+    /** Like {@link #kill}, and the kernel closes the process's connections. Not from within a duty cycle. */
+    void killAndCloseSockets() throws IOException {
+        kill();
+        for (SimulatedNode other : cluster.nodes()) {
+            if (cluster.network().isConnected(id, other.id)) {
+                other.runner().ifPresent(peer -> peer.node.onPollerClosed());
+            }
+        }
+    }
+
+    /** Tells the node that its leader has exited, whether or not that is true. */
+    void suspectLeader() {
+        if (isUp()) {
+            process().lifecycle().onMemberExit(process().lifecycle().followedMember());
+        }
     }
 
     /** The Raft log was synced, but for a last write. The journal and the files of a copy lose what was not. */

@@ -8,14 +8,18 @@ import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.simulation.SimulatedHost;
+import io.epona.consensus.Correction;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
 import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
 import org.agrona.concurrent.AgentTerminationException;
 
 /**
@@ -36,6 +40,7 @@ final class SimulatedProcess {
     private final SimulatedCluster cluster;
     private final int node;
     private final SimulatedHost host;
+    private final SimulatedDiskHealth disk;
     private AeronNodeLifecycle lifecycle;
     private boolean isEntered;
     private long blockedNs;
@@ -43,7 +48,15 @@ final class SimulatedProcess {
     private long pausedUntilNs;
     private int busyCount;
 
-    SimulatedProcess(SimulatedCluster cluster, int node) {
+    /** The fsyncs for which the Raft thread waits. The files are written already, but Aeron does not go on. */
+    private int awaitedSyncs;
+
+    private long waitStartNs;
+    private boolean sendsHeartbeats;
+    private boolean hasWriteFailed;
+
+    SimulatedProcess(SimulatedCluster cluster, int node, SimulatedDiskHealth disk) {
+        this.disk = disk;
         this.cluster = cluster;
         this.node = node;
         host = new SimulatedHost(node, cluster.network(), this::block);
@@ -51,7 +64,8 @@ final class SimulatedProcess {
 
     void start(
             NodeSettings settings,
-            RaftPlatform platform,
+            Set<Correction> corrections,
+            ClusterNodeCounters counters,
             RaftLogStartupRepair.Recovered log,
             Runnable onChange,
             Runnable onUnreadableLog)
@@ -62,7 +76,7 @@ final class SimulatedProcess {
                     new ClusterSocketFactory(settings),
                     new AeronErrorLogger(
                             onUnreadableLog, cluster::nowNs, cause -> cluster.trace(node, "error " + cause)),
-                    new ClusterNodeCounters(),
+                    counters,
                     peer -> cluster.isMonitored()
                                     || settings.membership().current().isChanging()
                             ? ProbeSupport.ALL_PORTS
@@ -70,11 +84,36 @@ final class SimulatedProcess {
                     log,
                     onChange,
                     batchId -> {},
-                    platform);
+                    cluster.platform(corrections, spentNs -> onLogWrite()));
             lifecycle.launch();
+            IntSupplier consensus = lifecycle.loop().consensus.get();
+            lifecycle.loop().consensus.set(() -> awaitedSyncs > 0 || hasWriteFailed ? 0 : consensus.getAsInt());
             // As systemd does at a logout. No election may need these files.
             NodeDataDirectories.delete(Path.of(settings.own().aeronDirectory()));
         });
+    }
+
+    private long onLogWrite() {
+        sync(1, true);
+        return Math.max(SimulatedDiskHealth.SOUND_SYNC_NS, disk.doneNs(cluster.nowNs(), 1) - cluster.nowNs());
+    }
+
+    /** Makes the Raft thread wait for fsyncs, or fail, at the end of its duty cycle. */
+    void sync(int count, boolean isWithHeartbeats) {
+        if (count > 0 && disk.isFailing()) {
+            hasWriteFailed = true;
+            cluster.cover("failed write");
+            module().errorHandler().onError(new UncheckedIOException(new IOException("Input/output error")));
+        } else if (count > 0 && disk.doneNs(cluster.nowNs(), count) > cluster.nowNs()) {
+            awaitedSyncs += count;
+            waitStartNs = cluster.nowNs();
+            sendsHeartbeats = isWithHeartbeats;
+            cluster.cover("delayed write");
+        }
+    }
+
+    boolean hasWriteFailed() {
+        return hasWriteFailed;
     }
 
     private void enter(SimulatedHost.Task task) throws Exception {
@@ -103,12 +142,22 @@ final class SimulatedProcess {
 
     /** When it wants its next duty cycle. */
     long dueNs() {
-        return isEntered || !isRunning()
-                ? Long.MAX_VALUE
-                : Math.max(pausedUntilNs, host.hasArrival() && busyCount == 0 ? 0 : dueNs);
+        if (isEntered || !isRunning()) {
+            return Long.MAX_VALUE;
+        }
+        long wantedNs = host.hasArrival() && busyCount == 0 ? 0 : dueNs;
+        return Math.max(
+                pausedUntilNs, awaitedSyncs > 0 ? Math.min(dueNs, disk.doneNs(waitStartNs, awaitedSyncs)) : wantedNs);
     }
 
     void turn() throws Exception {
+        if (awaitedSyncs > 0 && cluster.nowNs() < disk.doneNs(waitStartNs, awaitedSyncs)) {
+            enter(lifecycle.heartbeats()::tick);
+            dueNs = cluster.nowNs() + DiskWaitHeartbeats.TICK_NS;
+            return;
+        }
+        awaitedSyncs = 0;
+        lifecycle.heartbeats().endWait();
         host.run(() -> lifecycle.loop().await(0));
         host.clearArrival();
         enter(() -> {
@@ -116,10 +165,13 @@ final class SimulatedProcess {
             busyCount = idleMs > 0 ? 0 : Math.min(MAX_BUSY_FACTOR, busyCount + 1);
             dueNs = cluster.nowNs() + TimeUnit.MILLISECONDS.toNanos(idleMs) + busyCount * BUSY_NS;
         });
+        if (awaitedSyncs > 0 && sendsHeartbeats) {
+            lifecycle.heartbeats().beginWait();
+        }
     }
 
     ResyncPinnedFiles pin() throws IOException {
-        if (isPaused() || !isRunning()) {
+        if (isPaused() || !isRunning() || awaitedSyncs > 0) {
             throw new IOException("Raft thread does not respond");
         }
         List<ResyncPinnedFiles> pinned = new ArrayList<>();

@@ -19,6 +19,7 @@ import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.node.ClusterNode;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.consensus.Correction;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
@@ -26,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -94,16 +96,21 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
     long dueNs() {
         long dueNs = Math.min(stepDueNs, roundDueNs);
         for (Job job : jobs) {
-            dueNs = Math.min(dueNs, job.dueNs);
+            dueNs = Math.min(dueNs, dueNs(job));
         }
         return isDead ? Long.MAX_VALUE : dueNs;
+    }
+
+    /** Nearly every job needs the disk, and so waits while that hangs. */
+    private long dueNs(Job job) {
+        return machine.diskHealth.doneNs(job.dueNs, 0);
     }
 
     /** Does all that is due. Not from within a duty cycle of Aeron, since a job may enter any node. */
     void turn() throws Exception {
         while (dueNs() <= nanoTime()) {
             Optional<Job> job =
-                    jobs.stream().filter(each -> each.dueNs <= nanoTime()).findFirst();
+                    jobs.stream().filter(each -> dueNs(each) <= nanoTime()).findFirst();
             if (job.isPresent()) {
                 jobs.remove(job.get());
                 job.get().work.run();
@@ -207,9 +214,9 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
     @Override
     public AeronNodeLifecycle start(
             RaftLogStartupRepair.Recovered log, Runnable onChange, Consumer<BatchId> onCommitted) throws IOException {
-        RaftPlatform platform = machine.onLaunch();
-        aeron = new SimulatedProcess(cluster, machine.id);
-        assertDoesNotThrow(() -> aeron.start(settings, platform, log, onChange, node::scrub));
+        Set<Correction> corrections = machine.onLaunch();
+        aeron = new SimulatedProcess(cluster, machine.id, machine.diskHealth);
+        assertDoesNotThrow(() -> aeron.start(settings, corrections, counters, log, onChange, node::scrub));
         return aeron.lifecycle();
     }
 
@@ -247,7 +254,14 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
     @Override
     public ClusterView view() {
         NodeStatusReport own = node.report(NodeStatusReport.Query.NONE);
-        return new ClusterView(settings.node(), own.clusterId(), peers.members(own), counters.read(0), Map.of());
+        return new ClusterView(
+                settings.node(),
+                own.clusterId(),
+                peers.members(own),
+                counters.read(0),
+                Map.of(),
+                Map.of(),
+                peers.disks(own));
     }
 
     @Override

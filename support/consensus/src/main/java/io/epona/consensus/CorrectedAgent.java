@@ -22,6 +22,8 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
     private final Map<ClusterMember, Long> catchUpTerms = new IdentityHashMap<>();
 
     private boolean hasJoinFailed;
+    private boolean hasCompletedElection;
+    private boolean hasRepeatedHeartbeat;
 
     /** Called by Aeron. */
     public CorrectedAgent(ConsensusModule.Context context) {
@@ -40,6 +42,13 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
     public int doWork() {
         members.poll();
         return super.doWork();
+    }
+
+    @Override
+    public int consensusWork(long timestamp, long nowNs) {
+        int work = super.consensusWork(timestamp, nowNs);
+        onLeaderGone(context.takeExitedMember());
+        return work;
     }
 
     /** Stops the replay to a node that has left, or whose leader this node no longer is. */
@@ -64,9 +73,66 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         }
     }
 
+    /** Sends again what this node has last told its followers or its leader. It changes no state of Raft. */
+    void repeatHeartbeat() {
+        if (election != null || !hasCompletedElection) {
+            return;
+        }
+        hasRepeatedHeartbeat = true;
+        if (role == Cluster.Role.LEADER) {
+            publishCommitPosition(commitPosition.get(), leadershipTermId);
+        } else {
+            consensusPublisher.appendPosition(
+                    leaderMember.publication(),
+                    leadershipTermId,
+                    lastAppendPosition,
+                    memberId,
+                    APPEND_POSITION_FLAG_NONE);
+        }
+    }
+
+    /** The member that this node follows; {@link Aeron#NULL_VALUE} for a leader, and during an election. */
+    int followedMember() {
+        boolean isFollower = election == null && hasCompletedElection && role == Cluster.Role.FOLLOWER;
+        return isFollower ? leaderMember.id() : Aeron.NULL_VALUE;
+    }
+
+    /** Canvasses at once if this member is the leader. If it still leads, its response ends the canvass. */
+    private void onLeaderGone(int leaderId) {
+        if (leaderId >= 0 && leaderId == followedMember()) {
+            enterElection(true, "leader has stopped");
+        }
+    }
+
+    /** A canvass without a log tells the followers that their leader is gone, and promises nobody a vote. */
+    void resign() {
+        if (election == null && role == Cluster.Role.LEADER) {
+            for (ClusterMember member : activeMembers) {
+                consensusPublisher.canvassPosition(
+                        member.publication(), Aeron.NULL_VALUE, Aeron.NULL_VALUE, leadershipTermId, memberId);
+            }
+        }
+    }
+
+    @Override
+    public void onCanvassPosition(long logTerm, long logPosition, long term, int senderId, int protocolVersion) {
+        // A canvass from before the leader's election has an earlier term.
+        if (term >= leadershipTermId) {
+            onLeaderGone(senderId);
+        }
+        if (logPosition != Aeron.NULL_VALUE) {
+            super.onCanvassPosition(logTerm, logPosition, term, senderId, protocolVersion);
+        }
+    }
+
     /** Aeron checks the quorum only while it accepts proposals. */
     @Override
     public int slowTickWork(long nowNs) {
+        if (hasRepeatedHeartbeat) {
+            // Aeron would check its timeouts before it reads the heartbeats that arrived while it waited for the disk.
+            hasRepeatedHeartbeat = false;
+            consensusAdapter.poll(Integer.MAX_VALUE);
+        }
         int work = super.slowTickWork(nowNs);
         if (election == null
                 && role == Cluster.Role.LEADER
@@ -186,6 +252,9 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
     public void electionComplete(long nowNs) {
         election.isLeaderStartup |= context.has(Correction.STALE_SESSIONS);
         super.electionComplete(nowNs);
+        hasCompletedElection = true;
+        // A hint from before this election says nothing about its winner.
+        context.takeExitedMember();
     }
 
     /**

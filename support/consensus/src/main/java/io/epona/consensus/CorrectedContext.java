@@ -4,6 +4,8 @@ import io.aeron.Aeron;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The configuration of a consensus module with the corrections. For one launch, on the thread that then invokes the
@@ -22,7 +24,9 @@ public final class CorrectedContext extends ConsensusModule.Context {
     private final Set<Correction> corrections;
     private final long committedPosition;
     private final TruncationListener truncations;
+    private final AtomicInteger exitedMember = new AtomicInteger(Aeron.NULL_VALUE);
     private Set<Integer> preferredLeaders = Set.of();
+    private Executor diskWaits = Runnable::run;
     private CorrectedAgent agent;
     private long membershipVersion;
     private String learners = "";
@@ -43,7 +47,7 @@ public final class CorrectedContext extends ConsensusModule.Context {
     public ConsensusModule launch() {
         useAgentInvoker(true);
         if (has(Correction.TERM_BOUNDARIES)) {
-            recordingLog(new CorrectedRecordingLog(clusterDir()));
+            recordingLog(new CorrectedRecordingLog(clusterDir(), diskWaits));
         }
         ConsensusModule module = ConsensusModule.launch(this);
         if (!(module.conductorAgentInvoker().agent() instanceof CorrectedAgent corrected)) {
@@ -58,6 +62,42 @@ public final class CorrectedContext extends ConsensusModule.Context {
     /** Where the log ends while an election is under way. No counter shows that after the recording has stopped. */
     public OptionalLong logEndInElection() {
         return agent.election == null ? OptionalLong.empty() : OptionalLong.of(agent.election.appendPosition);
+    }
+
+    /** Before the launch: makes the module fsync its list of terms through this executor, on the calling thread. */
+    public void waitForDiskIn(Executor executor) {
+        diskWaits = executor;
+    }
+
+    /**
+     * Repeats the node's last heartbeat, except during an election. Another thread may call this while the module's
+     * thread waits for the disk.
+     */
+    public void repeatHeartbeat() {
+        agent.repeatHeartbeat();
+    }
+
+    /** The member that this node follows; negative for a leader, and during an election. */
+    public int followedMember() {
+        return agent.followedMember();
+    }
+
+    /**
+     * Starts an election without the heartbeat timeout, if this node follows that member. It is only a hint: a quorum
+     * must canvass before anybody stands, and votes do not depend on it. Any thread.
+     */
+    public void onMemberExit(int member) {
+        exitedMember.set(member);
+    }
+
+    /** Returns the argument of {@link #onMemberExit} once; otherwise a negative number. */
+    int takeExitedMember() {
+        return exitedMember.get() < 0 ? Aeron.NULL_VALUE : exitedMember.getAndSet(Aeron.NULL_VALUE);
+    }
+
+    /** Gives the followers that hint, if this node leads. The module must be closed next. */
+    public void resign() {
+        agent.resign();
     }
 
     /** The length of a ballot. Aeron also derives the random delay before a nomination from it. */
@@ -83,13 +123,13 @@ public final class CorrectedContext extends ConsensusModule.Context {
     }
 
     /**
-     * Whether a member with the same log may stand first. Once a ballot has timed out, the lower number goes first,
-     * since two nodes that stand within one fsync split the vote.
+     * Whether a member with the same log may stand first. Two nodes that stand within one fsync split the vote. So the
+     * lower number goes first once a ballot has timed out, and when no random delay separates them.
      */
-    boolean yieldsTo(int member) {
+    boolean yieldsTo(int member, boolean hasNoRandomDelay) {
         boolean isPreferred = preferredLeaders.contains(member);
         return isPreferred == preferredLeaders.contains(clusterMemberId())
-                ? doublings > 0 && member < clusterMemberId()
+                ? (doublings > 0 || hasNoRandomDelay) && member < clusterMemberId()
                 : isPreferred;
     }
 

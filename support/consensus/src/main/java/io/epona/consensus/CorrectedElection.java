@@ -8,6 +8,8 @@ import io.epona.shaded.io.aeron.cluster.ConsensusPublisher;
 import io.epona.shaded.io.aeron.cluster.Election;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
 import io.epona.shaded.io.aeron.cluster.client.ClusterEvent;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * One election, which in Aeron also brings a follower's log in line with the leader's. The <em>log term</em> is the
@@ -15,6 +17,9 @@ import io.epona.shaded.io.aeron.cluster.client.ClusterEvent;
  * to the module's thread.
  */
 public final class CorrectedElection extends Election {
+    /** After a leader has stopped, the others stand in the order of their numbers, this far apart. */
+    private static final long SUCCESSION_STEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
     private final CorrectedContext context;
     private long lastCycleNs;
     private long resumedNs;
@@ -87,6 +92,28 @@ public final class CorrectedElection extends Election {
         return !ClusterMember.hasActiveQuorum(clusterMembers, nowNs, timeoutNs);
     }
 
+    /** True in the first canvass and nomination after the leader is known to have stopped. */
+    private boolean isSuccession() {
+        return gracefulClosedLeaderId != Aeron.NULL_VALUE;
+    }
+
+    /** Unless all other members canvass, Aeron would wait for the heartbeat timeout of a leader that has stopped. */
+    @Override
+    public int canvass(long nowNs) {
+        if (isSuccession()) {
+            consensusModuleAgent.timeOfLastLeaderUpdateNs = nowNs - context.leaderHeartbeatTimeoutNs();
+        }
+        return super.canvass(nowNs);
+    }
+
+    private long successionDelayNs() {
+        return SUCCESSION_STEP_NS
+                * Stream.of(clusterMembers)
+                        .filter(member -> member.id() < thisMember.id() && member.id() != gracefulClosedLeaderId)
+                        .filter(member -> member.logPosition() == Aeron.NULL_VALUE)
+                        .count();
+    }
+
     /** A node with a more recent log may stand first, which saves the ballot that this one would likely lose. */
     @Override
     public int nominate(long nowNs) {
@@ -102,7 +129,9 @@ public final class CorrectedElection extends Election {
     /** A member that has not canvassed ranks last, so a preferred leader that is down delays no election. */
     private boolean standsFirst(ClusterMember member) {
         int order = ClusterMember.compareLog(member, thisMember);
-        return order > 0 ? context.has(Correction.MAJORITY_VOTE) : order == 0 && context.yieldsTo(member.id());
+        return order > 0
+                ? context.has(Correction.MAJORITY_VOTE)
+                : order == 0 && context.yieldsTo(member.id(), isSuccession());
     }
 
     @Override
@@ -135,8 +164,14 @@ public final class CorrectedElection extends Election {
             context.onBallotTimedOut();
         }
         super.state(next, nowNs, reason);
+        if (next != ElectionState.CANVASS && next != ElectionState.NOMINATE) {
+            gracefulClosedLeaderId = Aeron.NULL_VALUE;
+        }
         switch (next) {
-            case NOMINATE -> isDeferred = false;
+            case NOMINATE -> {
+                isDeferred = false;
+                nominationDeadlineNs = isSuccession() ? nowNs + successionDelayNs() : nominationDeadlineNs;
+            }
             case LEADER_LOG_REPLICATION -> {
                 forgetCanvassedPositions();
                 recordTerm(nowNs);
@@ -209,11 +244,14 @@ public final class CorrectedElection extends Election {
      */
     @Override
     public int followerReplay(long nowNs) {
-        if (!context.has(Correction.OWN_TERM_ACKNOWLEDGEMENTS) || logPosition >= appendPosition) {
+        // A follower without a log has not recorded the term yet.
+        if (!context.has(Correction.OWN_TERM_ACKNOWLEDGEMENTS) || appendPosition == 0) {
             return super.followerReplay(nowNs);
         }
         int work = publishFollowerAppendPosition(nowNs);
-        return notifiedCommitPosition < appendPosition ? work : work + super.followerReplay(nowNs);
+        return Math.max(logPosition, notifiedCommitPosition) < appendPosition
+                ? work
+                : work + super.followerReplay(nowNs);
     }
 
     @Override

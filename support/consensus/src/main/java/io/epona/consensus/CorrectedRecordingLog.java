@@ -3,6 +3,7 @@ package io.epona.consensus;
 import io.aeron.Aeron;
 import io.epona.shaded.io.aeron.cluster.RecordingLog;
 import java.io.File;
+import java.util.concurrent.Executor;
 
 /**
  * A node's list of terms, with {@link Correction#TERM_BOUNDARIES}. A truncation leaves two stale values in Aeron's
@@ -10,8 +11,16 @@ import java.io.File;
  * the module's thread.
  */
 final class CorrectedRecordingLog extends RecordingLog {
-    CorrectedRecordingLog(File directory) {
+    private final Executor diskWaits;
+
+    CorrectedRecordingLog(File directory, Executor diskWaits) {
         super(directory, true);
+        this.diskWaits = diskWaits;
+    }
+
+    @Override
+    public void force(int syncLevel) {
+        diskWaits.execute(() -> super.force(syncLevel));
     }
 
     /**

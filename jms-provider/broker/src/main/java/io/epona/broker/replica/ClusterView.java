@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param members in the order of their numbers
  * @param clockOffsetsMs for each member whose clock is known, how far that is ahead of the median of them all
  * @param fitness for each member that was compared with the leader
+ * @param disks for each member that has reported its disk
  */
 public record ClusterView(
         int node,
@@ -21,9 +22,21 @@ public record ClusterView(
         List<Member> members,
         Counters counters,
         Map<Integer, Long> clockOffsetsMs,
-        Map<Integer, Fitness> fitness) {
+        Map<Integer, Fitness> fitness,
+        Map<Integer, Disk> disks) {
     /** A member with a longer {@link Member#lagMs} is not healthy. */
     public static final long MAX_LAG_MS = 3_000;
+
+    /** A view in which no disk is known. */
+    public ClusterView(
+            int node,
+            long clusterId,
+            List<Member> members,
+            Counters counters,
+            Map<Integer, Long> clockOffsetsMs,
+            Map<Integer, Fitness> fitness) {
+        this(node, clusterId, members, counters, clockOffsetsMs, fitness, Map.of());
+    }
 
     /** A view in which all members are fit. */
     public ClusterView(
@@ -142,6 +155,23 @@ public record ClusterView(
         public static String meaningPrefix(String fileKey) {
             return "meaning " + fileKey + " ";
         }
+    }
+
+    /**
+     * The disk of a member's data directory.
+     *
+     * @param freeBytes negative if that is not known
+     * @param syncMicros the median duration of the last writes to its Raft log, with their fsync; 0 if that is not
+     *     known
+     */
+    public record Disk(long freeBytes, long syncMicros) {
+        /** Of a member that has not reported it. */
+        public static final Disk UNKNOWN = new Disk(-1, 0);
+    }
+
+    /** {@link Disk#UNKNOWN} for a member that does not respond. */
+    public Disk diskOf(Member member) {
+        return disks.getOrDefault(member.node(), Disk.UNKNOWN);
     }
 
     /** {@link Fitness#FIT} if it is not known. */

@@ -8,6 +8,7 @@ import io.epona.protocol.row.Row;
  * and are the same in each row.
  *
  * @param echoAgesMs comma-separated pairs {@code node=age}
+ * @param hasDisk whether the member has reported the next two columns
  */
 public record ClusterMemberRow(
         int node,
@@ -34,5 +35,8 @@ public record ClusterMemberRow(
         String listenError,
         String otherAccess,
         @Column("otherFiles") boolean hasOtherFiles,
-        String inexactCopies)
+        String inexactCopies,
+        boolean hasDisk,
+        long diskFreeBytes,
+        long syncMicros)
         implements Row {}

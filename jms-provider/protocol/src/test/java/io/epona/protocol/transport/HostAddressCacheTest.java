@@ -58,8 +58,10 @@ class HostAddressCacheTest {
         names.resolve("mq");
 
         response = CompletableFuture.completedFuture(null);
+        assertFalse(names.isStale("mq"));
 
         assertEquals(List.of(OLD), names.resolve("mq"));
+        assertTrue(names.isStale("mq"));
     }
 
     @Test

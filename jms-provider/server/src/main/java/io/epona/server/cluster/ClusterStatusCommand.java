@@ -48,6 +48,11 @@ final class ClusterStatusCommand implements Callable<Integer> {
             description = "Data directory of the node (default: ${DEFAULT-VALUE}).")
     private Path data;
 
+    @Option(
+            names = "--disks",
+            description = "Also show each node's free disk space and fsync time. Queries the leader.")
+    private boolean showsDisks;
+
     @Mixin
     private AdminCommandOptions options;
 
@@ -62,8 +67,11 @@ final class ClusterStatusCommand implements Callable<Integer> {
         ParseResult given = spec.commandLine().getParseResult();
         if (site.isGiven() && given.hasMatchedOption("--data")) {
             throw new CommandFailedException(CliExitCode.USAGE, "--data cannot be combined with --site", null);
+        } else if (showsDisks && given.hasMatchedOption("--data")) {
+            throw new CommandFailedException(CliExitCode.USAGE, "--data cannot be combined with --disks", null);
         }
         boolean isRemote = site.isGiven()
+                || showsDisks
                 || given.hasMatchedOption("--url")
                 || given.hasMatchedOption("--user")
                 || given.hasMatchedOption("--config")
@@ -87,6 +95,9 @@ final class ClusterStatusCommand implements Callable<Integer> {
         } else {
             ClusterStatusTable.print(view, out);
             change.map(MemberChangeSession::describe).ifPresent(out::println);
+            if (showsDisks) {
+                ClusterStatusTable.printDisks(view, out);
+            }
         }
         out.flush();
         ClusterHealthFindings.printWarnings(view, options.err());

@@ -39,7 +39,14 @@ public final class ClusterReportReader {
                         first.resyncCopiedBytes(),
                         first.resyncTotalBytes()),
                 rows.stream().collect(Collectors.toMap(ClusterMemberRow::node, ClusterMemberRow::clockOffsetMs)),
-                rows.stream().collect(Collectors.toMap(ClusterMemberRow::node, ClusterReportReader::fitness)));
+                rows.stream().collect(Collectors.toMap(ClusterMemberRow::node, ClusterReportReader::fitness)),
+                rows.stream()
+                        .filter(ClusterMemberRow::hasDisk)
+                        .collect(Collectors.toMap(ClusterMemberRow::node, ClusterReportReader::disk)));
+    }
+
+    private static ClusterView.Disk disk(ClusterMemberRow row) {
+        return new ClusterView.Disk(row.diskFreeBytes(), row.syncMicros());
     }
 
     private static ClusterView.Fitness fitness(ClusterMemberRow row) {

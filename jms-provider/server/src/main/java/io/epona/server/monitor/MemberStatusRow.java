@@ -1,6 +1,7 @@
 package io.epona.server.monitor;
 
 import static io.epona.protocol.row.Column.Omit.IF_EMPTY;
+import static io.epona.protocol.row.Column.Omit.IF_NULL;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Member;
@@ -45,9 +46,12 @@ public record MemberStatusRow(
         boolean isEncrypted,
 
         String alarm,
-        String reloadError)
+        String reloadError,
+        @Column(omit = IF_NULL) Long diskFreeBytes,
+        @Column(omit = IF_EMPTY) long syncMicros)
         implements Row {
     static MemberStatusRow of(ClusterView view, Member member) {
+        ClusterView.Disk disk = view.diskOf(member);
         return new MemberStatusRow(
                 member.node(),
                 member.address(),
@@ -63,6 +67,8 @@ public record MemberStatusRow(
                 view.canRestart(member.node()),
                 member.isEncrypted(),
                 member.alarm(),
-                member.reloadError());
+                member.reloadError(),
+                disk.freeBytes() < 0 ? null : disk.freeBytes(),
+                disk.syncMicros());
     }
 }

@@ -86,6 +86,8 @@ class InitSystemTest {
                 third.awaitLog("term begins", 1);
                 useAsApplication(factory(setup, uri));
                 runAsAdministrator(setup, "cluster", "status");
+                String disks = runAsAdministrator(setup, "cluster", "status", "--disks");
+                assertTrue(disks.matches("(?s).*free MiB +fsync ms(\\s+\\d +[\\d,]+ +\\S+){3}\\s*"), disks);
             }
         }
     }
@@ -136,11 +138,11 @@ class InitSystemTest {
                 options, EponaCli.class.getName(), "run", "--config=" + moved.resolve("epona.properties"));
     }
 
-    private static void runAsAdministrator(Path setup, String... arguments) throws Exception {
+    private static String runAsAdministrator(Path setup, String... arguments) throws Exception {
         String script = ". \"$0\" && EPONA_URL=\"$EPONA_URL&connectTimeoutMs=60000\" && exec \"$@\"";
         List<String> command = new ArrayList<>(List.of("sh", "-c", script, setup + "/admin.env"));
         command.addAll(Jdk.javaCommand(QuickJvm.options(), EponaCli.class.getName(), List.of(arguments)));
-        CommandResult.run(new ProcessBuilder(command)).requireSuccess();
+        return CommandResult.run(new ProcessBuilder(command)).requireSuccess();
     }
 
     /** The disk of a test may be in memory, which does deserve a warning. */

@@ -40,6 +40,7 @@ public final class ClusterReport implements Report<ClusterMemberRow> {
     private static ClusterMemberRow row(ClusterView view, ClusterView.Member member) {
         ClusterView.Counters counters = view.counters();
         ClusterView.Fitness fitness = view.fitnessOf(member);
+        ClusterView.Disk disk = view.diskOf(member);
         return new ClusterMemberRow(
                 member.node(),
                 member.address(),
@@ -67,6 +68,9 @@ public final class ClusterReport implements Report<ClusterMemberRow> {
                 fitness.listenError(),
                 fitness.otherAccess(),
                 fitness.hasOtherFiles(),
-                fitness.inexactCopies());
+                fitness.inexactCopies(),
+                !disk.equals(ClusterView.Disk.UNKNOWN),
+                Math.max(0, disk.freeBytes()),
+                disk.syncMicros());
     }
 }
