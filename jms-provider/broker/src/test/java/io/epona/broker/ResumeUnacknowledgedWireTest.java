@@ -7,6 +7,7 @@ import io.epona.harness.Ports;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.AcknowledgeConfirmedDecoder;
+import io.epona.protocol.wire.BrowsedDecoder;
 import io.epona.protocol.wire.ConsumerOpenedDecoder;
 import io.epona.protocol.wire.DeliveryDecoder;
 import io.epona.protocol.wire.DisconnectDecoder;
@@ -186,6 +187,31 @@ class ResumeUnacknowledgedWireTest {
         client.acknowledge(1, 1, 1, 1, COUNT).askConfirmed(1, 1).read(AcknowledgeConfirmedDecoder.TEMPLATE_ID);
         client.send(1, COUNT + 1, false, "orders", "m" + (COUNT + 1));
         assertEquals(COUNT + 1, next(other));
+    }
+
+    /** A leader that has not yet noticed its successor numbers non-persistent messages by the same clock. */
+    @Test
+    void shouldNotLetAClaimFromBeforeARestartTakeAMessageThatHasArrivedSince() throws Exception {
+        restart();
+        other = connect(1234, Protocol.VERSION, false);
+        other.send(1, 1, false, "orders", "m" + (COUNT + 1));
+        confirmed(other);
+        other.browse(1, COUNT + 1, 0, 0, "orders");
+        for (int i = 0; i <= COUNT; i++) {
+            WireClient.Frame frame = other.read(BrowsedDecoder.TEMPLATE_ID);
+            numbers[COUNT] = new BrowsedDecoder()
+                    .wrap(frame.buffer(), frame.body(), frame.blockLength(), frame.version())
+                    .messageNumber();
+        }
+        resume();
+
+        open(0, 1, 2, 3, 4, 5, COUNT);
+        assertEquals(List.of(), opened());
+        client.acknowledge(1, 1, 1, 1, COUNT).askConfirmed(1, 1).read(AcknowledgeConfirmedDecoder.TEMPLATE_ID);
+        client.resumeComplete().credit(1, 10);
+
+        assertEquals(COUNT, next(client));
+        assertEquals(COUNT + 1, next(client));
     }
 
     @Test

@@ -199,7 +199,7 @@ public final class BrokerCore {
      */
     public void start() {
         attachReads.run();
-        gracePeriod.start();
+        gracePeriod.start(numbers.last());
         effects.versions().onServing(effects);
         activateFormat();
         site.ifPresent(SiteAgent::beforeCycle);

@@ -42,11 +42,12 @@ final class ClientResumeGracePeriod {
         this.followsForcedPromotion = site.isNewlyForced();
     }
 
-    /** Starts the grace period. */
-    void start() {
+    /** @param lastNumber the last message number that was assigned before the restart, or a later one */
+    void start(long lastNumber) {
         connections.redeliveryFlags().recover(followsForcedPromotion);
         for (MessageQueue queue : destinations.durableQueues()) {
             if (!queue.awaitedHolders().isEmpty()) {
+                queue.awaitedHolders().setLastNumberBeforeRestart(lastNumber);
                 queues.add(queue);
             }
         }

@@ -29,8 +29,8 @@ import org.agrona.MutableDirectBuffer;
  */
 final class ReplicatingLeaderJournal implements Journal {
     /**
-     * A leader that paused for less than this cannot have been replaced. It is the shortest heartbeat timeout, less the
-     * interval of the heartbeats.
+     * A shorter pause of the leader causes no election. It is the shortest heartbeat timeout, less the interval of the
+     * heartbeats.
      */
     private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
 

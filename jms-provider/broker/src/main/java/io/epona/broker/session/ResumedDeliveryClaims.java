@@ -125,6 +125,9 @@ final class ResumedDeliveryClaims {
         } else if (hasReservationEnded && !holder.queue().awaitedHolders().isEmpty()) {
             // One of the connections awaited after a restart may have received the message meanwhile.
             return false;
+        } else if (holder.queue().awaitedHolders().isHeldBack(messageNumber)) {
+            // A former leader that had not yet noticed its successor gave this number to a non-persistent message.
+            return true;
         } else if (hasReservationEnded
                 && (holder.isStandby()
                         || ReclaimedMessageLocks.isGroupElsewhere(holder.queue(), messageNumber, holder))) {

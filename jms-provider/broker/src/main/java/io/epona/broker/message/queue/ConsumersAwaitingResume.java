@@ -13,6 +13,7 @@ public final class ConsumersAwaitingResume {
     private Set<Object> holders = Set.of();
 
     private boolean isSuspended;
+    private long lastNumberBeforeRestart = Long.MAX_VALUE;
 
     /** @param onNone runs when the last holder is removed */
     ConsumersAwaitingResume(Runnable onNone) {
@@ -37,6 +38,15 @@ public final class ConsumersAwaitingResume {
         if (isEmpty()) {
             onNone.run();
         }
+    }
+
+    public void setLastNumberBeforeRestart(long number) {
+        lastNumberBeforeRestart = number;
+    }
+
+    /** Whether a message with this number would have arrived since the restart, and cannot have been delivered yet. */
+    public boolean isHeldBack(long number) {
+        return !holders.isEmpty() && number > lastNumberBeforeRestart;
     }
 
     public boolean contains(Object holder) {
