@@ -5,8 +5,10 @@ import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.peer.NodeStatusReport;
@@ -146,7 +148,7 @@ final class ReplicaConsistencyChecker {
                 membership.logPosition(), status.map(own -> own.log().end()).orElse(0L));
         if (watchdog.isStalled(condition(membership, status, reports), position, clock.nanoTime())) {
             PeerStatusPoller.leader(reports)
-                    .ifPresent(leader -> requireSameHistory(membership.member().head(), leader));
+                    .ifPresent(leader -> requireSameHistory(membership, leader));
             LOGGER.warn(
                     "node makes no progress although a quorum responds, and restarts replication; if this repeats, check"
                             + " the disks, and with epona doctor that UDP passes between the nodes: logEnd={}",
@@ -159,14 +161,25 @@ final class ReplicaConsistencyChecker {
      * A stall is no evidence against the files, since the network or a disk may be the cause. But a quorum that has
      * forgotten a term can use it again, and then only the entries tell the two histories apart.
      */
-    private void requireSameHistory(LastCommittedJournalBatch lastCommitted, NodeStatusReport leader) {
+    private void requireSameHistory(ClusterParticipation membership, NodeStatusReport leader) {
+        MemberEndpoints address = settings.members().get(leader.node());
+        LastCommittedJournalBatch lastCommitted = membership.member().head();
         long position = lastCommitted.logPosition();
         if (leader.state().term() >= lastCommitted.batchId().term()
-                && peers.lacksEntryEndingAt(settings.members().get(leader.node()), position)) {
+                && peers.lacksEntryEndingAt(address, position)) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.DIVERGED,
                     "leader's log lacks an entry that this node has committed: logPosition=" + position + " leader="
                             + leader.node());
+        }
+        // Nothing truncates the uncommitted end of the leader's own term.
+        RaftLogExtent log = membership.status().map(RaftStatus::log).orElse(RaftLogExtent.EMPTY);
+        if (log.lastTerm() == leader.state().term()
+                && log.end() <= leader.state().logPosition()
+                && peers.lacksEntryEndingAt(address, log.end())) {
+            throw new NodeResyncRequiredException(
+                    NodeResyncReason.LEFT_BEHIND,
+                    "leader's log does not continue this node's: logEnd=" + log.end() + " leader=" + leader.node());
         }
     }
 

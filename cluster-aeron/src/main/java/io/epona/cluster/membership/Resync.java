@@ -44,6 +44,13 @@ import org.slf4j.LoggerFactory;
  */
 final class Resync implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(Resync.class);
+
+    /**
+     * In heartbeat timeouts. A leader that waits for its disk keeps its role for up to three, and reads the
+     * acknowledgements only then. They count for one more.
+     */
+    private static final int EXPIRY_TIMEOUTS = 4;
+
     private static final long PROGRESS_INTERVAL_NS = TimeUnit.SECONDS.toNanos(10);
     private static final long MAX_RETRY_DELAY_S = 60;
     private static final NodeStatusReport.Query DISK_USAGE = new NodeStatusReport.Query(Long.MAX_VALUE, true);
@@ -87,7 +94,7 @@ final class Resync implements AutoCloseable {
         this.counters = counters;
         this.isClosed = isClosed;
         this.lifecycle = lifecycle;
-        expiredNs = lifecycle.nowNs() + TimeUnit.MILLISECONDS.toNanos(settings.heartbeatTimeoutMs());
+        expiredNs = lifecycle.nowNs() + EXPIRY_TIMEOUTS * TimeUnit.MILLISECONDS.toNanos(settings.heartbeatTimeoutMs());
     }
 
     /** The extent of the node's own Raft log; null unless that is known to be undamaged. Any thread. */

@@ -14,9 +14,8 @@ import io.epona.cluster.progress.ReplicationStatus;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.NoRouteToHostException;
+import java.net.ConnectException;
 import java.net.Socket;
-import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
@@ -262,18 +261,22 @@ public final class PeerStatusPoller implements AutoCloseable {
     }
 
     /**
-     * Whether a member's machine refuses or resets a new connection. A broken link or a paused process lets it time out
-     * instead, which proves nothing. Blocks like {@link #poll}.
+     * Whether a member's machine refuses a new connection. A broken link or a paused process lets it time out instead,
+     * which proves nothing. Blocks like {@link #poll}.
      */
     public boolean hasExited(MemberEndpoints member) {
-        try (PeerConnection call = connect(member)) {
-            NodeFormatVersions.read(call.request(PeerRequestServer.ASK_FORMAT));
-            return false;
-        } catch (IOException e) {
-            Throwable cause = e instanceof SSLException && e.getCause() != null ? e.getCause() : e;
-            return cause instanceof EOFException
-                    || cause instanceof SocketException && !(cause instanceof NoRouteToHostException);
+        // A process that is exiting may accept one more connection, and then reset it.
+        for (int attempt = 0; attempt < 2; attempt++) {
+            try (PeerConnection call = connect(member)) {
+                NodeFormatVersions.read(call.request(PeerRequestServer.ASK_FORMAT));
+                return false;
+            } catch (ConnectException e) {
+                return true;
+            } catch (IOException e) {
+                LOGGER.debug("node does not answer: member={} cause={}", member.text(), e.getMessage());
+            }
         }
+        return false;
     }
 
     /** Whether a member proves that no entry of its Raft log ends at this position. Blocks while it reads its log. */

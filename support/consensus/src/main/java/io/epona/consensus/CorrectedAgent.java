@@ -11,6 +11,7 @@ import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import java.io.IOException;
 import java.util.IdentityHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** Checks consensus messages before Aeron handles them, and guards its truncations. Confined to the module's thread. */
 public final class CorrectedAgent extends ConsensusModuleAgent {
@@ -23,7 +24,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
 
     private boolean hasJoinFailed;
     private boolean hasCompletedElection;
-    private boolean hasRepeatedHeartbeat;
+    private OptionalLong repeatedHeartbeatNs = OptionalLong.empty();
 
     /** Called by Aeron. */
     public CorrectedAgent(ConsensusModule.Context context) {
@@ -75,10 +76,11 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
 
     /** Sends again what this node has last told its followers or its leader. It changes no state of Raft. */
     void repeatHeartbeat() {
-        if (election != null || !hasCompletedElection) {
+        // The counters of a closed module are unmapped.
+        if (election != null || !hasCompletedElection || aeron.isClosed()) {
             return;
         }
-        hasRepeatedHeartbeat = true;
+        repeatedHeartbeatNs = OptionalLong.of(clusterClock.timeNanos());
         if (role == Cluster.Role.LEADER) {
             publishCommitPosition(commitPosition.get(), leadershipTermId);
         } else {
@@ -128,11 +130,11 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
     /** Aeron checks the quorum only while it accepts proposals. */
     @Override
     public int slowTickWork(long nowNs) {
-        if (hasRepeatedHeartbeat) {
+        if (repeatedHeartbeatNs.isPresent() && nowNs - repeatedHeartbeatNs.getAsLong() < leaderHeartbeatTimeoutNs) {
             // Aeron would check its timeouts before it reads the heartbeats that arrived while it waited for the disk.
-            hasRepeatedHeartbeat = false;
             consensusAdapter.poll(Integer.MAX_VALUE);
         }
+        repeatedHeartbeatNs = OptionalLong.empty();
         int work = super.slowTickWork(nowNs);
         if (election == null
                 && role == Cluster.Role.LEADER
