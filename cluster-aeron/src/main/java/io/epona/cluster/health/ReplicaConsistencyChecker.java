@@ -147,8 +147,7 @@ final class ReplicaConsistencyChecker {
         long position = Math.max(
                 membership.logPosition(), status.map(own -> own.log().end()).orElse(0L));
         if (watchdog.isStalled(condition(membership, status, reports), position, clock.nanoTime())) {
-            PeerStatusPoller.leader(reports)
-                    .ifPresent(leader -> requireSameHistory(membership, leader));
+            PeerStatusPoller.leader(reports).ifPresent(leader -> requireSameHistory(membership, leader));
             LOGGER.warn(
                     "node makes no progress although a quorum responds, and restarts replication; if this repeats, check"
                             + " the disks, and with epona doctor that UDP passes between the nodes: logEnd={}",
@@ -165,8 +164,7 @@ final class ReplicaConsistencyChecker {
         MemberEndpoints address = settings.members().get(leader.node());
         LastCommittedJournalBatch lastCommitted = membership.member().head();
         long position = lastCommitted.logPosition();
-        if (leader.state().term() >= lastCommitted.batchId().term()
-                && peers.lacksEntryEndingAt(address, position)) {
+        if (leader.state().term() >= lastCommitted.batchId().term() && peers.lacksEntryEndingAt(address, position)) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.DIVERGED,
                     "leader's log lacks an entry that this node has committed: logPosition=" + position + " leader="

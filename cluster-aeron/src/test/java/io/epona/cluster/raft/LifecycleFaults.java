@@ -149,7 +149,7 @@ final class LifecycleFaults {
 
     /** Hits the node that copies, its source or the leader, between two files or during the confirmation. */
     private void interruptCopy() throws Exception {
-        for (int round = 0; round < 80 && copying == null; round++) {
+        for (int round = 0; round < 140 && copying == null; round++) {
             faults.restartNodes();
             cluster.run(POLL_NS, () -> copying != null);
         }

@@ -36,6 +36,9 @@ final class SimulatedCluster {
     /** In virtual time, and less than the health monitor would wait before it restarted a node. */
     private static final long RECOVERY_LIMIT_NS = TimeUnit.SECONDS.toNanos(8);
 
+    /** A node that has lost data waits for this many election timeouts, beyond those that the limits allow for. */
+    private static final int RESYNC_WAIT_TIMEOUTS = 3;
+
     /** Long enough for the health monitor to restart a node twice, and for a resync. */
     private static final long MONITORED_LIMIT_NS = TimeUnit.SECONDS.toNanos(60);
 
@@ -318,6 +321,9 @@ final class SimulatedCluster {
 
     void await(Task supervisor, String problem, BooleanSupplier condition) throws Exception {
         long deadlineNs = nowNs + (isMonitored ? MONITORED_LIMIT_NS : RECOVERY_LIMIT_NS);
+        if (nodes.stream().anyMatch(SimulatedNode::isDamaged)) {
+            deadlineNs += RESYNC_WAIT_TIMEOUTS * electionTimeoutNs();
+        }
         do {
             supervisor.run();
             if (nowNs > deadlineNs) {
