@@ -161,9 +161,11 @@ supr java.lang.Record
 CLSS public final io.epona.broker.replica.ClusterView
 cons public init(int,long,java.util.List<io.epona.broker.replica.ClusterView$Member>,io.epona.broker.replica.ClusterView$Counters,java.util.Map<java.lang.Integer,java.lang.Long>)
 cons public init(int,long,java.util.List<io.epona.broker.replica.ClusterView$Member>,io.epona.broker.replica.ClusterView$Counters,java.util.Map<java.lang.Integer,java.lang.Long>,java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Fitness>)
+cons public init(int,long,java.util.List<io.epona.broker.replica.ClusterView$Member>,io.epona.broker.replica.ClusterView$Counters,java.util.Map<java.lang.Integer,java.lang.Long>,java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Fitness>,java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Disk>)
 fld public final static long MAX_LAG_MS = 3000
 innr public final static !enum Role
 innr public final static Counters
+innr public final static Disk
 innr public final static Fitness
 innr public final static Member
 meth public boolean canRestart(int)
@@ -180,9 +182,11 @@ meth public int node()
 meth public int quorum()
 meth public int remainingWithout(int)
 meth public io.epona.broker.replica.ClusterView$Counters counters()
+meth public io.epona.broker.replica.ClusterView$Disk diskOf(io.epona.broker.replica.ClusterView$Member)
 meth public io.epona.broker.replica.ClusterView$Fitness fitnessOf(io.epona.broker.replica.ClusterView$Member)
 meth public io.epona.broker.replica.ClusterView$Member self()
 meth public java.util.List<io.epona.broker.replica.ClusterView$Member> members()
+meth public java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Disk> disks()
 meth public java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Fitness> fitness()
 meth public java.util.Map<java.lang.Integer,java.lang.Long> clockOffsetsMs()
 meth public java.util.Optional<io.epona.broker.replica.ClusterView$Member> leader()
@@ -202,6 +206,17 @@ meth public long elections()
 meth public long resyncCopiedBytes()
 meth public long resyncTotalBytes()
 meth public long resyncs()
+supr java.lang.Record
+
+CLSS public final static io.epona.broker.replica.ClusterView$Disk
+ outer io.epona.broker.replica.ClusterView
+cons public init(long,long)
+fld public final static io.epona.broker.replica.ClusterView$Disk UNKNOWN
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public long freeBytes()
+meth public long syncMicros()
 supr java.lang.Record
 
 CLSS public final static io.epona.broker.replica.ClusterView$Fitness
