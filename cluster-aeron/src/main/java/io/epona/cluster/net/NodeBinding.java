@@ -20,7 +20,7 @@ public record NodeBinding(Outcome outcome, InetAddress address, String values) {
     /** A socket of either IP version takes this as all its addresses, whereas one for IPv4 rejects {@code ::}. */
     private static final InetAddress ALL = new InetSocketAddress("0.0.0.0", 0).getAddress();
 
-    /** What a node does, with the cause and the remedy if an operator should know. */
+    /** The decision, with its cause and remedy if it needs an operator. */
     public enum Outcome {
         /** The node binds {@code cluster.bindAddress}, or else the address of its member name. */
         AS_NAMED("", ""),

@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 
 /** How long the fsyncs of a machine take, and whether they succeed. It outlasts the machine's processes. */
 final class SimulatedDiskHealth {
-    /** What a sound disk reports. Its fsyncs take no virtual time. */
-    static final long SOUND_SYNC_NS = TimeUnit.MICROSECONDS.toNanos(500);
+    /** The fsync time that a healthy disk reports, although it takes no virtual time. */
+    static final long HEALTHY_SYNC_NS = TimeUnit.MICROSECONDS.toNanos(500);
 
     private final LongSupplier clock;
     private long latencyNs;

@@ -95,7 +95,7 @@ final class SimulatedProcess {
 
     private long onLogWrite() {
         sync(1, true);
-        return Math.max(SimulatedDiskHealth.SOUND_SYNC_NS, disk.doneNs(cluster.nowNs(), 1) - cluster.nowNs());
+        return Math.max(SimulatedDiskHealth.HEALTHY_SYNC_NS, disk.doneNs(cluster.nowNs(), 1) - cluster.nowNs());
     }
 
     /** Makes the Raft thread wait for fsyncs, or fail, at the end of its duty cycle. */
