@@ -50,7 +50,7 @@ final class ClusterStatusCommand implements Callable<Integer> {
 
     @Option(
             names = "--disks",
-            description = "Also show each node's free disk space and fsync time. Queries the leader.")
+            description = "Also show each node's free disk space and fsync time. Needs --url or --site.")
     private boolean showsDisks;
 
     @Mixin
