@@ -2,6 +2,7 @@ package io.epona.broker.settings;
 
 import io.epona.broker.settings.key.AllowedValues;
 import io.epona.broker.settings.key.DestinationKey;
+import io.epona.broker.settings.pattern.QueueTemplates;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.text.Utf8;
 
@@ -37,7 +38,7 @@ public record DeliveryPolicy(
     public static final double MAX_BACKOFF = AllowedValues.MAX_BACKOFF;
 
     /** Stands for the name of the destination. */
-    private static final char PLACEHOLDER = '*';
+    private static final char PLACEHOLDER = QueueTemplates.PLACEHOLDER;
 
     /** Ten deliveries without delay, then {@code DLQ.<name>}; expired messages are discarded. */
     public static final DeliveryPolicy DEFAULT = new DeliveryPolicy(10, 0, 2, 60_000, 0.1, "DLQ.*", "");
@@ -152,17 +153,6 @@ public record DeliveryPolicy(
         int at = pattern.indexOf(PLACEHOLDER);
         String name = at < 0 ? pattern : pattern.substring(0, at) + destination + pattern.substring(at + 1);
         return Utf8.truncate(name, Protocol.MAX_NAME_LENGTH);
-    }
-
-    /** The destination for which a pattern names this queue; an empty string for any destination, null for none. */
-    static String sourceOf(String pattern, String queue) {
-        int at = pattern.indexOf(PLACEHOLDER);
-        if (at < 0) {
-            return !pattern.isEmpty() && pattern.equals(queue) ? "" : null;
-        }
-        String end = pattern.substring(at + 1);
-        boolean isOne = queue.length() >= pattern.length() && queue.startsWith(pattern.substring(0, at));
-        return isOne && queue.endsWith(end) ? queue.substring(at, queue.length() - end.length()) : null;
     }
 
     /**

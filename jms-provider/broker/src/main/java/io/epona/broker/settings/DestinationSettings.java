@@ -1,5 +1,6 @@
 package io.epona.broker.settings;
 
+import io.epona.broker.settings.pattern.QueueTemplates;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -225,8 +226,8 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
     }
 
     private boolean isForDeadLetters(String queue, DeliveryPolicy policy) {
-        return isFor(policy, DeliveryPolicy.sourceOf(policy.deadLetterQueue(), queue))
-                || isFor(policy, DeliveryPolicy.sourceOf(policy.expiryQueue(), queue));
+        return isFor(policy, QueueTemplates.sourceOf(policy.deadLetterQueue(), queue))
+                || isFor(policy, QueueTemplates.sourceOf(policy.expiryQueue(), queue));
     }
 
     private boolean isFor(DeliveryPolicy policy, String source) {
@@ -238,8 +239,8 @@ public record DestinationSettings(boolean isAutoCreated, List<Rule> rules) {
         Rule rule = rule(queue);
         return rule != null
                 && NamePattern.isPattern(rule.pattern().text())
-                && (DeliveryPolicy.sourceOf(rule.policy().deadLetterQueue(), queue) != null
-                        || DeliveryPolicy.sourceOf(rule.policy().expiryQueue(), queue) != null);
+                && (QueueTemplates.sourceOf(rule.policy().deadLetterQueue(), queue) != null
+                        || QueueTemplates.sourceOf(rule.policy().expiryQueue(), queue) != null);
     }
 
     /** Whether the rule for a queue has its exact name, or its own {@code maxDeliveries} or {@code deadLetterQueue}. */

@@ -1,0 +1,20 @@
+package io.epona.broker.settings.pattern;
+
+/** The names of dead-letter and expiry queues in the settings, such as {@code DLQ.*}. */
+public final class QueueTemplates {
+    /** Stands for the name of the destination that a message comes from. */
+    public static final char PLACEHOLDER = '*';
+
+    private QueueTemplates() {}
+
+    /** The destination for which a template names this queue; an empty string for any destination, null for none. */
+    public static String sourceOf(String template, String queue) {
+        int at = template.indexOf(PLACEHOLDER);
+        if (at < 0) {
+            return !template.isEmpty() && template.equals(queue) ? "" : null;
+        }
+        String end = template.substring(at + 1);
+        boolean isOne = queue.length() >= template.length() && queue.startsWith(template.substring(0, at));
+        return isOne && queue.endsWith(end) ? queue.substring(at, queue.length() - end.length()) : null;
+    }
+}
