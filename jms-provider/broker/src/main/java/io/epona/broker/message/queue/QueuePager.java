@@ -6,8 +6,10 @@ import io.epona.logging.AsyncLogger;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -16,6 +18,9 @@ import java.util.Set;
  * <p>Paging is invisible outside a chunk: a page preserves indexes, handles and states, and any access to an entry
  * pages it in. So a chunk may be paged out whenever another one grows or is paged in, and even a scan of a whole queue
  * stays within the cache. If the page file cannot be written, chunks stay resident and count against the heap budget.
+ *
+ * <p>Nothing is appended to a chunk that is paged out. So the last chunk of a lane stays while it is small, or a slow
+ * queue would get a page for every few messages. Such chunks take at most half of the cache.
  *
  * <p>Paging in blocks unless the chunk was {@linkplain QueueEntryChunk#fetch() fetched}. Confined to the thread that
  * owns the queues.
@@ -30,6 +35,12 @@ public final class QueuePager implements QueuePriorityLane.Pager {
 
     /** After a failed write, the next attempt follows when the resident chunks have grown by this fraction. */
     private static final int RETRY_PARTS = 8;
+
+    /** The chunks that hold one message of a topic take at most this fraction of the cache. */
+    private static final int SHARED_PARTS = 2;
+
+    /** A shorter chunk would save less heap than its page takes. */
+    private static final int MIN_SHARED_SIZE = 16;
 
     private final long cacheBytes;
     private final PageFile file;
@@ -88,6 +99,19 @@ public final class QueuePager implements QueuePriorityLane.Pager {
         return isFailing;
     }
 
+    /**
+     * The subscriptions of a topic grow in step, and compaction moves a message in all of them at once. Their chunks
+     * must therefore fit into the cache together. The arrays double, so the limit is checked when they are full.
+     */
+    @Override
+    public boolean isFull(QueueEntryChunk chunk, int queueCount) {
+        return queueCount > 1
+                && chunk.liveCount() > 0
+                && chunk.size() >= MIN_SHARED_SIZE
+                && chunk.size() == chunk.load().capacity()
+                && 2L * chunk.arrayBytes() * queueCount > cacheBytes / SHARED_PARTS;
+    }
+
     @Override
     public void onChanged(QueueEntryChunk chunk) {
         int bytes = chunk.liveCount() == 0 ? 0 : NODE_BYTES + chunk.arrayBytes();
@@ -110,9 +134,15 @@ public final class QueuePager implements QueuePriorityLane.Pager {
 
     private void trim(QueueEntryChunk spared) {
         boolean mayWrite = true;
+        long smallBytes = cacheBytes / 2 / Math.max(1, resident.size());
+        List<QueueEntryChunk> growing = new ArrayList<>();
         for (Iterator<QueueEntryChunk> oldest = resident.iterator(); residentBytes > cacheBytes && oldest.hasNext(); ) {
             QueueEntryChunk chunk = oldest.next();
             if (chunk == spared) {
+                continue;
+            } else if (chunk.cachedBytes() < smallBytes && chunk == chunk.lane().last() && chunk.page() == null) {
+                oldest.remove();
+                growing.add(chunk);
                 continue;
             }
             ChunkPage page = chunk.page() == null && mayWrite ? write(chunk) : chunk.page();
@@ -125,6 +155,7 @@ public final class QueuePager implements QueuePriorityLane.Pager {
                 chunk.pageOut(page);
             }
         }
+        resident.addAll(growing);
         isFailing &= !mayWrite;
         threshold = mayWrite ? cacheBytes : residentBytes + residentBytes / RETRY_PARTS;
     }

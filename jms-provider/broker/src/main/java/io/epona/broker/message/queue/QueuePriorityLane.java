@@ -51,6 +51,9 @@ final class QueuePriorityLane {
         /** Called when a chunk has been resized, paged in, emptied or refilled. Never pages out that chunk. */
         void onChanged(QueueEntryChunk chunk);
 
+        /** Whether a chunk is too large for the cache to hold one like it for each of so many queues. */
+        boolean isFull(QueueEntryChunk chunk, int queueCount);
+
         /** Restores the arrays of a paged-out chunk. It keeps its page. If this throws, nothing has changed. */
         void pageIn(QueueEntryChunk chunk);
 
@@ -146,7 +149,11 @@ final class QueuePriorityLane {
 
     /** @return the chunk whose last entry is the new message */
     QueueEntryChunk append(long number, long position, int length, long expirationMs, long dueMs, int traits) {
-        boolean isNew = last == null || isFull(last);
+        // An append never reads a page.
+        boolean isNew = last == null
+                || isFull(last)
+                || last.isPagedOut()
+                || pager != null && pager.isFull(last, QueueEntryAttributes.shares(traits));
         if (isNew) {
             QueueEntryChunk previous = last;
             addChunk(chunks.size(), new QueueEntryChunk(this));

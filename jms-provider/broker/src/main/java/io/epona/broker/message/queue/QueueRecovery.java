@@ -5,7 +5,7 @@ import io.epona.broker.message.MessageGroupKey;
 
 /** Rebuilds one queue from journal records, which may be replayed out of message order and more than once. */
 public final class QueueRecovery {
-    /** Runs of up to this fraction of a chunk are decoded, so that they merge into full chunks. */
+    /** Runs of less than this fraction of a chunk are decoded, so that they merge into full chunks. */
     private static final int SHORT_RUN_PARTS = 8;
 
     private final MessageQueue queue;
@@ -90,7 +90,7 @@ public final class QueueRecovery {
         return summary != null
                 && queue.isPaged()
                 && queue.memory.pager().isOverflowing()
-                && summary.count() > capacity / SHORT_RUN_PARTS
+                && summary.count() >= capacity / SHORT_RUN_PARTS
                 && summary.count() <= capacity
                 && (lane.last() == null || lane.last().lastNumber() < summary.firstNumber());
     }

@@ -55,7 +55,9 @@ public final class SparseChunkCompactor {
     }
 
     private boolean isSparse(QueueEntryChunk chunk) {
+        // A chunk that is paged out has no memory to free, and compacting it would wait for a read.
         return chunk.liveCount() > 0
+                && !chunk.isPagedOut()
                 && chunk.liveCount() * SPARSE_RATIO <= chunk.size()
                 && (chunk.size() >= chunkCapacity / GROWING_PARTS
                         || chunk != chunk.lane().last());

@@ -15,7 +15,11 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Paging changes nothing about a queue's entries, and a restart or failover leaves them on disk. */
 class PagedQueueTest {
@@ -44,8 +48,7 @@ class PagedQueueTest {
                         chunk.state(i),
                         chunk.expirationMs(i),
                         chunk.dueMs(i),
-                        chunk.group(i),
-                        chunk.handle(i) % QueueEntryChunk.CAPACITY)
+                        chunk.group(i))
                 .toString()));
         return entries;
     }
@@ -69,8 +72,10 @@ class PagedQueueTest {
         });
     }
 
-    private static void fillAndChange(MessageQueue queue, long seed) {
+    /** Returns the handle that each message had when it was added, by its number. */
+    private static int[] fillAndChange(MessageQueue queue, long seed) {
         Random random = new Random(seed);
+        int[] handles = new int[COUNT + 1];
         for (int number = 1; number <= COUNT; number++) {
             boolean isUnusual = number > COUNT / 2 && random.nextInt(50) == 0;
             int priority = random.nextInt(3);
@@ -82,6 +87,7 @@ class PagedQueueTest {
                     random.nextInt(10) == 0 ? NOW_MS + number : 0,
                     random.nextInt(10) == 0 ? NOW_MS + number : 0,
                     QueueEntryAttributes.of(1 + random.nextInt(3), isUnusual, 0));
+            queue.visit(number, priority, (chunk, index) -> handles[(int) chunk.number(index)] = chunk.handle(index));
             if (random.nextBoolean()) {
                 queue.setLastGroup(priority, MessageGroupKey.of(random.nextLong(), random.nextBoolean()));
             }
@@ -97,17 +103,75 @@ class PagedQueueTest {
             }
         }
         queue.memory.compactor().compactAllBut(0);
+        return handles;
     }
 
     @Test
     void shouldKeepEveryStateOfAnEntryWithinTheCache() {
         long seed = Seeds.any();
 
-        fillAndChange(paged, seed);
+        int[] handles = fillAndChange(paged, seed);
         fillAndChange(unpaged, seed);
 
         assertEquals(entries(unpaged), entries(paged), "seed=" + seed);
+        paged.forEach((chunk, index) -> assertEquals(index, chunk.resolve(handles[(int) chunk.number(index)])));
         assertTrue(pager.residentBytes() <= CACHE, "seed=" + seed);
+    }
+
+    private List<MessageQueue> newQueues(int count) {
+        return IntStream.range(0, count)
+                .mapToObj(i -> new MessageQueue(2 + i, QueueName.ofQueue("q" + i), true, work -> {}, deadlines, memory))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20, 1", "20, 20", "400, 1", "400, 400"})
+    void shouldAppendToManyQueuesWithoutPagingIn(int queueCount, int shares) {
+        List<MessageQueue> queues = newQueues(queueCount);
+        int traits = QueueEntryAttributes.of(shares, false, 0);
+
+        for (int number = 1; number <= 600; number++) {
+            for (MessageQueue queue : queues) {
+                queue.add(number, 8L * number, 100, PRIORITY, 0, 0, traits);
+            }
+            memory.compactor().run();
+        }
+
+        assertEquals(0, pager.readCount());
+        assertTrue(pager.residentBytes() <= CACHE);
+        List<Long> numbers = new ArrayList<>();
+        queues.get(queueCount / 2).forEach((chunk, index) -> numbers.add(chunk.number(index)));
+        assertEquals(LongStream.rangeClosed(1, 600).boxed().toList(), numbers);
+    }
+
+    /** Compaction does that for each message that it moves. */
+    @Test
+    void shouldReadEachPageOnceToVisitTheMessagesInAllSubscriptions() {
+        List<MessageQueue> queues = newQueues(40);
+        int traits = QueueEntryAttributes.of(queues.size(), false, 0);
+        LongStream.rangeClosed(1, 600)
+                .forEach(number -> queues.forEach(queue -> queue.add(number, 8, 100, PRIORITY, 0, 0, traits)));
+        long chunkCount =
+                (long) queues.size() * queues.get(0).lanes[PRIORITY].chunks().size();
+
+        for (int number = 1; number <= 600; number++) {
+            for (MessageQueue queue : queues) {
+                queue.visit(number, PRIORITY, (chunk, index) -> chunk.relocate(index, 16, queues.size()));
+            }
+        }
+
+        assertTrue(pager.readCount() <= chunkCount, "readCount=" + pager.readCount() + " chunkCount=" + chunkCount);
+    }
+
+    @Test
+    void shouldKeepTheLastChunkOfASlowQueueWhileABusyOneFillsTheCache() {
+        MessageQueue slow = newQueues(1).get(0);
+
+        for (int number = 1; number <= 10 * COUNT; number++) {
+            (number % 5_000 == 0 ? slow : paged).add(number, 8L * number, 100, PRIORITY, 0, 0, TRAITS);
+        }
+
+        assertEquals(1, slow.lanes[PRIORITY].chunks().size());
     }
 
     @Test
