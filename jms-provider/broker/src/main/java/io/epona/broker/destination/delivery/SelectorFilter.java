@@ -34,6 +34,11 @@ record SelectorFilter(MessageSelector selector, SelectorIndexPrefilter prefilter
     }
 
     @Override
+    public boolean isSelectorOnly() {
+        return true;
+    }
+
+    @Override
     public int cost() {
         return selector.text().length() >>> CHARACTERS_PER_UNIT_SHIFT;
     }

@@ -52,6 +52,28 @@ public final class MessageNumberRanges {
         }
     }
 
+    /** Adds the numbers of another set, and perhaps some in between. */
+    public void addAll(MessageNumberRanges other) {
+        for (int range = 0; range < other.count; range++) {
+            add(other.start(range), other.end(range));
+        }
+    }
+
+    private void add(long start, long end) {
+        add(start);
+        int range = rangeAtOrBelow(start);
+        // The ranges that it reaches merge with it.
+        int top = rangeAtOrBelow(end);
+        bounds[2 * top + 1] = Math.max(end, end(top));
+        bounds[2 * top] = start(range);
+        System.arraycopy(bounds, 2 * (range + 1), bounds, 2 * (top + 1), 2 * (count - range - 1));
+        count -= range - top;
+    }
+
+    public long heapBytes() {
+        return (long) Long.BYTES * bounds.length;
+    }
+
     /** The highest range that starts at or below a number, or the count if there is none. */
     private int rangeAtOrBelow(long number) {
         int low = 0;
@@ -74,6 +96,16 @@ public final class MessageNumberRanges {
         System.arraycopy(bounds, 2 * range, bounds, 2 * (range + 1), 2 * (count++ - range));
         bounds[2 * range] = number;
         bounds[2 * range + 1] = number;
+    }
+
+    /** Removes all numbers that are greater than this one. */
+    public void removeAfter(long number) {
+        int kept = rangeAtOrBelow(number);
+        count -= kept;
+        System.arraycopy(bounds, 2 * kept, bounds, 0, 2 * count);
+        if (count > 0) {
+            bounds[1] = Math.min(number, end(0));
+        }
     }
 
     /** Removes all numbers up to and including this one. */

@@ -1,8 +1,8 @@
 package io.epona.broker.message.match;
 
 /**
- * Bounds the heap of all {@link MessageKeyIndex} instances of a broker. The largest stops first, and leaves room for
- * the others.
+ * Bounds the heap of all {@link MessageKeyIndex} instances of a broker, and of what else spares selectors a scan. The
+ * largest stops first, and leaves room for the others.
  */
 public final class KeyIndexBudget {
     private static final int ROOM_FACTOR = 8;
@@ -19,11 +19,11 @@ public final class KeyIndexBudget {
     }
 
     /** Whether an index of this size may take one more step of growth. */
-    boolean admitsGrowth(long heldBytes) {
+    public boolean admitsGrowth(long heldBytes) {
         return heldBytes / ROOM_FACTOR < limit - usedBytes;
     }
 
-    void add(long bytes) {
+    public void add(long bytes) {
         usedBytes += bytes;
     }
 }

@@ -2,6 +2,7 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.collections.LongRowHashTable;
 import java.util.Arrays;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /**
@@ -61,6 +62,13 @@ final class BusyGroupSkippedMessages {
 
     boolean isEmpty() {
         return count == 0;
+    }
+
+    /** Visits all numbers in no particular order, and some that have been removed. */
+    void forEach(LongConsumer visitor) {
+        for (int node = 1; node < usedTo; node++) {
+            visitor.accept(numbers[node]);
+        }
     }
 
     /** The number of the group's first message that is still ready, or 0. */

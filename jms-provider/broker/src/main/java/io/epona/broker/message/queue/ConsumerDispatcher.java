@@ -84,7 +84,7 @@ final class ConsumerDispatcher {
     void onLanesDropped() {
         setGroups(null);
         if (cursors != null) {
-            cursors.dropIndex();
+            cursors.onLanesDropped();
             cursors = attached.isEmpty() ? null : cursors;
         }
     }
@@ -476,6 +476,7 @@ final class ConsumerDispatcher {
 
     private boolean dispatch(QueueDispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int index) {
         if (consumer.isTooLong(chunk, index)) {
+            consumer.putBack(chunk, index);
             skipTooLong(consumer, chunk.length(index));
             return true;
         } else if (!turn.admitsDelivery(consumer.queue().horizon(), chunk, index, consumer.room())) {

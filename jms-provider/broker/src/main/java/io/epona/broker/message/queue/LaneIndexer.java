@@ -46,6 +46,11 @@ final class LaneIndexer {
         return keys;
     }
 
+    /** The requeued messages that have not been offered yet. */
+    MessageNumberRanges returned() {
+        return returned;
+    }
+
     /** Pages nothing in. */
     private boolean mayExist(long number) {
         QueueEntryChunk chunk = lane.chunks().chunkAt(number);

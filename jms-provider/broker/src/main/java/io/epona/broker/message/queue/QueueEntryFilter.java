@@ -33,6 +33,11 @@ public interface QueueEntryFilter {
         return null;
     }
 
+    /** Whether it accepts all messages that match its {@link #selector}, like any other filter of that selector. */
+    default boolean isSelectorOnly() {
+        return false;
+    }
+
     /**
      * Reads the keys of any message of the queue, and returns whether it could. Only called if there is a
      * {@link #selector}.

@@ -33,6 +33,7 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
     /** Null until the second selector. */
     private SelectorIndex<SelectorQueueCursor> indexed;
 
+    private final ClosedCursors closed;
     private boolean hadSelector;
     private boolean isLastReadIntact;
     private long missesLeft;
@@ -43,6 +44,7 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
         this.lanes = lanes;
         this.heap = heap;
         this.indexers = new LaneIndexer[lanes.length];
+        this.closed = new ClosedCursors(heap);
     }
 
     boolean isEmpty() {
@@ -54,6 +56,7 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
     }
 
     void add(SelectorQueueCursor cursor) {
+        closed.restore(cursor);
         boolean hasSelector = cursor.filter().selector() != null;
         if (hasSelector && hadSelector && indexed == null) {
             indexed = new SelectorIndex<>();
@@ -91,7 +94,9 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
         return indexers[priority];
     }
 
+    /** The cursor must have put back any message that it has found but not delivered. */
     void remove(SelectorQueueCursor cursor) {
+        closed.save(cursor);
         skipping.remove(cursor);
         if (!unindexed.remove(cursor) && indexed != null) {
             indexed.remove(cursor);
@@ -102,8 +107,13 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
         }
     }
 
-    /** Returns the heap of the index to the budget. No indexed cursor may search afterwards. */
-    void dropIndex() {
+    /** Returns all heap to the budget, because the lanes are gone. No indexed cursor may search afterwards. */
+    void onLanesDropped() {
+        closed.clear();
+        dropIndex();
+    }
+
+    private void dropIndex() {
         for (LaneIndexer indexer : indexers) {
             if (indexer != null) {
                 indexer.keys().clear();
@@ -122,6 +132,7 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
     }
 
     void onAdded(int priority, long number) {
+        closed.onReady(priority, number);
         if (indexed != null && !hasIndexed() && --missesLeft < 0) {
             dropIndex();
         } else if (indexers[priority] != null) {
@@ -131,6 +142,7 @@ final class SelectorCursorSet implements LaneIndexer.Consumers {
 
     /** Called when a message becomes ready again. */
     void onReturned(QueueEntryChunk chunk, int index) {
+        closed.onReady(chunk.lane().priority(), chunk.number(index));
         for (int i = 0; i < unindexed.size(); i++) {
             unindexed.get(i).onReturned(chunk, index);
         }

@@ -23,6 +23,7 @@ final class SelectorPriorityCursor {
 
     private int index;
     private long lastScannedNumber;
+    private long rejectedCount;
     private QueueEntryChunk foundChunk;
     private int foundIndex;
     /** Whether the last search stopped for a read, or at a busy group whose message there was no room to skip. */
@@ -46,6 +47,33 @@ final class SelectorPriorityCursor {
     void useIndex(int[] newKeys, LaneIndexer newIndexer) {
         keys = newKeys;
         indexer = newIndexer;
+    }
+
+    void continueFrom(SelectorProgress progress) {
+        lastScannedNumber = progress.lastScannedNumber(lane.priority());
+        requeued.addAll(progress.requeued(lane.priority()));
+    }
+
+    /** Also notes the messages that the cursor would have got from its index, or from the release of their groups. */
+    void saveTo(SelectorProgress progress) {
+        MessageNumberRanges pending = new MessageNumberRanges();
+        pending.addAll(requeued);
+        if (skipped != null) {
+            skipped.forEach(pending::add);
+        }
+        long last = indexer == null
+                ? lastScannedNumber
+                : Math.min(lastScannedNumber, indexer.keys().to());
+        if (indexer != null) {
+            pending.addAll(indexer.returned());
+        }
+        pending.removeAfter(last);
+        progress.set(lane.priority(), last, pending);
+    }
+
+    /** How many ready messages it has examined that do not match. */
+    long rejectedCount() {
+        return rejectedCount;
     }
 
     /** Passes the messages that were indexed while the cursor was idle, since none of them was offered to it. */
@@ -234,13 +262,17 @@ final class SelectorPriorityCursor {
             if (turn.budget().isAwaitingRead()) {
                 requeued.add(candidate.number(at));
                 isBlocked = true;
+            } else {
+                rejectedCount++;
             }
             return false;
         }
         turn.budget().chargeMessage(candidate.length(at), filter.cost());
         foundChunk = candidate;
         foundIndex = at;
-        return filter.matches(candidate, at);
+        boolean isMatch = filter.matches(candidate, at);
+        rejectedCount += isMatch ? 0 : 1;
+        return isMatch;
     }
 
     QueueEntryChunk foundChunk() {

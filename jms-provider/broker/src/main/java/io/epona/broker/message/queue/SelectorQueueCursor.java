@@ -20,6 +20,9 @@ final class SelectorQueueCursor {
     private long exhaustedTurn;
     private boolean isListedAsSkipping;
 
+    /** The messages that earlier cursors of its selector have rejected. */
+    private long formerRejectedCount;
+
     /**
      * Creates a cursor before the first message.
      *
@@ -48,6 +51,35 @@ final class SelectorQueueCursor {
                 cursors[priority].useIndex(keys, indexers.apply(priority));
             }
         }
+    }
+
+    /** Skips what earlier cursors of the same selector have examined. It must not have searched yet. */
+    void continueFrom(SelectorProgress progress) {
+        formerRejectedCount = progress.rejectedCount();
+        for (int priority = 0; priority < lanes.length; priority++) {
+            if (lanes[priority] != null && progress.lastScannedNumber(priority) > 0) {
+                cursor(priority).continueFrom(progress);
+            }
+        }
+    }
+
+    /** How many messages this cursor and those that it continues have rejected. */
+    long rejectedCount() {
+        long count = formerRejectedCount;
+        for (SelectorPriorityCursor cursor : cursors) {
+            count += cursor == null ? 0 : cursor.rejectedCount();
+        }
+        return count;
+    }
+
+    SelectorProgress progress() {
+        SelectorProgress progress = new SelectorProgress(rejectedCount());
+        for (SelectorPriorityCursor cursor : cursors) {
+            if (cursor != null) {
+                cursor.saveTo(progress);
+            }
+        }
+        return progress;
     }
 
     boolean isIndexed() {

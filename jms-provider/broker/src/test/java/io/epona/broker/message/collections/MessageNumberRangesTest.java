@@ -10,6 +10,8 @@ import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MessageNumberRangesTest {
     private final MessageNumberRanges ranges = new MessageNumberRanges();
@@ -44,6 +46,33 @@ class MessageNumberRangesTest {
         TreeSet<Long> distinct = new TreeSet<>(drained);
         assertEquals(List.copyOf(distinct), drained, "seed=" + seed);
         assertTrue(distinct.containsAll(added), "seed=" + seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {40, 5_000})
+    void shouldMergeAnotherSetAndDropTheNumbersAboveALimit(int count) {
+        long seed = Seeds.any();
+        Random random = new Random(seed);
+        MessageNumberRanges other = new MessageNumberRanges();
+        TreeSet<Long> added = new TreeSet<>();
+        for (int i = 0; i < count; i++) {
+            MessageNumberRanges target = random.nextBoolean() ? ranges : other;
+            long start = random.nextLong(1, 10L * count);
+            LongStream.range(start, start + random.nextInt(12)).forEach(number -> {
+                added.add(number);
+                target.add(number);
+            });
+        }
+        long limit = 8L * count;
+
+        ranges.addAll(other);
+        ranges.removeAfter(limit);
+
+        List<Long> drained = drain();
+        TreeSet<Long> distinct = new TreeSet<>(drained);
+        assertEquals(List.copyOf(distinct), drained, "seed=" + seed);
+        assertTrue(distinct.containsAll(added.headSet(limit, true)) && distinct.last() <= limit, "seed=" + seed);
+        assertTrue(count > MessageNumberRanges.MAX_RANGES || added.containsAll(distinct), "seed=" + seed);
     }
 
     private List<Long> addTens(int count) {

@@ -21,7 +21,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 
-/** Applies the same random operations to a queue that indexes its selectors and to one that only evaluates them. */
+/**
+ * Applies the same random operations to a queue that indexes its selectors and keeps the progress of closed consumers,
+ * and to one that only evaluates them.
+ */
 class IndexedDispatchPropertyTest {
     private static final int STEPS = 1_000;
 
@@ -48,6 +51,7 @@ class IndexedDispatchPropertyTest {
         private final boolean hasGroups;
         private final int consumerPriorities;
         private final int messagePriorities;
+        private final List<String> recurring;
         private long lastNumber;
         private long nowMs = 100;
 
@@ -56,6 +60,7 @@ class IndexedDispatchPropertyTest {
             random = new Random(new SplittableRandom(seed).nextLong());
             draw = new RandomSelectors(random);
             hasGroups = random.nextBoolean() && !isLagging;
+            recurring = Stream.generate(draw::selector).limit(3).toList();
             consumerPriorities = draw.pick(List.of(1, 1, 1, 3));
             messagePriorities = draw.pick(List.of(1, 3));
             indexed.memory.keyIndexBudget().setLimit(draw.pick(List.of(0, 1_000, 1_000_000)));
@@ -107,7 +112,8 @@ class IndexedDispatchPropertyTest {
         }
 
         private void open() {
-            String selector = isLagging ? "a = " + random.nextInt(5) : random.nextInt(10) == 0 ? null : draw.selector();
+            String drawn = random.nextBoolean() ? draw.pick(recurring) : draw.selector();
+            String selector = isLagging ? "a = " + random.nextInt(5) : random.nextInt(10) == 0 ? null : drawn;
             int priority = random.nextInt(consumerPriorities);
             int credit = random.nextInt(20);
             Stream<String> taken = indexed.consumers.stream()

@@ -62,6 +62,11 @@ final class SelectorQueueFixture {
         }
 
         @Override
+        public boolean isSelectorOnly() {
+            return isIndexed;
+        }
+
+        @Override
         public boolean readKeys(QueueEntryChunk chunk, int index, MessageKeys keys) {
             NioBuffer message = read(chunk, index);
             return keys.read(message, 0, message.capacity());
