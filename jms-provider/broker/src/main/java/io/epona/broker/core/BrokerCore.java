@@ -8,6 +8,7 @@ import io.epona.broker.core.inbound.ClientSocketHandler;
 import io.epona.broker.core.inbound.ConnectionAcceptor;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.StorageReleaser;
 import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.recovery.ConsistencyCheck;
 import io.epona.broker.recovery.compaction.BacklogSorter;
@@ -68,6 +69,7 @@ public final class BrokerCore {
     private final IdleDestinationSweeper sweeper;
     private final BacklogSorter sorter;
     private final Checkpointer checkpoints;
+    private final StorageReleaser storage;
     private final ConsistencyCheck check;
     private final HandoverSource handover;
     private final MetricsHistorySampler metrics;
@@ -114,6 +116,7 @@ public final class BrokerCore {
         sweeper = components.sweeper;
         sorter = dutyCycle.maintenance().sorter();
         checkpoints = components.checkpoints;
+        storage = components.storage;
         check = components.check;
         handover = components.handover;
         metrics = components.metrics;
@@ -277,6 +280,7 @@ public final class BrokerCore {
      * empty if the state is consistent. Takes time in proportion to the number of messages.
      */
     public List<String> audit() {
+        storage.finish();
         return check.run(references -> {
             connections.audit(references);
             handover.audit(references);

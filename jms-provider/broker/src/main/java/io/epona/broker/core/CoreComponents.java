@@ -45,6 +45,7 @@ import io.epona.broker.destination.delivery.QueueOverflowEvictor;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.delivery.StorageReleaser;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
@@ -127,6 +128,7 @@ final class CoreComponents {
     final ConnectionRegistry connections;
     final Checkpointer checkpoints;
     final DestinationRegistry destinations;
+    final StorageReleaser storage;
     final ConsistencyCheck check;
     final HandoverSource handover;
     final IdleDestinationSweeper sweeper;
@@ -171,7 +173,8 @@ final class CoreComponents {
         this.indexedJournal = new IndexedJournal(journal, policies::indexedProperties, loop);
         QueuedMessageReader reader = state.newReader(journal);
         ProducerThrottle throttle = producerThrottle(settings);
-        MessageRemover removal = new MessageRemover(effects, state.references(), state.memory());
+        this.storage = new StorageReleaser(state.references(), state.memory(), journal.reads(), loop);
+        MessageRemover removal = new MessageRemover(effects, storage, state.memory());
         DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters =
                 new DeadLetterMover(journal, effects, destinations, router, removal, throttle, statistics, reader);
@@ -342,7 +345,7 @@ final class CoreComponents {
         journalRetention.keepFor(
                 indexedJournal.pins()::oldest, state.site(), state.large(), state.history(), retention);
         JournalCompactor compactor = new JournalCompactor(
-                journal, state, recorded, journalRetention, settings.heapBudget(), loop::nanoTime, clock);
+                journal, state, storage, recorded, journalRetention, settings.heapBudget(), loop::nanoTime, clock);
         BacklogSorter sorter = new BacklogSorter(journal, state, compactor, settings.heapBudget(), loop, clock);
         return new JournalMaintenance(
                 settings,

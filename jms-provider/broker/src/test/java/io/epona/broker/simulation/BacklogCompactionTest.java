@@ -154,6 +154,20 @@ class BacklogCompactionTest {
         disk.assertLedgerBalances();
     }
 
+    @ParameterizedTest(name = "cluster {0}")
+    @ValueSource(booleans = {false, true})
+    void shouldReleaseADeletedBacklogInStepsAndThenDropItsSegments(boolean isCluster) {
+        start(Seeds.any(), 40, isCluster);
+        ModelDestinationName deleted = QUEUES.get(0);
+        disk.send(List.of(deleted, deleted, deleted, QUEUES.get(1)), 5 * COUNT, LENGTH);
+        long end = disk.journal().appendPosition();
+
+        disk.delete(deleted);
+        broker.await(() -> disk.journal().oldestPosition() > end / 2, "compaction");
+
+        disk.assertLedgerBalances();
+    }
+
     private int countFound(String state) {
         return Collections.frequency(new WireAdmin(disk.simulation()).readReport("pastMessages", "* 0 0"), state);
     }

@@ -81,7 +81,11 @@ public final class MessageDeadlineTimer {
             // A chunk that was parked is still in the heap.
             deadlines.remove(chunk);
             MessageQueue queue = MessageQueue.of(chunk);
-            if (!queue.awaitedHolders().isEmpty()) {
+            if (queue.isDiscarded()) {
+                // The chunk was parked when its queue was deleted, and may still have entries.
+                parked.remove(queue);
+                continue;
+            } else if (!queue.awaitedHolders().isEmpty()) {
                 QueueEntryDeadlines.postpone(queue, chunk, nowMs + HOLDER_CHECK_MS);
             } else if (!chunk.fetch(0)) {
                 deadLetters.awaitRead(queue);

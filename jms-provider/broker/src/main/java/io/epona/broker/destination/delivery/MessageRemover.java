@@ -5,7 +5,6 @@ import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.memory.InMemoryMessageStore;
-import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.buffer.NioBuffer;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
@@ -15,14 +14,14 @@ public final class MessageRemover {
     static final int BATCH_LIMIT = 4096;
 
     private final JournalEffectWriter effects;
-    private final JournalReferenceCounts references;
+    private final StorageReleaser storage;
     private final InMemoryMessageStore memory;
     private final NioBuffer view = new NioBuffer();
     private long removedCount;
 
-    public MessageRemover(JournalEffectWriter effects, JournalReferenceCounts references, InMemoryMessageStore memory) {
+    public MessageRemover(JournalEffectWriter effects, StorageReleaser storage, InMemoryMessageStore memory) {
         this.effects = effects;
-        this.references = references;
+        this.storage = storage;
         this.memory = memory;
     }
 
@@ -42,7 +41,7 @@ public final class MessageRemover {
         if (isRecorded(queue, chunk, index)) {
             numbers.addLong(chunk.number(index));
         }
-        releaseStorage(chunk, index);
+        storage.release(chunk, index);
         queue.remove(chunk, index);
         removedCount++;
     }
@@ -88,18 +87,6 @@ public final class MessageRemover {
 
     /** Drops all messages of a deleted queue. None may still be in flight. */
     void discard(MessageQueue queue) {
-        queue.forEachChunk(chunk -> {
-            if (!chunk.isPagedOut() || !references.tryReleaseAll(chunk)) {
-                chunk.forEachLive(index -> releaseStorage(chunk, index));
-            }
-        });
-        queue.retire();
-    }
-
-    private void releaseStorage(QueueEntryChunk chunk, int index) {
-        references.release(chunk, index);
-        if (chunk.position(index) < 0) {
-            memory.release(~chunk.position(index));
-        }
+        storage.releaseAll(queue);
     }
 }

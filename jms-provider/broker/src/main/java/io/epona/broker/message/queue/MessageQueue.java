@@ -41,7 +41,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     long messageCount;
     long byteCount;
     private int consumerCount;
-    private int attachedCount;
+    private long attachedCount;
     long delayedCount;
     long addedCount;
     QueueEntryObserver observer;
@@ -147,13 +147,18 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     /** Permanently empties a deleted queue: a stale reference finds no entry in it and cannot add one. */
     public void retire() {
+        retire(QueueEntryChunk::retire);
+    }
+
+    /** Like {@link #retire()}, but leaves it to the caller to {@linkplain QueueEntryChunk#retire retire} each chunk. */
+    public void retire(Consumer<QueueEntryChunk> remains) {
         // An XA branch may still hold messages, and never settles those of a deleted queue.
         memory.deliveryBudget().onReleased(isDiscarded ? 0 : lockedCount());
         isDiscarded = true;
         forEachChunk(chunk -> {
             deadlines.remove(chunk);
             memory.compactor().remove(chunk);
-            chunk.retire();
+            remains.accept(chunk);
         });
         Arrays.fill(lanes, null);
         messageCount = 0;

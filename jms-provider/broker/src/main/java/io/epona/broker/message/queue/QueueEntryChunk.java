@@ -250,7 +250,7 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
     }
 
     /** Marks all entries as removed because the queue was deleted. */
-    void retire() {
+    public void retire() {
         if (isPagedOut()) {
             // There is no need to read the entries: without slots, every handle is stale.
             freePage();

@@ -2,6 +2,7 @@ package io.epona.broker.recovery.compaction;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.SentMessageRouter;
+import io.epona.broker.destination.delivery.StorageReleaser;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.compaction.SegmentCopier.Progress;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
@@ -85,6 +86,7 @@ public final class JournalCompactor {
     private static final long REPORT_PAUSE_NS = TimeUnit.SECONDS.toNanos(1);
 
     private final Journal journal;
+    private final StorageReleaser storage;
     private final MessageHistoryMetadata history;
     private final PendingCorruptionReports reports;
     private final SentMessageRouter router;
@@ -149,6 +151,7 @@ public final class JournalCompactor {
     public JournalCompactor(
             Journal journal,
             BrokerState state,
+            StorageReleaser storage,
             List<JournaledState> recorded,
             JournalRetention retention,
             long heapBudget,
@@ -157,6 +160,7 @@ public final class JournalCompactor {
         this.nanoTime = nanoTime;
         this.retention = retention;
         this.journal = journal;
+        this.storage = storage;
         this.history = state.history();
         this.reports = state.corruption();
         this.router = state.router();
@@ -413,7 +417,10 @@ public final class JournalCompactor {
         isAwaitingQuarantine = false;
         Progress progress = copier.step(appendLimit);
         isAwaitingRead = progress == Progress.AWAITING_READ;
-        if (progress == Progress.DONE && journal.isOldestRetained()) {
+        if (progress == Progress.DONE && journal.isOldestRetained() && storage.isPending()) {
+            // The remaining references may be those of a deleted queue.
+            return false;
+        } else if (progress == Progress.DONE && journal.isOldestRetained()) {
             awaitQuarantine();
         }
         return progress == Progress.DONE && !isAwaitingQuarantine;
