@@ -1,6 +1,7 @@
 package io.epona.broker.users;
 
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.settings.pattern.PatternTree;
 import io.epona.protocol.Wildcards;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.protocol.text.ValueText;
@@ -8,9 +9,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -31,10 +34,17 @@ public final class PermissionRules {
     private static final String NEXT_DESTINATION = ",(?=queue://|topic://|broker$|$)";
 
     private final List<PermissionRule> rules;
+    private final Map<PermissionScope.Kind, PatternTree<PermissionRule>> byPattern =
+            new EnumMap<>(PermissionScope.Kind.class);
     private final String suspectDenial;
 
     private PermissionRules(List<PermissionRule> rules) {
         this.rules = List.copyOf(rules);
+        for (PermissionScope.Kind kind : PermissionScope.Kind.values()) {
+            byPattern.put(kind, new PatternTree<>());
+        }
+        rules.forEach(rule -> rule.destinations()
+                .forEach(each -> byPattern.get(each.kind()).add(each.pattern().text(), rule)));
         suspectDenial = suspectPatterns(
                         rules.stream().filter(rule -> !rule.isAllowing()).toList())
                 .stream()
@@ -141,12 +151,19 @@ public final class PermissionRules {
 
     /** @param roles the user's roles; empty for an anonymous client */
     AuthorizationDecision decide(Set<String> roles, Permission permission, PermissionScope scope) {
-        for (PermissionRule rule : rules) {
+        for (PermissionRule rule : candidatesFor(scope)) {
             if (rule.appliesTo(roles, permission) && rule.decides(scope)) {
                 return rule.decision();
             }
         }
         return NO_RULE;
+    }
+
+    /** The rules that may decide about a scope, in the order of the file. A rule may follow itself. */
+    private List<PermissionRule> candidatesFor(PermissionScope scope) {
+        return NamePattern.isPattern(scope.name())
+                ? rules
+                : byPattern.get(scope.kind()).matching(scope.name());
     }
 
     /** Describes the patterns that are probably in another product's syntax. A deny rule with one protects nothing. */
@@ -233,7 +250,7 @@ public final class PermissionRules {
         Set<String> users = new HashSet<>();
         Set<String> creators = new HashSet<>();
         boolean mayBeDenied = false;
-        for (PermissionRule rule : rules) {
+        for (PermissionRule rule : candidatesFor(destination)) {
             if (!rule.decides(destination)) {
                 continue;
             }
