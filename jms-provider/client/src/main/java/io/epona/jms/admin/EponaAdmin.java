@@ -137,10 +137,9 @@ public final class EponaAdmin implements AutoCloseable {
         return find(DestinationKind.TOPIC, name);
     }
 
-    /** A name that is also a pattern matches other names too, so this filters for the exact one. */
     private DestinationInfo find(DestinationKind kind, String name) throws JMSException {
         List<DestinationInfo> found = new ArrayList<>();
-        listings.list(DestinationRequests.list(kind, name), row -> {
+        listings.list(DestinationRequests.find(kind, name), row -> {
             if (row.name().equals(name)) {
                 found.add(info(row));
             }

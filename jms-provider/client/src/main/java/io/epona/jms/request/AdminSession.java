@@ -51,7 +51,11 @@ public final class AdminSession {
         ListingPage page = call(listing.first(PAGE_ROWS));
         page.rows().forEach(consumer);
         while (!page.isComplete() && !page.rows().isEmpty()) {
-            page = call(listing.after(page.rows().get(page.rows().size() - 1), PAGE_ROWS));
+            ListingRow last = page.rows().get(page.rows().size() - 1);
+            if (listing.endsWith(last)) {
+                return;
+            }
+            page = call(listing.after(last, PAGE_ROWS));
             page.rows().forEach(consumer);
         }
     }

@@ -5,6 +5,7 @@ import static io.epona.jms.link.AdminRequest.flag;
 import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.ListingPage;
+import io.epona.jms.link.AdminRequestSender.ListingRow;
 import io.epona.jms.link.MinVersion;
 import io.epona.jms.link.ShardRouting;
 import io.epona.protocol.Protocol;
@@ -38,6 +39,31 @@ public final class DestinationRequests {
                         .afterName(after.name())
                         .pattern(pattern)
                         .encodedLength());
+    }
+
+    /**
+     * A listing that includes the destination of this name, if there is one. A name that is also a pattern matches
+     * other names too, so the listing starts just before it and stops once it has passed it.
+     */
+    public static ListingRequest find(DestinationKind kind, String name) {
+        ListingRequest matching = list(kind, name);
+        String before = name.isEmpty() ? "" : name.substring(0, name.offsetByCodePoints(name.length(), -1));
+        return new ListingRequest() {
+            @Override
+            public AdminRequest<ListingPage> after(ListingRow row, int maxRows) {
+                return matching.after(row, maxRows);
+            }
+
+            @Override
+            public AdminRequest<ListingPage> first(int maxRows) {
+                return after(new ListingRow(kind, before, "", null, Map.of()), maxRows);
+            }
+
+            @Override
+            public boolean endsWith(ListingRow row) {
+                return row.name().compareTo(name) >= 0;
+            }
+        };
     }
 
     public static AdminRequest<Void> create(DestinationKind kind, String name) {

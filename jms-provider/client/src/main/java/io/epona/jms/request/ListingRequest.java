@@ -16,6 +16,11 @@ public interface ListingRequest {
         return after(new ListingRow(DestinationKind.NONE, "", "", null, Map.of()), maxRows);
     }
 
+    /** Whether the rows after this one are of no interest, so that no further page is read. */
+    default boolean endsWith(ListingRow row) {
+        return false;
+    }
+
     default ShardRouting routing() {
         return first(1).routing();
     }
