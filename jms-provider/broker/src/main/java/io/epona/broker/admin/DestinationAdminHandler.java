@@ -66,7 +66,7 @@ public final class DestinationAdminHandler {
                 authorizer.require(Permission.ADMINISTER, PermissionScope.BROKER);
             }
             List<DestinationLister.Row> rows =
-                    lister.destinations(query, row -> authorizer.mayMonitor(scope(row.kind(), row.name())));
+                    lister.destinations(query, (kind, name) -> authorizer.mayMonitor(scope(kind, name)));
             request.respond(socket -> AdminResponseEncoder.listed(socket, request.number(), rows, query.limit()));
         });
     }
@@ -296,16 +296,13 @@ public final class DestinationAdminHandler {
             throws RequestRejectedException {
         request.require(Permission.ADMINISTER, scope(kind, name));
         request.authorizer().shards().checkDefinitionChange();
-        List<SubscriptionKey> subscriptions = destinations.subscriptions().stream()
-                .filter(each ->
-                        kind == DestinationKind.TOPIC && each.topic().name().equals(name))
-                .map(DurableSubscription::key)
-                .toList();
+        List<DurableSubscription> subscriptions =
+                kind == DestinationKind.TOPIC ? destinations.subscriptionsOf(requireTopic(name)) : List.of();
         long count = kind == DestinationKind.TOPIC
                 ? deleter.deleteTopic(requireTopic(name), isForced)
                 : deleter.deleteQueue(requireQueue(destinations, name), isForced);
-        for (SubscriptionKey key : subscriptions) {
-            request.authorizer().shards().onDefinitionChanged(key.onAllShards(), DefinitionChange.DELETED);
+        for (DurableSubscription each : subscriptions) {
+            request.authorizer().shards().onDefinitionChanged(each.key().onAllShards(), DefinitionChange.DELETED);
         }
         onChanged(request, kind, name, isForced ? DefinitionChange.DELETED_BY_FORCE : DefinitionChange.DELETED);
         request.authorizer().audit("deleted", "destination", scope(kind, name), "messages", count);

@@ -14,6 +14,8 @@ import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.protocol.ErrorCode;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Deletes queues, topics and durable subscriptions. Deleting a destination in use requires force: its messages are
@@ -82,12 +84,18 @@ public final class DestinationDeleter {
     }
 
     private long empty(MessageQueue queue) {
-        if (!queue.isIdle()) {
-            connections.dropConsumers(queue);
-        }
+        dropConsumers(List.of(queue), queue.name());
         long count = queue.messageCount();
         deliveries.discard(queue);
         return count;
+    }
+
+    private void dropConsumers(List<MessageQueue> queues, String name) {
+        Set<MessageQueue> inUse =
+                queues.stream().filter(queue -> !queue.isIdle()).collect(Collectors.toSet());
+        if (!inUse.isEmpty()) {
+            connections.dropConsumers(inUse, name);
+        }
     }
 
     /**
@@ -132,23 +140,20 @@ public final class DestinationDeleter {
 
     /** @return how many messages were dropped, in all of its subscriptions */
     long deleteTopic(Topic topic, boolean isForced) throws RequestRejectedException {
-        if (!isForced && !destinations.ownSubscriptions(topic).isEmpty()) {
+        if (!isForced && !topic.ownSubscriptions().isEmpty()) {
             throw new RequestRejectedException(
                     ErrorCode.DESTINATION_IN_USE,
                     "topic has subscriptions: name=" + topic.name() + " subscriptions="
-                            + destinations.ownSubscriptions(topic).size());
+                            + topic.ownSubscriptions().size());
         }
-        long count = 0;
-        List<DurableSubscription> durable = destinations.subscriptions().stream()
-                .filter(subscription -> subscription.topic() == topic)
-                .toList();
-        for (DurableSubscription subscription : durable) {
+        // Non-durable subscriptions end with their consumers, so their messages are counted first.
+        long count = topic.ownSubscriptions().stream()
+                .filter(queue -> !queue.isDurable())
+                .mapToLong(MessageQueue::messageCount)
+                .sum();
+        dropConsumers(topic.ownSubscriptions(), topic.name());
+        for (DurableSubscription subscription : destinations.subscriptionsOf(topic)) {
             count += drop(subscription);
-        }
-        // Non-durable subscriptions end with their consumers.
-        for (MessageQueue queue : destinations.ownSubscriptions(topic)) {
-            count += queue.messageCount();
-            connections.dropConsumers(queue);
         }
         remove(topic, true);
         return count;

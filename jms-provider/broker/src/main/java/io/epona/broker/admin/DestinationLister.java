@@ -1,17 +1,19 @@
 package io.epona.broker.admin;
 
 import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.DestinationProperties;
-import io.epona.broker.settings.NamePattern;
+import io.epona.protocol.Wildcards;
 import io.epona.protocol.wire.DestinationKind;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.PriorityQueue;
-import java.util.function.Predicate;
+import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -22,8 +24,8 @@ public final class DestinationLister {
     /** The maximum number of rows per page. */
     static final int MAX_ROWS = 1_000;
 
-    private static final Comparator<Row> ORDER =
-            Comparator.comparing(Row::kind).thenComparing(Row::clientId).thenComparing(Row::name);
+    private static final Comparator<SubscriptionKey> KEY_ORDER =
+            Comparator.comparing(SubscriptionKey::clientId).thenComparing(SubscriptionKey::name);
 
     private final DestinationRegistry destinations;
 
@@ -60,6 +62,11 @@ public final class DestinationLister {
                     queue.consumerCount());
         }
 
+        /** The sums over its own subscriptions. */
+        static Counts of(Topic topic) {
+            return topic.ownSubscriptions().stream().map(Counts::of).reduce(new Counts(0, 0, 0, 0, 0), Counts::plus);
+        }
+
         Counts plus(Counts other) {
             return new Counts(
                     messages + other.messages,
@@ -75,40 +82,56 @@ public final class DestinationLister {
      *
      * @param isShown filters by kind and name; evaluated only for candidates for this page
      */
-    List<Row> destinations(Query query, Predicate<Row> isShown) {
-        Row after = row(query.afterKind(), query.afterName(), "");
-        NamePattern pattern = query.pattern().isEmpty() ? null : NamePattern.of(query.pattern());
-        Stream<Row> queues = query.kind() == DestinationKind.TOPIC
-                ? Stream.empty()
-                : destinations.queues().stream().map(queue -> row(DestinationKind.QUEUE, queue.name(), ""));
-        Stream<Row> topics = query.kind() == DestinationKind.QUEUE
-                ? Stream.empty()
-                : destinations.topics().stream().map(topic -> row(DestinationKind.TOPIC, topic.name(), ""));
-        Stream<Row> wanted = Stream.concat(queues, topics)
-                .filter(row -> ORDER.compare(row, after) > 0)
-                .filter(row -> pattern == null || pattern.matches(row.name()));
-        return first(wanted, query.limit(), isShown).stream().map(this::counted).toList();
-    }
-
-    private static Row row(DestinationKind kind, String name, String clientId) {
-        return new Row(kind, name, clientId, null, 0, DestinationProperties.NONE);
-    }
-
-    private Row counted(Row row) {
-        DestinationProperties properties = destinations.properties(row.name(), row.kind() == DestinationKind.TOPIC);
-        if (row.kind() == DestinationKind.QUEUE) {
-            return new Row(row.kind(), row.name(), "", Counts.of(destinations.findQueue(row.name())), 0, properties);
+    List<Row> destinations(Query query, BiPredicate<DestinationKind, String> isShown) {
+        List<Row> rows = new ArrayList<>();
+        Map<Topic, Counts> wildcardCounts = new HashMap<>();
+        int count = rowCount(query.limit());
+        for (DestinationKind kind : List.of(DestinationKind.QUEUE, DestinationKind.TOPIC)) {
+            names(query, kind)
+                    .filter(name -> isShown.test(kind, name))
+                    .limit(count - rows.size())
+                    .forEach(name ->
+                            rows.add(kind == DestinationKind.QUEUE ? queueRow(name) : topicRow(name, wildcardCounts)));
         }
-        List<MessageQueue> subscriptions = destinations.findTopic(row.name()).subscriptions();
-        Counts sum = subscriptions.stream().map(Counts::of).reduce(new Counts(0, 0, 0, 0, 0), Counts::plus);
-        return new Row(row.kind(), row.name(), "", sum, subscriptions.size(), properties);
+        return rows;
+    }
+
+    /** The names of one kind that a query asks for, in their order. */
+    private Stream<String> names(Query query, DestinationKind kind) {
+        DestinationKind other = kind == DestinationKind.QUEUE ? DestinationKind.TOPIC : DestinationKind.QUEUE;
+        if (query.kind() == other || kind.compareTo(query.afterKind()) < 0) {
+            return Stream.empty();
+        }
+        String pattern = query.pattern().isEmpty() ? Wildcards.ANY_WORDS : query.pattern();
+        String after = kind == query.afterKind() ? query.afterName() : "";
+        return kind == DestinationKind.QUEUE
+                ? destinations.queuesMatching(pattern, after).map(MessageQueue::name)
+                : destinations.topicsMatching(pattern, after).map(Topic::name);
+    }
+
+    private Row queueRow(String name) {
+        Counts counts = Counts.of(destinations.findQueue(name));
+        return new Row(DestinationKind.QUEUE, name, "", counts, 0, destinations.properties(name, false));
+    }
+
+    /** @param wildcardCounts the sums over each wildcard's subscriptions, which many rows may share */
+    private Row topicRow(String name, Map<Topic, Counts> wildcardCounts) {
+        Topic topic = destinations.findTopic(name);
+        Counts counts = Counts.of(topic);
+        int subscriptions = topic.ownSubscriptions().size();
+        for (Topic wildcard : topic.wildcards()) {
+            counts = counts.plus(wildcardCounts.computeIfAbsent(wildcard, Counts::of));
+            subscriptions += wildcard.ownSubscriptions().size();
+        }
+        return new Row(DestinationKind.TOPIC, name, "", counts, subscriptions, destinations.properties(name, true));
     }
 
     /** Returns a page of a topic's durable subscriptions, with one more row than the limit if there is a next page. */
     List<Row> subscriptions(Topic topic, int limit, SubscriptionKey after) {
-        Row afterRow = row(DestinationKind.NONE, after.name(), after.clientId());
-        Stream<Row> wanted = destinations.subscriptions().stream()
-                .filter(subscription -> subscription.topic() == topic)
+        return destinations.subscriptionsOf(topic).stream()
+                .filter(subscription -> KEY_ORDER.compare(subscription.key(), after) > 0)
+                .sorted(Comparator.comparing(DurableSubscription::key, KEY_ORDER))
+                .limit(rowCount(limit))
                 .map(subscription -> new Row(
                         DestinationKind.NONE,
                         subscription.key().name(),
@@ -116,25 +139,10 @@ public final class DestinationLister {
                         Counts.of(subscription.queue()),
                         0,
                         DestinationProperties.NONE))
-                .filter(row -> ORDER.compare(row, afterRow) > 0);
-        return first(wanted, limit, row -> true);
+                .toList();
     }
 
-    /** Selects the first rows without sorting all of them, since there may be very many. */
-    private static List<Row> first(Stream<Row> rows, int limit, Predicate<Row> isShown) {
-        int count = Math.min(MAX_ROWS, Math.max(1, limit)) + 1;
-        PriorityQueue<Row> best = new PriorityQueue<>(ORDER.reversed());
-        rows.forEach(row -> {
-            boolean isFull = best.size() == count;
-            if ((!isFull || ORDER.compare(row, best.peek()) < 0) && isShown.test(row)) {
-                if (isFull) {
-                    best.poll();
-                }
-                best.add(row);
-            }
-        });
-        List<Row> sorted = new ArrayList<>(best);
-        sorted.sort(ORDER);
-        return sorted;
+    private static int rowCount(int limit) {
+        return Math.min(MAX_ROWS, Math.max(1, limit)) + 1;
     }
 }

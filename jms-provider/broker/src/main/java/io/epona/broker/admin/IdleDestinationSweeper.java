@@ -3,6 +3,7 @@ package io.epona.broker.admin;
 import io.epona.broker.destination.DestinationListener;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.WildcardBacklogs;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
@@ -110,7 +111,11 @@ public final class IdleDestinationSweeper implements DestinationListener {
             lastRecovered = destinations.lastNumber();
             destinations.addListener(this);
             destinations.queues().forEach(queue -> add(queue.number()));
-            destinations.topics().forEach(topic -> add(topic.number()));
+            for (Topic topic : destinations.topics()) {
+                // Recovery does not tell to which topics the messages of a wildcard subscription belong.
+                topic.onQueued(1, router.numbers().last());
+                add(topic.number());
+            }
             onCycle();
         }
     }
@@ -174,13 +179,14 @@ public final class IdleDestinationSweeper implements DestinationListener {
             return Long.MAX_VALUE;
         }
         DestinationDependents dependents = newDependents.get();
+        WildcardBacklogs backlogs = new WildcardBacklogs();
         long nextMs = candidates.size() > maxVisits ? INTERVAL_MS : Long.MAX_VALUE;
         int deletedCount = 0;
         for (int i = Math.min(maxVisits, candidates.size()); i > 0 && deletedCount < MAX_DELETIONS; i--) {
             Candidate candidate = candidates.remove();
             QueueName name = nameOf(candidate.number);
             long idleMs = idleMs(candidate.number, name);
-            long remainingMs = idleMs == NEVER ? Long.MAX_VALUE : remainingMs(candidate, idleMs);
+            long remainingMs = idleMs == NEVER ? Long.MAX_VALUE : remainingMs(candidate, idleMs, backlogs);
             if (remainingMs == 0 || candidate.isKept && remainingMs != Long.MAX_VALUE) {
                 remainingMs = checkDependents(candidate, name, idleMs, dependents);
             }
@@ -232,7 +238,11 @@ public final class IdleDestinationSweeper implements DestinationListener {
         } else if (!name.isTopic()) {
             return NEVER;
         }
-        return heap.estimate() > heap.limit() / 2 ? 0 : TOPIC_IDLE_MS;
+        return isHeapShort() ? 0 : TOPIC_IDLE_MS;
+    }
+
+    private boolean isHeapShort() {
+        return heap.estimate() > heap.limit() / 2;
     }
 
     private long configuredMs(QueueName name) {
@@ -246,8 +256,8 @@ public final class IdleDestinationSweeper implements DestinationListener {
      * Returns how much longer a candidate must stay idle: more than 0 until a second visit has found it unused, and
      * {@link Long#MAX_VALUE} while it is in use.
      */
-    private long remainingMs(Candidate candidate, long idleMs) {
-        long activity = activityIfUnused(candidate.number);
+    private long remainingMs(Candidate candidate, long idleMs, WildcardBacklogs backlogs) {
+        long activity = activityIfUnused(candidate.number, backlogs);
         boolean isUnchanged = activity == candidate.activity;
         candidate.activity = activity;
         if (activity < 0) {
@@ -260,15 +270,17 @@ public final class IdleDestinationSweeper implements DestinationListener {
     }
 
     /** Negative if the destination has messages, consumers or subscriptions. */
-    private long activityIfUnused(int number) {
+    private long activityIfUnused(int number, WildcardBacklogs backlogs) {
         MessageQueue queue = destinations.queueByNumber(number);
         if (queue != null) {
             return DestinationDeleter.isUnused(queue) ? queue.activity() : -1;
         }
         Topic topic = destinations.topicByNumber(number);
-        // A wildcard subscription outlives the topic, but its messages depend on the topic's settings.
-        boolean isUnused = topic.ownSubscriptions().isEmpty()
-                && topic.subscriptions().stream().allMatch(subscription -> subscription.messageCount() == 0);
+        // Its messages stay in wildcard subscriptions without it, and lose nothing but the effect of its properties.
+        boolean isDispensable =
+                isHeapShort() && destinations.properties(topic.name(), true).isEmpty();
+        boolean isUnused =
+                topic.ownSubscriptions().isEmpty() && (isDispensable || !topic.mayHaveQueuedMessages(backlogs));
         return isUnused ? topic.activity() : -1;
     }
 

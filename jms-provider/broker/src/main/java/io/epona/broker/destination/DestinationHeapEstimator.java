@@ -9,21 +9,18 @@ import io.epona.broker.storage.memory.HeapBudget.Tally;
 
 /** Counts queues, topics, subscriptions and their backlogs against the heap budget. Event loop only. */
 public final class DestinationHeapEstimator {
-    /** Size of a subscription's entries in a topic's lists, which it may have joined through a wildcard. */
-    private static final int MEMBERSHIP = 24;
-
     private DestinationHeapEstimator() {}
 
     /** Temporary destinations and non-durable subscriptions are charged as client state; their backlogs are not. */
     public static void count(DestinationRegistry destinations, Tally tally) {
+        tally.add(destinations.policies().heapBytes());
         destinations.policies().routes().all().forEach(route -> tally.add(route.estimatedSize()));
         for (MessageQueue queue : destinations.queues()) {
             tally.add(ObjectSizeEstimates.ofDestination(queue.name()));
             countBacklog(queue, tally);
         }
         for (Topic topic : destinations.topics()) {
-            tally.add(ObjectSizeEstimates.ofDestination(topic.name())
-                    + (long) MEMBERSHIP * topic.subscriptions().size());
+            tally.add(ObjectSizeEstimates.ofDestination(topic.name()));
             countSubscriptions(topic, tally);
         }
         destinations.temporaries().forEach(temporary -> {
@@ -37,10 +34,10 @@ public final class DestinationHeapEstimator {
     }
 
     private static void countSubscriptions(Topic topic, Tally tally) {
-        tally.add(topic.indexBytes());
+        tally.add(topic.own().indexBytes());
         for (MessageQueue subscription : topic.ownSubscriptions()) {
             QueueName name = subscription.fullName();
-            SubscriptionFilter filter = topic.admissions().getOrDefault(subscription, SubscriptionFilter.ALL);
+            SubscriptionFilter filter = topic.own().filterOf(subscription);
             long bytes = ObjectSizeEstimates.ofDestination(name.subscription())
                     + ObjectSizeEstimates.ofName(name.clientId())
                     + ObjectSizeEstimates.ofSelector(SelectorTextParser.text(filter.selector()));

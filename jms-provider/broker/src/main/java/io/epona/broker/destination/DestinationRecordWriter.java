@@ -3,6 +3,7 @@ package io.epona.broker.destination;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.DestinationProperties;
+import io.epona.broker.settings.pattern.NameTable;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -14,7 +15,6 @@ import io.epona.shaded.org.agrona.collections.Long2LongHashMap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -25,10 +25,10 @@ import java.util.function.ToLongFunction;
  */
 final class DestinationRecordWriter implements JournaledState {
     private final DestinationPolicyResolver policies;
-    private final Map<String, MessageQueue> queues;
-    private final Int2ObjectHashMap<MessageQueue> queuesByNumber;
+    private final NameTable<MessageQueue> queues;
+    private final DestinationNumbers numbers;
     private final TopicRegistry topics;
-    private final Map<SubscriptionKey, DurableSubscription> subscriptions;
+    private final DurableSubscriptionTable subscriptions;
     /** The position of the latest creation record of each queue, topic and subscription, by number. */
     private final Long2LongHashMap recordedAt = new Long2LongHashMap(-1);
 
@@ -47,13 +47,13 @@ final class DestinationRecordWriter implements JournaledState {
 
     DestinationRecordWriter(
             DestinationPolicyResolver policies,
-            Map<String, MessageQueue> queues,
-            Int2ObjectHashMap<MessageQueue> queuesByNumber,
+            NameTable<MessageQueue> queues,
+            DestinationNumbers numbers,
             TopicRegistry topics,
-            Map<SubscriptionKey, DurableSubscription> subscriptions) {
+            DurableSubscriptionTable subscriptions) {
         this.policies = policies;
         this.queues = queues;
-        this.queuesByNumber = queuesByNumber;
+        this.numbers = numbers;
         this.topics = topics;
         this.subscriptions = subscriptions;
     }
@@ -144,7 +144,7 @@ final class DestinationRecordWriter implements JournaledState {
         List<Consumer<JournalEffectWriter>> statements = new ArrayList<>();
         queues.values().forEach(queue -> statements.add(effects -> write(queue, effects)));
         topics.all().forEach(topic -> statements.add(effects -> write(topic, effects)));
-        subscriptions.values().forEach(subscription -> statements.add(effects -> write(subscription, effects)));
+        subscriptions.all().forEach(subscription -> statements.add(effects -> write(subscription, effects)));
         return statements;
     }
 
@@ -189,7 +189,7 @@ final class DestinationRecordWriter implements JournaledState {
     private void listDestinations(long position) {
         // Scan the position table, which is contiguous in memory, and not thousands of queue objects.
         recordedAt.forEachLong((number, recordedPosition) -> {
-            MessageQueue queue = recordedPosition < position ? queuesByNumber.get((int) number) : null;
+            MessageQueue queue = recordedPosition < position ? numbers.queue((int) number) : null;
             if (queue != null && !queue.fullName().isTopic()) {
                 rewrites.add(new Rewrite(queue.number(), effects -> write(queue, effects)));
             }
@@ -200,7 +200,7 @@ final class DestinationRecordWriter implements JournaledState {
     }
 
     private void listSubscriptions(long position) {
-        for (DurableSubscription subscription : subscriptions.values()) {
+        for (DurableSubscription subscription : subscriptions.all()) {
             int number = subscription.queue().number();
             long from = Math.max(position, recordedAt.get(subscription.topic().number()));
             if (recordedAt.get(number) < from) {

@@ -13,6 +13,7 @@ import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
+import io.epona.broker.settings.pattern.NameTable;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
@@ -20,12 +21,10 @@ import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardMap;
-import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -36,7 +35,6 @@ import java.util.stream.Stream;
  */
 public final class DestinationRegistry {
     private static final int NO_NUMBER = 0;
-    private static final int SUGGESTED_CLIENT_IDS = 5;
 
     private final JournalEffectWriter effects;
     private final Consumer<MessageQueue> onWork;
@@ -45,19 +43,16 @@ public final class DestinationRegistry {
     private final DestinationPolicyResolver policies;
     private final SendDestinationRegistry sendDestinations;
     private final boolean isAutoCreated;
-    private final Map<String, MessageQueue> queues = new HashMap<>();
+    private final NameTable<MessageQueue> queues = new NameTable<>();
     private final TopicRegistry topics = new TopicRegistry();
-    private final Map<SubscriptionKey, DurableSubscription> subscriptions = new HashMap<>();
-    private final Int2ObjectHashMap<MessageQueue> queuesByNumber = new Int2ObjectHashMap<>();
-    private final Int2ObjectHashMap<Topic> topicsByNumber = new Int2ObjectHashMap<>();
+    private final DurableSubscriptionTable subscriptions = new DurableSubscriptionTable();
+    private final DestinationNumbers numbers = new DestinationNumbers();
     private final DestinationRecordWriter records;
     private final AddressResolver addresses = new AddressResolver(this);
     private final List<DestinationListener> listeners = new ArrayList<>();
     private final DuplicateIdStore duplicateIds = new DuplicateIdStore();
     private final TemporaryDestinations temporaries =
             new TemporaryDestinations(name -> newVolatileQueue(QueueName.ofQueue(name)));
-
-    private int lastNumber = NO_NUMBER;
 
     /** @param isAutoCreated whether a missing queue or topic is created on first use */
     public DestinationRegistry(
@@ -75,7 +70,7 @@ public final class DestinationRegistry {
         this.queueMemory = queueMemory;
         this.policies = policies;
         this.sendDestinations = sendDestinations;
-        this.records = new DestinationRecordWriter(policies, queues, queuesByNumber, topics, subscriptions);
+        this.records = new DestinationRecordWriter(policies, queues, numbers, topics, subscriptions);
     }
 
     private MessageQueue newQueue(int number, QueueName name) {
@@ -178,11 +173,12 @@ public final class DestinationRegistry {
         Topic topic = topics.get(name);
         if (topic == null) {
             DestinationNameValidator.check(name);
-            topic = restoreTopic(lastNumber + 1, name, 0);
+            numbers.checkRoom();
+            topic = restoreTopic(lastNumber() + 1, name, 0);
             creators().set(topic.number(), creator);
             define(topic.number(), origin);
             onKindInDoubt(name);
-        } else if (queues.containsKey(name)) {
+        } else if (queues.get(name) != null) {
             // The caller may be about to subscribe.
             onKindInDoubt(name);
         }
@@ -206,7 +202,8 @@ public final class DestinationRegistry {
         MessageQueue queue = queues.get(name);
         if (queue == null) {
             DestinationNameValidator.check(name);
-            queue = restoreQueue(lastNumber + 1, name, 0);
+            numbers.checkRoom();
+            queue = restoreQueue(lastNumber() + 1, name, 0);
             creators().set(queue.number(), creator);
             define(queue.number(), origin);
             if (topics.get(name) != null) {
@@ -239,10 +236,10 @@ public final class DestinationRegistry {
 
     private void define(int number, DestinationOrigin origin) {
         records.setOrigin(number, origin);
-        if (topicsByNumber.containsKey(number)) {
-            records.record(topicsByNumber.get(number), effects);
+        if (numbers.topic(number) != null) {
+            records.record(numbers.topic(number), effects);
         } else {
-            records.record(queuesByNumber.get(number), effects);
+            records.record(numbers.queue(number), effects);
         }
         listeners.forEach(listener -> listener.onDefined(number));
     }
@@ -315,28 +312,14 @@ public final class DestinationRegistry {
      */
     public DurableSubscription requireSubscription(SubscriptionKey key, Predicate<Topic> isVisible)
             throws RequestRejectedException {
-        DurableSubscription known = subscriptions.get(key);
-        if (known != null) {
-            return known;
-        }
-        List<String> clientIds = subscriptions.values().stream()
-                .filter(durableSubscription -> durableSubscription.key().name().equals(key.name())
-                        && isVisible.test(durableSubscription.topic()))
-                .map(durableSubscription -> '"' + durableSubscription.key().clientId() + '"')
-                .limit(SUGGESTED_CLIENT_IDS)
-                .toList();
-        throw new RequestRejectedException(
-                ErrorCode.NO_SUCH_SUBSCRIPTION,
-                clientIds.isEmpty()
-                        ? "no such subscription: " + key.describe()
-                        : "no such subscription, but the name exists with another client id: " + key.describe()
-                                + " clientIds=" + clientIds);
+        return subscriptions.require(key, isVisible);
     }
 
     public DurableSubscription createSubscription(
             SubscriptionKey key, SubscriptionDefinition definition, String creator) throws RequestRejectedException {
         DestinationNameValidator.check(key.name());
-        topics.checkRoom(definition.topic());
+        topics.checkRoom(definition.topic(), subscriptions.all().size());
+        numbers.checkRoom();
         return addSubscription(key, definition, creator);
     }
 
@@ -352,7 +335,7 @@ public final class DestinationRegistry {
 
     private DurableSubscription addSubscription(
             SubscriptionKey key, SubscriptionDefinition definition, String creator) {
-        DurableSubscription subscription = restoreSubscription(lastNumber + 1, key, definition, 0);
+        DurableSubscription subscription = restoreSubscription(Math.incrementExact(lastNumber()), key, definition, 0);
         creators().set(subscription.queue().number(), creator);
         records.record(subscription, effects);
         return subscription;
@@ -391,8 +374,8 @@ public final class DestinationRegistry {
      * copied its creation record to a later position, followed by its properties.
      */
     public void restoreProperties(int number, DestinationProperties properties) {
-        MessageQueue queue = queuesByNumber.get(number);
-        Topic topic = topicsByNumber.get(number);
+        MessageQueue queue = numbers.queue(number);
+        Topic topic = numbers.topic(number);
         if (queue != null) {
             policies.set(queue.name(), false, properties);
         } else if (topic != null) {
@@ -401,12 +384,17 @@ public final class DestinationRegistry {
     }
 
     public int lastNumber() {
-        return lastNumber;
+        return numbers.last();
+    }
+
+    /** The lowest number of a queue, topic or durable subscription that is greater than this one, or 0. */
+    public int numberAfter(long number) {
+        return numbers.after(number);
     }
 
     /** Ensures that new queues, topics and subscriptions get greater numbers than this one. */
     public void resumeAfter(int number) {
-        lastNumber = Math.max(lastNumber, number);
+        numbers.resumeAfter(number);
     }
 
     public void deleteSubscription(DurableSubscription subscription) {
@@ -415,10 +403,9 @@ public final class DestinationRegistry {
     }
 
     private void forgetSubscription(DurableSubscription subscription) {
-        subscriptions.remove(subscription.key());
-        queuesByNumber.remove(subscription.queue().number());
+        subscriptions.remove(subscription);
+        numbers.remove(subscription.queue().number());
         records.forget(subscription.queue().number());
-        subscription.topic().remove(subscription.queue());
     }
 
     /** Creates a queue that is not journaled, for a temporary destination or a non-durable subscription. */
@@ -429,26 +416,25 @@ public final class DestinationRegistry {
     /** Restores a queue or, if it is already known, updates the position of its creation record. */
     public MessageQueue restoreQueue(int number, String name, long position) {
         registerNumber(number, position);
-        MessageQueue known = queuesByNumber.get(number);
+        MessageQueue known = numbers.queue(number);
         if (known != null) {
             return known;
         }
         MessageQueue queue = newQueue(number, QueueName.ofQueue(name));
         queues.put(name, queue);
         policies.routes().onQueueChanged(name);
-        queuesByNumber.put(number, queue);
+        numbers.add(queue);
         return queue;
     }
 
     public Topic restoreTopic(int number, String name, long position) {
         registerNumber(number, position);
-        Topic known = topicsByNumber.get(number);
+        Topic known = numbers.topic(number);
         if (known != null) {
             return known;
         }
-        Topic topic = new Topic(number, name);
-        topics.add(topic);
-        topicsByNumber.put(number, topic);
+        Topic topic = topics.add(number, name);
+        numbers.add(topic);
         return topic;
     }
 
@@ -462,9 +448,8 @@ public final class DestinationRegistry {
         QueueName name = QueueName.ofSubscription(definition.topic().name(), key.clientId(), key.name());
         MessageQueue queue = newQueue(number, name);
         DurableSubscription subscription = new DurableSubscription(key, definition, queue);
-        definition.topic().add(queue, subscription.filter());
-        subscriptions.put(key, subscription);
-        queuesByNumber.put(number, queue);
+        subscriptions.add(subscription);
+        numbers.add(queue);
         return subscription;
     }
 
@@ -474,13 +459,11 @@ public final class DestinationRegistry {
     }
 
     public void restoreSubscriptionDeletion(int number) {
-        subscriptions.values().stream()
-                .filter(subscription -> subscription.queue().number() == number)
-                .findFirst()
-                .ifPresent(subscription -> {
-                    forgetSubscription(subscription);
-                    subscription.queue().retire();
-                });
+        DurableSubscription subscription = subscriptionByNumber(number);
+        if (subscription != null) {
+            forgetSubscription(subscription);
+            subscription.queue().retire();
+        }
     }
 
     /** Deletes a queue. It must have no consumers, and all references to its messages must have been released. */
@@ -493,7 +476,7 @@ public final class DestinationRegistry {
 
     /** Deletes a topic, which must have no subscriptions. */
     public void deleteTopic(Topic topic) {
-        assert topics.ownSubscriptions(topic).isEmpty() : "topic has subscriptions";
+        assert topic.ownSubscriptions().isEmpty() : "topic has subscriptions";
         onDeleting(topic.name(), true);
         forgetTopic(topic);
         effects.destinationDeleted(topic.number());
@@ -513,7 +496,7 @@ public final class DestinationRegistry {
             policies.routes().onQueueChanged(queue.name());
         }
         sendDestinations.remove(queue.name(), true);
-        queuesByNumber.remove(queue.number());
+        numbers.remove(queue.number());
         records.forget(queue.number());
         duplicateIds.forget(queue.number());
         queue.retire();
@@ -523,7 +506,7 @@ public final class DestinationRegistry {
         topics.remove(topic);
         policies.set(topic.name(), true, DestinationProperties.NONE);
         sendDestinations.remove(topic.name(), false);
-        topicsByNumber.remove(topic.number());
+        numbers.remove(topic.number());
         records.forget(topic.number());
         duplicateIds.forget(topic.number());
     }
@@ -532,8 +515,8 @@ public final class DestinationRegistry {
         // Forget the duplicate ids even if the destination is unknown: compaction may have dropped its creation record
         // before the records of its ids.
         duplicateIds.forget(number);
-        MessageQueue queue = queuesByNumber.get(number);
-        Topic topic = topicsByNumber.get(number);
+        MessageQueue queue = numbers.queue(number);
+        Topic topic = numbers.topic(number);
         if (queue != null) {
             forgetQueue(queue);
         } else if (topic != null) {
@@ -549,13 +532,26 @@ public final class DestinationRegistry {
         return topics.all();
     }
 
-    /** The topic's direct subscriptions, without matching wildcard subscriptions. */
-    public List<MessageQueue> ownSubscriptions(Topic topic) {
-        return topics.ownSubscriptions(topic);
+    /** The queues whose names match a pattern and follow a name, in their order. See {@link NameTable#matching}. */
+    public Stream<MessageQueue> queuesMatching(String pattern, String after) {
+        return queues.matching(pattern, after);
+    }
+
+    /** Like {@link #queuesMatching}. */
+    public Stream<Topic> topicsMatching(String pattern, String after) {
+        return topics.matching(pattern, after);
+    }
+
+    /** The topic's durable subscriptions, without matching wildcard subscriptions. */
+    public List<DurableSubscription> subscriptionsOf(Topic topic) {
+        return topic.ownSubscriptions().stream()
+                .map(subscriptions::of)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     public Collection<DurableSubscription> subscriptions() {
-        return subscriptions.values();
+        return subscriptions.all();
     }
 
     /** The queue of this name, null if there is none. */
@@ -570,20 +566,26 @@ public final class DestinationRegistry {
 
     /** The queue with this number, or null if it has been deleted. */
     public MessageQueue queueByNumber(int number) {
-        return queuesByNumber.get(number);
+        return numbers.queue(number);
     }
 
     public Topic topicByNumber(int number) {
-        return topicsByNumber.get(number);
+        return numbers.topic(number);
+    }
+
+    /** The durable subscription with this number, or null. */
+    public DurableSubscription subscriptionByNumber(int number) {
+        MessageQueue queue = numbers.queue(number);
+        return queue == null ? null : subscriptions.of(queue);
     }
 
     /** All queues that survive a restart. */
     public Iterable<MessageQueue> durableQueues() {
-        return queuesByNumber.values();
+        return numbers.queues();
     }
 
     /** A snapshot of {@link #durableQueues}. */
     public List<MessageQueue> durableQueuesSnapshot() {
-        return List.copyOf(queuesByNumber.values());
+        return List.copyOf(numbers.queues());
     }
 }

@@ -6,23 +6,24 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.message.FieldReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
 import org.agrona.DirectBuffer;
 
 /** A queue or topic as the target of sends. Producers cache it, so it records whether it has been deleted. */
 public final class SendDestination {
     /** A target without queues, which discards all messages. */
-    public static final SendDestination NOWHERE = new SendDestination(0, "", true, List.of(), Map.of(), null);
+    public static final SendDestination NOWHERE = new SendDestination(0, "", true, List.of(), null);
 
     private final int number;
     private final String text;
     private final byte[] name;
     private final boolean isQueue;
+
+    /** Empty for a topic. */
     private List<MessageQueue> queues;
+
     private final List<SendDestination> alone = List.of(this);
-    private final Map<MessageQueue, SubscriptionFilter> admissions;
-    /** Null for a queue. */
-    private final Topic topic;
+    /** Null for a queue, and once the topic has been deleted. */
+    private Topic topic;
 
     private boolean isDeleted;
     private boolean isRetained;
@@ -35,30 +36,22 @@ public final class SendDestination {
     /** The version of the route table from which {@link #routes} were expanded. */
     private long routesVersion;
 
-    private SendDestination(
-            int number,
-            String text,
-            boolean isQueue,
-            List<MessageQueue> queues,
-            Map<MessageQueue, SubscriptionFilter> admissions,
-            Topic topic) {
+    private SendDestination(int number, String text, boolean isQueue, List<MessageQueue> queues, Topic topic) {
         this.number = number;
         this.text = text;
         this.name = text.getBytes(StandardCharsets.UTF_8);
         this.isQueue = isQueue;
         this.queues = queues;
-        this.admissions = admissions;
         this.topic = topic;
     }
 
     static SendDestination of(MessageQueue queue) {
-        return new SendDestination(queue.number(), queue.name(), true, List.of(queue), Map.of(), null);
+        return new SendDestination(queue.number(), queue.name(), true, List.of(queue), null);
     }
 
     /** A topic's messages go to the matching subscriptions that exist at the time of the send. */
     static SendDestination of(Topic topic) {
-        return new SendDestination(
-                topic.number(), topic.name(), false, topic.subscriptions(), topic.admissions(), topic);
+        return new SendDestination(topic.number(), topic.name(), false, List.of(), topic);
     }
 
     /** Called before messages are added. Counts those sent to a topic; queues count their own. */
@@ -68,6 +61,13 @@ public final class SendDestination {
         }
         if (sendGate != null) {
             sendGate.onPublished();
+        }
+    }
+
+    /** Called when its messages with numbers in an inclusive range enter queues. */
+    public void onQueued(long firstNumber, long lastNumber) {
+        if (topic != null) {
+            topic.onQueued(firstNumber, lastNumber);
         }
     }
 
@@ -96,7 +96,7 @@ public final class SendDestination {
 
     /** Whether a subscription gets this topic's messages from history, and not yet live. */
     public boolean hasCatchUpSubscription() {
-        return topic != null && topic.hasWithheld();
+        return topic != null && topic.matching().hasWithheld();
     }
 
     void setRetained(boolean isNowRetained) {
@@ -166,22 +166,23 @@ public final class SendDestination {
     }
 
     /**
-     * Marks the target as deleted, so that producers look up its name again. It drops its queues: wildcard
-     * subscriptions outlive a topic, and a deleted topic would not be notified of their deletion.
+     * Marks the target as deleted, so that producers look up its name again. It has no queues from then on, not even
+     * wildcard subscriptions.
      */
     public void retire() {
         isDeleted = true;
         queues = List.of();
+        topic = null;
     }
 
-    /** All queues, regardless of selectors. */
+    /** All queues, regardless of selectors. Valid until a subscription is added or removed. */
     public List<MessageQueue> queues() {
-        return queues;
+        return topic == null ? queues : topic.subscriptions();
     }
 
     /** An upper bound of the number of queues that accept one message. */
     public int maxFanOut() {
-        return topic == null || isDeleted ? queues.size() : topic.maxFanOut();
+        return topic == null ? queues.size() : topic.matching().maxFanOut();
     }
 
     /** The sum of {@link #maxFanOut()} over these destinations. */
@@ -195,7 +196,12 @@ public final class SendDestination {
 
     /** Whether any of the queues filters messages. */
     public boolean isSelective() {
-        return !admissions.isEmpty();
+        return topic != null && topic.matching().isSelective();
+    }
+
+    /** The number of its durable subscriptions, including wildcard subscriptions. */
+    public int durableSubscriptionCount() {
+        return topic == null ? 0 : topic.matching().durableCount();
     }
 
     /**
@@ -206,24 +212,9 @@ public final class SendDestination {
      */
     public List<MessageQueue> selected(
             StoredMessage message, SendingConnectionIdentity sender, List<MessageQueue> scratch) {
-        List<MessageQueue> accepting = accepting(message, sender, scratch);
-        return isQueue ? accepting : ImportTargets.restrict(accepting, message);
-    }
-
-    private List<MessageQueue> accepting(
-            StoredMessage message, SendingConnectionIdentity sender, List<MessageQueue> scratch) {
-        if (admissions.isEmpty()) {
-            return queues;
-        }
-        scratch.clear();
-        List<MessageQueue> candidates = isDeleted ? queues : topic.candidates(message);
-        for (int i = 0; i < candidates.size(); i++) {
-            SubscriptionFilter filter = admissions.get(candidates.get(i));
-            if (filter == null || filter.admits(message, sender)) {
-                scratch.add(candidates.get(i));
-            }
-        }
-        return scratch;
+        return topic == null
+                ? queues
+                : ImportTargets.restrict(topic.matching().select(message, sender, scratch), message);
     }
 
     public String uri() {

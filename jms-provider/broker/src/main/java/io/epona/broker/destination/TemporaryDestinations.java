@@ -25,6 +25,10 @@ public final class TemporaryDestinations {
     private static final int NO_NUMBER = 0;
 
     private final Function<String, MessageQueue> newQueue;
+
+    /** Stays empty: a temporary topic is private to its connection, so no wildcard matches it. */
+    private final WildcardIndex noWildcards = new WildcardIndex();
+
     private final Map<String, OwnedTemporaryDestination> queues = new HashMap<>();
     private final Map<String, OwnedTemporaryDestination> topics = new HashMap<>();
     private final List<OwnedTemporaryDestination> orphans = new ArrayList<>();
@@ -131,7 +135,7 @@ public final class TemporaryDestinations {
     private OwnedTemporaryDestination add(String name, boolean isQueue) {
         OwnedTemporaryDestination added = isQueue
                 ? new OwnedTemporaryDestination(newQueue.apply(name))
-                : new OwnedTemporaryDestination(new Topic(NO_NUMBER, name));
+                : new OwnedTemporaryDestination(new Topic(NO_NUMBER, name, noWildcards));
         mapFor(isQueue).put(name, added);
         return added;
     }

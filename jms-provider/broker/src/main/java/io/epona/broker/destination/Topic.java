@@ -1,52 +1,44 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.message.match.SelectorIndex;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.NamePattern;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
-import java.util.ArrayList;
-import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 
 /**
- * A topic and its subscriptions. A topic with a wildcard name cannot be sent to. Its subscriptions are added to every
- * matching topic, so a send pays nothing for wildcards that do not match.
+ * A topic and its own subscriptions. A topic whose name is a pattern, a <em>wildcard</em>, cannot be sent to; its
+ * subscriptions receive the messages of all topics that it matches. Event loop only.
  */
 public final class Topic {
     /** A message record lists all durable subscriptions that receive it, and has room for slightly more than this. */
     static final int MAX_SUBSCRIPTIONS = 60_000;
 
-    /** A wildcard subscription may join very many topics, so a few of them do not justify an index in each. */
-    private static final int MIN_INDEXED_WILDCARDS = 16;
+    /** A topic with more matching wildcards searches them for each use, so that its own size stays constant. */
+    private static final int MAX_CACHED_SETS = 32;
 
     private final int number;
     private final String name;
-    /** Null unless the name is a wildcard pattern. */
-    private final NamePattern pattern;
+    private final boolean isPattern;
+    private final WildcardIndex wildcards;
+    private final SubscriptionSet own = new SubscriptionSet();
 
-    private final List<MessageQueue> subscriptions = new ArrayList<>();
-    /** Direct subscriptions, without wildcard subscriptions. */
-    private final List<MessageQueue> own = new ArrayList<>(1);
+    /** Null unless it is cached. */
+    private MatchingSubscriptions matching;
 
-    private final Map<MessageQueue, SubscriptionFilter> admissions = new IdentityHashMap<>();
-    /** The topics that this wildcard matches; empty for a plain topic. */
-    private final Set<Topic> matching;
-
-    /** The index of all subscriptions. Null until several have filters. */
-    private SelectorIndex<MessageQueue> index;
-
+    private long matchingVersion;
     private long publishedCount;
-    private int subscribedCount;
-    private int withheldCount;
+    private long subscribedCount;
 
-    Topic(int number, String name) {
+    /** The range of the numbers of its messages that subscriptions may still have; empty if the last is 0. */
+    private long firstQueuedNumber;
+
+    private long lastQueuedNumber;
+
+    /** @param wildcards those that may match it */
+    Topic(int number, String name, WildcardIndex wildcards) {
         this.number = number;
         this.name = name;
-        this.pattern = NamePattern.isPattern(name) ? NamePattern.of(name) : null;
-        this.matching = pattern == null ? Set.of() : new LinkedHashSet<>();
+        this.isPattern = NamePattern.isPattern(name);
+        this.wildcards = wildcards;
     }
 
     public int number() {
@@ -58,70 +50,16 @@ public final class Topic {
     }
 
     public boolean isPattern() {
-        return pattern != null;
-    }
-
-    /** Whether this is a wildcard that matches the name. */
-    boolean matches(String other) {
-        return pattern != null && pattern.matches(other);
-    }
-
-    /** Adds this wildcard's subscriptions to another topic if it matches. */
-    void extendTo(Topic other) {
-        if (matches(other.name)) {
-            matching.add(other);
-            subscriptions.forEach(subscription ->
-                    other.join(subscription, admissions.getOrDefault(subscription, SubscriptionFilter.ALL)));
-        }
-    }
-
-    /** Called when another topic is deleted. */
-    void leave(Topic other) {
-        matching.remove(other);
+        return isPattern;
     }
 
     public void add(MessageQueue subscription, SubscriptionFilter filter) {
-        own.add(subscription);
         subscribedCount++;
-        join(subscription, filter);
-        matching.forEach(topic -> topic.join(subscription, filter));
+        change(() -> own.add(subscription, filter));
     }
 
-    private void join(MessageQueue subscription, SubscriptionFilter filter) {
-        subscriptions.add(subscription);
-        if (!filter.isAll()) {
-            admissions.put(subscription, filter);
-        }
-        if (index != null) {
-            index.add(subscription, keysOf(subscription));
-        } else if (!isPattern() && admissions.size() >= (own.isEmpty() ? MIN_INDEXED_WILDCARDS : 2)) {
-            index = new SelectorIndex<>();
-            subscriptions.forEach(each -> index.add(each, keysOf(each)));
-        }
-    }
-
-    private int[] keysOf(MessageQueue subscription) {
-        SubscriptionFilter filter = admissions.getOrDefault(subscription, SubscriptionFilter.ALL);
-        return index.chooseKeys(filter.selector());
-    }
-
-    /**
-     * The subscriptions whose filters may admit a message, in the order of {@link #subscriptions}. Valid until the next
-     * call.
-     */
-    List<MessageQueue> candidates(StoredMessage message) {
-        boolean hasKeys = index != null
-                && index.fieldCount() > 0
-                && index.messageKeys().read(message.buffer(), message.offset(), message.length());
-        return hasKeys ? index.candidates() : subscriptions;
-    }
-
-    int maxFanOut() {
-        return index == null ? subscriptions.size() : index.maxMatches();
-    }
-
-    long indexBytes() {
-        return index == null ? 0 : index.heapBytes();
+    public void remove(MessageQueue subscription) {
+        change(() -> own.remove(subscription));
     }
 
     /**
@@ -130,65 +68,55 @@ public final class Topic {
      * @return the filter to restore then
      */
     public SubscriptionFilter withhold(MessageQueue subscription) {
-        SubscriptionFilter filter = admissions.getOrDefault(subscription, SubscriptionFilter.ALL);
-        admissions.put(subscription, SubscriptionFilter.LATER);
-        withheldCount += filter == SubscriptionFilter.LATER ? 0 : 1;
+        SubscriptionFilter filter = own.filterOf(subscription);
+        change(() -> own.replaceFilter(subscription, SubscriptionFilter.LATER));
         return filter;
-    }
-
-    boolean hasWithheld() {
-        return withheldCount > 0;
-    }
-
-    private void removeAdmission(MessageQueue subscription) {
-        withheldCount -= admissions.remove(subscription) == SubscriptionFilter.LATER ? 1 : 0;
     }
 
     /** Resumes routing live messages to a subscription. */
     public void admit(MessageQueue subscription, SubscriptionFilter filter) {
-        removeAdmission(subscription);
-        if (!filter.isAll()) {
-            admissions.put(subscription, filter);
-        }
-        if (index != null) {
-            index.replace(subscription, keysOf(subscription));
-        }
+        change(() -> own.replaceFilter(subscription, filter));
     }
 
-    public void remove(MessageQueue subscription) {
-        own.remove(subscription);
-        detach(subscription);
-        matching.forEach(topic -> topic.detach(subscription));
-    }
-
-    private void detach(MessageQueue subscription) {
-        subscriptions.remove(subscription);
-        removeAdmission(subscription);
-        if (admissions.isEmpty()) {
-            index = null;
-        } else if (index != null) {
-            index.remove(subscription);
+    private void change(Runnable change) {
+        int durableCount = own.durableCount();
+        change.run();
+        matching = null;
+        if (isPattern) {
+            wildcards.onChanged(own.durableCount() - durableCount);
         }
     }
 
-    /** Whether this wildcard and another may match the same name. */
-    boolean overlaps(Topic other) {
-        return pattern.overlaps(other.name);
-    }
-
-    /** Whether this topic, or a topic that this wildcard matches, has the maximum number of durable subscriptions. */
-    boolean isFull() {
-        return subscriptions.size() >= MAX_SUBSCRIPTIONS
-                        && subscriptions.stream()
-                                        .filter(MessageQueue::isDurable)
-                                        .count()
-                                >= MAX_SUBSCRIPTIONS
-                || matching.stream().anyMatch(Topic::isFull);
-    }
-
-    /** Direct subscriptions, without wildcard subscriptions. */
-    public List<MessageQueue> ownSubscriptions() {
+    SubscriptionSet own() {
         return own;
+    }
+
+    /** A live view of the direct subscriptions, without wildcard subscriptions. */
+    public List<MessageQueue> ownSubscriptions() {
+        return own.queues();
+    }
+
+    /** The wildcards that match this topic; none if it is one itself. */
+    public List<Topic> wildcards() {
+        return isPattern ? List.of() : wildcards.matching(name);
+    }
+
+    MatchingSubscriptions matching() {
+        if (matching != null && matchingVersion == wildcards.version()) {
+            return matching;
+        }
+        MatchingSubscriptions found = MatchingSubscriptions.of(this, wildcards());
+        matching = found.setCount() <= MAX_CACHED_SETS ? found : null;
+        matchingVersion = wildcards.version();
+        return found;
+    }
+
+    /**
+     * All subscriptions that receive the topic's messages, including wildcard subscriptions. Valid until a subscription
+     * is added or removed.
+     */
+    public List<MessageQueue> subscriptions() {
+        return matching().queues();
     }
 
     void onPublished(long count) {
@@ -205,12 +133,17 @@ public final class Topic {
         return publishedCount + subscribedCount;
     }
 
-    /** All subscriptions that receive the topic's messages, including wildcard subscriptions. */
-    public List<MessageQueue> subscriptions() {
-        return subscriptions;
+    /** Notes that subscriptions may have messages of this topic with numbers in an inclusive range. */
+    public void onQueued(long firstNumber, long lastNumber) {
+        firstQueuedNumber = lastQueuedNumber == 0 ? firstNumber : Math.min(firstQueuedNumber, firstNumber);
+        lastQueuedNumber = Math.max(lastQueuedNumber, lastNumber);
     }
 
-    Map<MessageQueue, SubscriptionFilter> admissions() {
-        return admissions;
+    /** Whether a wildcard subscription may still have one of its messages. If not, it forgets their numbers. */
+    public boolean mayHaveQueuedMessages(WildcardBacklogs backlogs) {
+        if (lastQueuedNumber != 0 && !backlogs.mayHold(wildcards(), firstQueuedNumber, lastQueuedNumber)) {
+            lastQueuedNumber = 0;
+        }
+        return lastQueuedNumber != 0;
     }
 }

@@ -2,20 +2,17 @@ package io.epona.broker.destination;
 
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
+import io.epona.broker.settings.NamePattern;
+import io.epona.broker.settings.pattern.NameTable;
 import io.epona.protocol.ErrorCode;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /** The registry of topics, including the wildcard topics that have been subscribed to. */
 final class TopicRegistry {
-    private final Map<String, Topic> byName = new HashMap<>();
-    private final Set<Topic> plain = new LinkedHashSet<>();
-    private final Set<Topic> patterns = new LinkedHashSet<>();
+    private final NameTable<Topic> byName = new NameTable<>();
+    private final WildcardIndex wildcards = new WildcardIndex();
 
     /** Null if there is none. */
     Topic get(String name) {
@@ -26,66 +23,65 @@ final class TopicRegistry {
         return byName.values();
     }
 
-    void add(Topic topic) {
-        byName.put(topic.name(), topic);
+    /** See {@link NameTable#matching(String, String)}. */
+    Stream<Topic> matching(String pattern, String after) {
+        return byName.matching(pattern, after);
+    }
+
+    Topic add(int number, String name) {
+        Topic topic = new Topic(number, name, wildcards);
+        byName.put(name, topic);
         if (topic.isPattern()) {
-            patterns.add(topic);
-            plain.forEach(topic::extendTo);
-        } else {
-            plain.add(topic);
-            patterns.forEach(pattern -> pattern.extendTo(topic));
+            wildcards.add(topic);
         }
+        return topic;
     }
 
     /** Removes a topic without direct subscriptions. Matching wildcard subscriptions remain. */
     void remove(Topic topic) {
         byName.remove(topic.name(), topic);
-        plain.remove(topic);
-        patterns.remove(topic);
-        patterns.forEach(pattern -> pattern.leave(topic));
+        if (topic.isPattern()) {
+            wildcards.remove(topic);
+        }
     }
 
-    /** Rejects a durable subscription that would exceed the limit, also for a topic that is created later. */
-    void checkRoom(Topic topic) throws RequestRejectedException {
-        if (topic.isFull() || topic.isPattern() && arePatternsFull(topic)) {
+    /**
+     * Rejects a durable subscription that would exceed the limit, also for a topic that is created later.
+     *
+     * @param durableCount the number of durable subscriptions of all topics
+     */
+    void checkRoom(Topic topic, int durableCount) throws RequestRejectedException {
+        if (durableCount >= Topic.MAX_SUBSCRIPTIONS
+                && (byName.matching(topic.name()).anyMatch(TopicRegistry::isFull)
+                        || topic.isPattern() && areWildcardsFull(NamePattern.of(topic.name())))) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
                     "topic has too many subscriptions: topic=" + topic.name() + " limit=" + Topic.MAX_SUBSCRIPTIONS);
         }
     }
 
-    /** A new topic inherits the subscriptions of all matching wildcards, and these cannot be rejected then. */
-    private boolean arePatternsFull(Topic pattern) {
-        int total = 0;
-        for (Topic each : patterns) {
-            total += each.ownSubscriptions().size();
-        }
-        return total >= Topic.MAX_SUBSCRIPTIONS
-                && patterns.stream()
-                                .filter(pattern::overlaps)
-                                .flatMap(each -> each.ownSubscriptions().stream())
-                                .filter(MessageQueue::isDurable)
-                                .count()
+    private static boolean isFull(Topic topic) {
+        return topic.matching().durableCount() >= Topic.MAX_SUBSCRIPTIONS;
+    }
+
+    /** A new topic has the subscriptions of all matching wildcards, and these cannot be rejected then. */
+    private boolean areWildcardsFull(NamePattern pattern) {
+        return wildcards.durableCount() >= Topic.MAX_SUBSCRIPTIONS
+                && wildcards.all().stream()
+                                .filter(each -> pattern.overlaps(each.name()))
+                                .mapToInt(each -> each.own().durableCount())
+                                .sum()
                         >= Topic.MAX_SUBSCRIPTIONS;
     }
 
-    /** A copy of the topic's direct subscriptions, without matching wildcard subscriptions. */
-    List<MessageQueue> ownSubscriptions(Topic topic) {
-        return List.copyOf(topic.ownSubscriptions());
-    }
-
-    /** The subscriptions that receive messages sent to this name, whether or not the topic exists. */
+    /**
+     * The subscriptions that receive messages sent to this name, whether or not the topic exists. Valid until a
+     * subscription is added or removed.
+     */
     List<MessageQueue> subscriptions(String name) {
         Topic known = byName.get(name);
-        if (known != null) {
-            return known.subscriptions();
-        }
-        List<MessageQueue> found = new ArrayList<>();
-        for (Topic pattern : patterns) {
-            if (pattern.matches(name)) {
-                found.addAll(pattern.subscriptions());
-            }
-        }
-        return found;
+        return known != null
+                ? known.subscriptions()
+                : MatchingSubscriptions.of(null, wildcards.matching(name)).queues();
     }
 }

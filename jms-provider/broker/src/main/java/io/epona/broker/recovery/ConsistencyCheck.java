@@ -52,6 +52,11 @@ public final class ConsistencyCheck {
         // Every other reference to a queue must lead to one of these.
         destinations.queues().forEach(check::checkKnown);
         destinations.subscriptions().forEach(subscription -> check.checkKnown(subscription.queue()));
-        destinations.topics().forEach(topic -> topic.subscriptions().forEach(check::checkKnown));
+        for (Topic topic : destinations.topics()) {
+            topic.wildcards().stream()
+                    .filter(wildcard -> destinations.topicByNumber(wildcard.number()) != wildcard)
+                    .forEach(
+                            wildcard -> check.report("stale reference to a deleted wildcard: name=" + wildcard.name()));
+        }
     }
 }

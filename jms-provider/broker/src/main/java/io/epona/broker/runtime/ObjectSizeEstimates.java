@@ -1,6 +1,9 @@
 package io.epona.broker.runtime;
 
+import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.protocol.Wildcards;
+import java.util.Map;
 
 /** The object sizes that {@link HeapBudget} assumes, in bytes, rounded up from a JVM with compressed references. */
 public final class ObjectSizeEstimates {
@@ -32,7 +35,11 @@ public final class ObjectSizeEstimates {
     public static final int ROUTE = 512;
 
     private static final int NAME_CHARACTER = 4;
+    private static final int PROPERTIES = 384;
+    private static final int PROPERTY = 160;
+    private static final int SELECTOR = 512;
     private static final int SELECTOR_CHARACTER = 24;
+    private static final int PATTERN_WORD = 240;
 
     /** A remembered duplicate id, with its share of the window's blocks. */
     public static final int DUPLICATE_ID = 85;
@@ -46,10 +53,25 @@ public final class ObjectSizeEstimates {
 
     /** Returns the size of a parsed selector. */
     public static long ofSelector(String text) {
-        return (long) SELECTOR_CHARACTER * text.length();
+        return text.isEmpty() ? 0 : SELECTOR + (long) SELECTOR_CHARACTER * text.length();
     }
 
+    /** Returns the size of a destination's properties, with the policies that follow from them. */
+    public static long ofProperties(DestinationProperties properties) {
+        long bytes = PROPERTIES;
+        for (Map.Entry<String, String> each : properties.values().entrySet()) {
+            bytes += PROPERTY + ofName(each.getValue());
+        }
+        return bytes;
+    }
+
+    /** Returns the size of a queue, topic or subscription. A wildcard includes its nodes in the tree of patterns. */
     public static long ofDestination(String name) {
-        return DESTINATION + ofName(name);
+        return DESTINATION + ofName(name) + (Wildcards.isPattern(name) ? ofWords(name) : 0);
+    }
+
+    /** Returns the size of a name or pattern in a tree of patterns. */
+    public static long ofWords(String name) {
+        return (long) PATTERN_WORD * Wildcards.words(name).length;
     }
 }

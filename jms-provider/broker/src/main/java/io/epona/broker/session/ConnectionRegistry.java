@@ -448,12 +448,14 @@ public final class ConnectionRegistry implements JournaledState {
     }
 
     /**
-     * Closes the consumers of a deleted queue. Their clients reconnect, and then learn whether they can reopen them.
+     * Closes the consumers of deleted queues. Their clients reconnect, and then learn whether they can reopen them.
+     *
+     * @param name what has been deleted, for the clients' errors
      */
-    public void dropConsumers(MessageQueue queue) {
+    public void dropConsumers(Set<MessageQueue> queues, String name) {
         for (BrokerConnection connection : List.copyOf(byId.values())) {
-            if (connection.consumers().dropAll(each -> each == queue, false)) {
-                interrupt(connection, ErrorCode.DESTINATION_DELETED, "deleted: name=" + queue.name());
+            if (connection.consumers().dropAll(queues::contains, false)) {
+                interrupt(connection, ErrorCode.DESTINATION_DELETED, "deleted: name=" + name);
             }
         }
     }

@@ -244,7 +244,7 @@ public final class SendPipeline {
             boolean areStored = targets == destination.alone()
                     ? router.publishSent(destination, batch.first(run.count()), sender, origin, isResent)
                     : router.publishRouted(destination, targets, batch.get(0).stored(), sender, origin, isResent);
-            backpressure.onAccepted(credit, lastQueues(targets), run.length());
+            backpressure.onAccepted(credit, lastQueues(targets, batch.get(run.count() - 1)), run.length());
             confirmer.advance(last, before);
             confirmer.confirm(scope.confirmablePosition(), last, run.length(), run.count());
             if (!areStored) {
@@ -259,8 +259,9 @@ public final class SendPipeline {
         for (int i = 0; i < run.count(); i++) {
             transaction.add(run.destination(), targets, batch.get(i).stored());
         }
-        backpressure.onAccepted(
-                credit, targets.size() == 1 ? targets.get(0).queues() : queuesOf(targets), run.length());
+        if (backpressure.hasStarved()) {
+            backpressure.onAccepted(credit, queuesOf(targets, batch.get(run.count() - 1)), run.length());
+        }
         returnCredit(SendMode.TRANSACTED, run.length());
     }
 
@@ -275,12 +276,15 @@ public final class SendPipeline {
     }
 
     /** The queues that may have received the message that was just published. */
-    private List<MessageQueue> lastQueues(List<SendDestination> targets) {
-        return targets.size() == 1 ? router.lastQueues(targets.get(0)) : queuesOf(targets);
+    private List<MessageQueue> lastQueues(List<SendDestination> targets, SentMessage message) {
+        return targets.size() == 1 ? router.lastQueues(targets.get(0)) : queuesOf(targets, message);
     }
 
-    private static List<MessageQueue> queuesOf(List<SendDestination> targets) {
-        return targets.stream().flatMap(target -> target.queues().stream()).toList();
+    /** The queues that accept a message. A topic may have very many others. */
+    private List<MessageQueue> queuesOf(List<SendDestination> targets, SentMessage message) {
+        List<MessageQueue> queues = new ArrayList<>();
+        targets.forEach(target -> queues.addAll(target.selected(message.stored(), sender, new ArrayList<>())));
+        return queues;
     }
 
     private void publishUnconfirmed(SendDestination destination, List<SendDestination> targets, SentMessage message) {
@@ -297,7 +301,7 @@ public final class SendPipeline {
         if (!exceeded.isEmpty()) {
             backpressure.onAcceptedOverLimit(credit, exceeded.get(exceeded.size() - 1), message.size());
         } else {
-            backpressure.onAcceptedUnconfirmed(credit, lastQueues(targets), message.size());
+            backpressure.onAcceptedUnconfirmed(credit, lastQueues(targets, message), message.size());
         }
     }
 

@@ -61,6 +61,9 @@ public final class TransactionSendBuffer {
     /** The heap needed for the queue entries beyond the first of each message. */
     private long fanOutBytes;
 
+    /** The heap for the numbers that a large commit lists for each durable subscription whose selector rejects them. */
+    private long exclusionBytes;
+
     private int sendCount;
     private int nonPersistentCount;
 
@@ -109,7 +112,9 @@ public final class TransactionSendBuffer {
 
     private void store(SendDestination destination, StoredMessage message) {
         length += message.length();
-        fanOutBytes += (long) ObjectSizeEstimates.ENTRY * Math.max(0, queueCount(destination, message) - 1);
+        int queueCount = queueCount(destination, message);
+        fanOutBytes += (long) ObjectSizeEstimates.ENTRY * Math.max(0, queueCount - 1);
+        exclusionBytes += (long) Long.BYTES * Math.max(0, destination.durableSubscriptionCount() - queueCount);
         // A checkpoint repeats the in-memory sends of a prepared branch, and has no room for a very long one.
         boolean isTooLong = message.length() > Protocol.MAX_MESSAGE_LENGTH;
         if (failure == null && large == null && (length > memoryLimit || memory.isFull() || isTooLong)) {
@@ -141,15 +146,20 @@ public final class TransactionSendBuffer {
      * if they do not fit.
      */
     public void chargeFanOut(boolean isConsuming) {
-        if (failure == null && fanOutBytes > 0) {
+        long bytes = commitBytes();
+        if (failure == null && bytes > 0) {
             Use use = isConsuming ? Use.DRAINING : Use.STORAGE;
             try {
-                throttle.heap().charge(use, fanOutBytes);
+                throttle.heap().charge(use, bytes);
             } catch (RequestRejectedException e) {
-                boolean isPermanent = fanOutBytes > throttle.heap().limitWithReserve(use);
+                boolean isPermanent = bytes > throttle.heap().limitWithReserve(use);
                 fail(e.code(), isPermanent ? ErrorCode.PERMANENT + e.getMessage() : e.getMessage());
             }
         }
+    }
+
+    private long commitBytes() {
+        return fanOutBytes + (large == null ? 0 : exclusionBytes);
     }
 
     private void checkMemory() {
@@ -344,7 +354,7 @@ public final class TransactionSendBuffer {
 
     /** Transfers the sends to an XA branch. */
     public void moveTo(XaBranchWork work, SendingConnectionIdentity sender) {
-        work.addFanOut(fanOutBytes);
+        work.addFanOut(commitBytes());
         work.addSendingAfter(sendingAfter);
         for (int i = 0; i < slots.size(); i++) {
             work.addSent(slots.getLong(i), new XaBranchWork.XaBranchSend(targets.get(i), sender));
@@ -364,6 +374,7 @@ public final class TransactionSendBuffer {
         sources.clear();
         lastSource = null;
         fanOutBytes = 0;
+        exclusionBytes = 0;
         sendCount = 0;
         nonPersistentCount = 0;
         sendingAfter = Long.MAX_VALUE;

@@ -11,13 +11,14 @@ import io.epona.buffer.NioBuffer;
 import io.epona.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The index of a topic's selectors, against the evaluation of each. */
 class TopicSelectorIndexTest {
-    private final Topic topic = new Topic(1, "a.b");
+    private final TopicRegistry topics = new TopicRegistry();
+    private final Topic topic = topics.add(1, "a.b");
 
     private static MessageQueue subscribe(Topic target, String selector) {
         MessageQueue queue = new MessageQueue(0, target.name(), true, work -> {});
@@ -30,15 +31,14 @@ class TopicSelectorIndexTest {
     }
 
     private List<MessageQueue> candidates(SampleMessage message) {
-        return topic.candidates(stored(RandomSelectors.encode(message)));
+        return topic.own().candidates(stored(RandomSelectors.encode(message)));
     }
 
     @Test
-    void shouldSelectWhatPlainEvaluationDoesInTheSameOrder() {
+    void shouldSelectWhatPlainEvaluationDoes() {
         Random random = new Random(Seeds.any());
         RandomSelectors draw = new RandomSelectors(random);
-        Topic wildcard = new Topic(2, "a.*");
-        wildcard.extendTo(topic);
+        Topic wildcard = topics.add(2, "a.*");
         SendDestination destination = SendDestination.of(topic);
         for (int step = 0; step < 1_500; step++) {
             Topic target = random.nextBoolean() ? topic : wildcard;
@@ -49,11 +49,17 @@ class TopicSelectorIndexTest {
             }
             StoredMessage message = stored(draw.message());
 
-            List<MessageQueue> expected = new ArrayList<>(topic.subscriptions());
-            Map<MessageQueue, SubscriptionFilter> filters = topic.admissions();
-            expected.removeIf(
-                    each -> filters.containsKey(each) && !filters.get(each).admits(message, null));
-            assertEquals(expected, destination.selected(message, null, new ArrayList<>()), "step=" + step);
+            List<MessageQueue> expected = new ArrayList<>();
+            for (Topic each : List.of(topic, wildcard)) {
+                each.ownSubscriptions().stream()
+                        .filter(queue -> each.own().filterOf(queue).admits(message, null))
+                        .forEach(expected::add);
+            }
+
+            List<MessageQueue> selected = destination.selected(message, null, new ArrayList<>());
+
+            assertEquals(Set.copyOf(expected), Set.copyOf(selected), "step=" + step);
+            assertEquals(expected.size(), selected.size(), "step=" + step);
             assertTrue(expected.size() <= destination.maxFanOut(), "step=" + step);
         }
     }
@@ -67,7 +73,7 @@ class TopicSelectorIndexTest {
         assertEquals(
                 List.of(topic.subscriptions().get(0), topic.subscriptions().get(7)),
                 candidates(new SampleMessage().with("kind", "order").with("store", 7)));
-        assertEquals(2, topic.maxFanOut());
+        assertEquals(2, topic.own().maxFanOut());
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.testing.driver.BrokerSetup;
+import io.epona.testing.driver.ModelConsumerSpec;
 import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import io.epona.testing.driver.ModelMessageProperties;
@@ -11,6 +12,7 @@ import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.ModelSessionId;
 import io.epona.testing.driver.ModelTestFeature;
 import io.epona.testing.driver.ModelXaBranchDecision;
+import io.epona.testing.driver.ObservedDelivery;
 import io.epona.testing.driver.RestartKind;
 import io.epona.testing.driver.SeededTestMessageBody;
 import java.util.List;
@@ -28,6 +30,7 @@ class IdleDestinationsTest {
     private static final ModelDestinationName ORDERS = ModelDestinationName.queue("orders");
     private static final ModelDestinationName IDLE = ModelDestinationName.queue("idle");
     private static final ModelDestinationName PRICES = ModelDestinationName.topic("prices");
+    private static final ModelDestinationName ALL_TOPICS = ModelDestinationName.topic("#");
     private static final ModelSessionId SESSION = new ModelSessionId(0, ModelSessionId.Mode.INDIVIDUAL_ACKNOWLEDGE);
     private static final Map<String, String> SOON = Map.of("autoDeleteAfterMs", "10000");
 
@@ -125,6 +128,38 @@ class IdleDestinationsTest {
         clients.send(SESSION, List.of(message(ORDERS, simulation.nowMs() + 3_600_000)));
 
         assertLeftAfter(15, ORDERS);
+    }
+
+    private void subscribeToAll() {
+        ModelConsumerSpec.Kind kind = ModelConsumerSpec.Kind.SHARED_DURABLE;
+        clients.open(new ModelConsumerSpec(1, SESSION, ALL_TOPICS, ModelSelector.ALL, kind, "all", false, 0, 0));
+    }
+
+    @Test
+    void shouldKeepOnlyTheTopicsWhoseMessagesAWildcardSubscriptionStillHas() {
+        start(SOON);
+        subscribeToAll();
+        List.of(ModelDestinationName.topic("before"), PRICES, ModelDestinationName.topic("after"))
+                .forEach(this::use);
+        clients.pull(1, 3);
+        List<ObservedDelivery> deliveries = clients.takeDeliveries();
+
+        clients.commit(SESSION, List.of(deliveries.get(0), deliveries.get(2)));
+        assertLeftAfter(15, ALL_TOPICS, PRICES);
+
+        clients.commit(SESSION, List.of(deliveries.get(1)));
+        assertLeftAfter(15, ALL_TOPICS);
+    }
+
+    @Test
+    void shouldKeepATopicWhoseMessageAWildcardSubscriptionHasAfterARestart() {
+        start(SOON, ModelTestFeature.RESTARTS);
+        subscribeToAll();
+        use(PRICES);
+
+        simulation.restart(RestartKind.KILL, Set.of());
+
+        assertLeftAfter(15, ALL_TOPICS, PRICES);
     }
 
     @Test

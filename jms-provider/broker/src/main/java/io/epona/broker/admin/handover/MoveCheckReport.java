@@ -79,19 +79,21 @@ public final class MoveCheckReport implements Report<ShardBacklogRow> {
         /** Null before the scan of a queue. */
         private QueueIterator iterator;
 
+        private int visitedCount;
+
         PageScan(ReportPageBuilder<ShardBacklogRow> page, ShardRule rule, long first) {
             this.page = page;
             this.rule = rule;
             this.keys = new MovingKeys(rule, destinations.policies(), reader);
-            this.first = first;
-            this.number = first;
+            this.first = destinations.numberAfter(first - 1);
+            this.number = this.first;
             budget.refill(1);
         }
 
         void run() {
             budget.endScan();
-            for (; number <= destinations.lastNumber(); number++) {
-                if (number - first == SCAN_LIMIT || page.isFull()) {
+            for (; number != 0; number = destinations.numberAfter(number)) {
+                if (visitedCount == SCAN_LIMIT || page.isFull()) {
                     page.continueAfter(number);
                     return;
                 }
@@ -108,6 +110,7 @@ public final class MoveCheckReport implements Report<ShardBacklogRow> {
                     return;
                 }
                 iterator = null;
+                visitedCount++;
             }
         }
 

@@ -30,9 +30,6 @@ import org.agrona.concurrent.EpochClock;
  * wildcard subscriptions, which count toward their pattern.
  */
 final class DestinationReport implements Report<DestinationRow> {
-    /** The maximum destination numbers examined for one page, including those of deleted destinations. */
-    private static final int SCAN_LIMIT = 2_000;
-
     private final DestinationRegistry destinations;
     private final DestinationPolicyResolver policies;
     private final DeliveryStatistics statistics;
@@ -66,10 +63,7 @@ final class DestinationReport implements Report<DestinationRow> {
             fill(page, about);
             return;
         }
-        int last = destinations.lastNumber();
-        int number = (int) after;
-        for (int looked = 0; number < last && looked < SCAN_LIMIT && !page.isFull(); looked++) {
-            number++;
+        DestinationPages.fill(page, destinations::numberAfter, after, number -> {
             MessageQueue queue = destinations.queueByNumber(number);
             Topic topic = queue == null ? destinations.topicByNumber(number) : null;
             if (topic != null && page.shows(PermissionScope.topic(topic.name()))) {
@@ -79,10 +73,7 @@ final class DestinationReport implements Report<DestinationRow> {
                     && page.shows(PermissionScope.queue(queue.name()))) {
                 add(page, queue);
             }
-        }
-        if (number < last) {
-            page.continueAfter(number);
-        }
+        });
     }
 
     private void fill(ReportPageBuilder<DestinationRow> page, String about) throws RequestRejectedException {

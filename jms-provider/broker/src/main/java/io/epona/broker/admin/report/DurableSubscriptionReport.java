@@ -3,11 +3,9 @@ package io.epona.broker.admin.report;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueStatistics;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.Report;
@@ -16,14 +14,15 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.report.SubscriptionRow;
+import java.util.NavigableSet;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.function.LongToIntFunction;
 import org.agrona.concurrent.EpochClock;
 
 /** Reports the durable subscriptions of one topic or of all, in creation order, with definition and backlog. */
 final class DurableSubscriptionReport implements Report<SubscriptionRow> {
     private static final String TOPIC_SCHEME = "topic://";
-
-    /** The maximum destination numbers examined for one page, including those of queues and deleted destinations. */
-    private static final int SCAN_LIMIT = 2_000;
 
     private final DestinationRegistry destinations;
     private final SubscriptionCatchUpCoordinator catchUp;
@@ -44,20 +43,26 @@ final class DurableSubscriptionReport implements Report<SubscriptionRow> {
     @Override
     public void fill(ReportPageBuilder<SubscriptionRow> page, String about, long after)
             throws RequestRejectedException {
-        Topic topic = about.isEmpty() ? null : requireTopic(page, about);
-        int last = destinations.subscriptions().isEmpty() ? 0 : destinations.lastNumber();
-        int number = (int) after;
-        for (int looked = 0; number < last && looked < SCAN_LIMIT && !page.isFull(); looked++) {
-            DurableSubscription subscription = byNumber(++number);
+        LongToIntFunction numbers = about.isEmpty() ? this::numberAfter : numbersOf(requireTopic(page, about));
+        DestinationPages.fill(page, numbers, after, number -> {
+            DurableSubscription subscription = destinations.subscriptionByNumber(number);
             if (subscription != null
-                    && (topic == null || subscription.topic() == topic)
                     && page.shows(PermissionScope.topic(subscription.topic().name()))) {
                 add(page, subscription);
             }
-        }
-        if (number < last) {
-            page.continueAfter(number);
-        }
+        });
+    }
+
+    private int numberAfter(long number) {
+        return destinations.subscriptions().isEmpty() ? 0 : destinations.numberAfter(number);
+    }
+
+    private static LongToIntFunction numbersOf(Topic topic) {
+        NavigableSet<Long> numbers = new TreeSet<>();
+        topic.ownSubscriptions().stream()
+                .filter(MessageQueue::isDurable)
+                .forEach(queue -> numbers.add((long) queue.number()));
+        return number -> Objects.requireNonNullElse(numbers.higher(number), 0L).intValue();
     }
 
     private Topic requireTopic(ReportPageBuilder<SubscriptionRow> page, String about) throws RequestRejectedException {
@@ -73,16 +78,6 @@ final class DurableSubscriptionReport implements Report<SubscriptionRow> {
             throw new RequestRejectedException(ErrorCode.NO_SUCH_DESTINATION, "no such topic: name=" + name);
         }
         return topic;
-    }
-
-    /** Returns null if the number is not that of a subscription. */
-    private DurableSubscription byNumber(int number) {
-        MessageQueue queue = destinations.queueByNumber(number);
-        if (queue == null || !queue.fullName().isTopic()) {
-            return null;
-        }
-        QueueName name = queue.fullName();
-        return destinations.subscription(new SubscriptionKey(name.clientId(), name.subscription()));
     }
 
     void add(ReportPageBuilder<SubscriptionRow> page, DurableSubscription subscription) {

@@ -18,9 +18,6 @@ import io.epona.protocol.report.HistoryStartRow;
  */
 final class HistoryStartReport implements Report<HistoryStartRow> {
 
-    /** How many destination numbers one page looks at. */
-    private static final int SCAN_LIMIT = 1_000;
-
     private final DestinationRegistry destinations;
     private final MessageHistoryMetadata history;
 
@@ -41,20 +38,15 @@ final class HistoryStartReport implements Report<HistoryStartRow> {
             add(page, Report.scope(about));
             return;
         }
-        long number = Math.max(0, after);
-        for (int looked = 0; number < destinations.lastNumber() && looked < SCAN_LIMIT && !page.isFull(); looked++) {
-            number++;
-            MessageQueue queue = destinations.queueByNumber((int) number);
-            Topic topic = destinations.topicByNumber((int) number);
+        DestinationPages.fill(page, destinations::numberAfter, after, number -> {
+            MessageQueue queue = destinations.queueByNumber(number);
+            Topic topic = destinations.topicByNumber(number);
             if (topic != null) {
                 add(page, PermissionScope.topic(topic.name()));
             } else if (queue != null && !queue.fullName().isTopic()) {
                 add(page, PermissionScope.queue(queue.name()));
             }
-        }
-        if (number < destinations.lastNumber()) {
-            page.continueAfter(number);
-        }
+        });
     }
 
     private void add(ReportPageBuilder<HistoryStartRow> page, PermissionScope scope) {

@@ -45,15 +45,16 @@ public final class ShardDefinitionReport implements Report<ShardDefinitionRow> {
     public void fill(ReportPageBuilder<ShardDefinitionRow> page, String about, long after) {
         boolean isOfParts = about.equals(ShardDefinitionRow.RESTRICTED_PARTS);
         long cursor = Math.max(0, after);
-        for (int looked = 0; cursor < destinations.lastNumber(); looked++) {
+        for (int looked = 0; destinations.numberAfter(cursor) != 0; looked++) {
             if (looked == SCAN_LIMIT || page.isFull()) {
                 page.continueAfter(cursor);
                 return;
             }
+            cursor = destinations.numberAfter(cursor);
             if (isOfParts) {
-                addRestrictedPart(page, (int) ++cursor);
+                addRestrictedPart(page, (int) cursor);
             } else {
-                addDefinition(page, (int) ++cursor);
+                addDefinition(page, (int) cursor);
             }
         }
         if (isOfParts) {

@@ -96,10 +96,8 @@ public final class BacklogIndexRegistry {
         boolean isKeyed;
         boolean isNeeded;
         if (isWildcard(name)) {
-            NamePattern pattern = NamePattern.of(name.destination());
-            isKeyed = policies.topicsWithProperties(pattern)
-                    .anyMatch(topic -> rules(topic, true).isKeyed());
-            isNeeded = isKeyed || policies.mayHaveLimits(pattern);
+            isKeyed = policies.hasKeyedTopic(name.destination());
+            isNeeded = isKeyed || policies.mayHaveLimits(name.destination());
         } else {
             // For the other limits the queue's own counters are enough.
             rules = rules(name.destination(), name.isTopic());

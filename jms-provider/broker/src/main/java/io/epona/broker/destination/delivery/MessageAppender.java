@@ -160,6 +160,7 @@ public final class MessageAppender {
         if (isPersistent) {
             onJournaled(destination, number, message.size());
         }
+        destination.onQueued(number, number);
         try {
             entries.add(message, queues);
             entries.enqueue(number, position, isSpilled);

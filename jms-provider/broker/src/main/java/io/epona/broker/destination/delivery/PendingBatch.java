@@ -143,6 +143,7 @@ final class PendingBatch {
         for (int i = 0; i < count; i++) {
             appender.onJournaled(destination, first + i, entries.length(i));
         }
+        destination.onQueued(first, first + count - 1);
         entries.enqueue(first, position, false);
         record.clear();
         targets.clear();

@@ -248,11 +248,7 @@ public final class RouteResolver {
         if (!NamePattern.isPattern(name)) {
             return Stream.of(target.isQueue() ? QueueName.ofQueue(name) : QueueName.ofTopic(name));
         }
-        return destinations.queues().stream()
-                .map(MessageQueue::name)
-                .filter(NamePattern.of(name)::matches)
-                .sorted()
-                .map(QueueName::ofQueue);
+        return destinations.queuesMatching(name, "").map(MessageQueue::fullName);
     }
 
     /** The message as one of the {@linkplain #resolve resolved} destinations stores it. Valid until the next call. */

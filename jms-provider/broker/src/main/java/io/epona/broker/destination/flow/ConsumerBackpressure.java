@@ -67,6 +67,11 @@ public final class ConsumerBackpressure {
         }
     }
 
+    /** Whether {@link #onAccepted} could have any effect. */
+    public boolean hasStarved() {
+        return !starved.isEmpty();
+    }
+
     /** Called for confirmed and transacted messages to these queues, before their credit is replenished. */
     public void onAccepted(ProducerCredit producer, List<MessageQueue> queues, long bytes) {
         withhold(findStarved(queues), producer, bytes, Long.MAX_VALUE);

@@ -26,11 +26,9 @@ public final class DeadLetterRoutes {
             List.of("atLimit", "deadLetterQueue", "maxMessages", "maxBytes", "maxAgeMs");
 
     private final DestinationPolicyResolver policies;
-    private final DestinationSettings settings;
 
     public DeadLetterRoutes(DestinationPolicyResolver policies) {
         this.policies = policies;
-        this.settings = policies.settings();
     }
 
     /** The name of the dead-letter queue, empty for none. */
@@ -59,6 +57,7 @@ public final class DeadLetterRoutes {
         } else if (deadLetterQueue(source).equals(name)) {
             return false;
         }
+        DestinationSettings settings = policies.settingsOf(name);
         return hasProperty(name, DELIVERY_KEYS)
                 || !settings.isOwnDeadLetterQueue(name)
                         && (settings.setsDeliveryLimit(name) || !policies.isForDeadLetters(name));
@@ -81,7 +80,9 @@ public final class DeadLetterRoutes {
     private String nextOverflow(QueueName source) {
         String name = source.destination();
         DestinationLimits limits = policies.limits(name, source.isTopic());
-        boolean isExempt = !source.isTopic() && settings.isOwnDeadLetterQueue(name) && !hasProperty(name, LIMIT_KEYS);
+        boolean isExempt = !source.isTopic()
+                && policies.settingsOf(name).isOwnDeadLetterQueue(name)
+                && !hasProperty(name, LIMIT_KEYS);
         return limits.isAny() && limits.atLimit() == AtLimit.DEAD_LETTER && !isExempt ? deadLetterQueue(source) : "";
     }
 

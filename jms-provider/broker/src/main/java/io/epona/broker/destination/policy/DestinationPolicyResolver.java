@@ -1,6 +1,7 @@
 package io.epona.broker.destination.policy;
 
 import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.settings.Addressing;
 import io.epona.broker.settings.AutoDeletion;
 import io.epona.broker.settings.ConsumerLimits;
@@ -13,6 +14,7 @@ import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.Retention;
 import io.epona.broker.settings.Tracking;
 import io.epona.broker.settings.key.DestinationKey;
+import io.epona.broker.settings.pattern.NameTable;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +30,17 @@ import java.util.stream.Stream;
  */
 public final class DestinationPolicyResolver {
     private final DestinationSettings settings;
+    private final DestinationRuleIndex rules;
+
+    /** The patterns of the rules that have limits. */
+    private final List<NamePattern> limitedPatterns;
+
+    /** The topics, other than wildcards, that have properties and limits. */
+    private final NameTable<String> limitedTopics = new NameTable<>();
+
+    /** The topics, other than wildcards, that have a last-value key. */
+    private final NameTable<String> keyedTopics = new NameTable<>();
+
     private final ShardMembership shards = new ShardMembership();
     private final RouteTable routes = new RouteTable();
     private final Map<QueueName, PolicyOverride> overrides = new HashMap<>();
@@ -58,6 +71,8 @@ public final class DestinationPolicyResolver {
     /** How many rules and destinations have consumer limits. */
     private int consumerLimitCount;
 
+    private long propertyBytes;
+
     private Consumer<QueueName> onChange = name -> {};
 
     private record PolicyOverride(
@@ -68,6 +83,11 @@ public final class DestinationPolicyResolver {
 
     public DestinationPolicyResolver(DestinationSettings settings) {
         this.settings = settings;
+        rules = new DestinationRuleIndex(settings);
+        limitedPatterns = settings.rules().stream()
+                .filter(rule -> rule.limits().isAny())
+                .map(DestinationSettings.Rule::pattern)
+                .toList();
         traceCount = (int) settings.rules().stream()
                 .filter(rule -> rule.tracking().trace() != Tracking.DEFAULT.trace())
                 .count();
@@ -80,8 +100,9 @@ public final class DestinationPolicyResolver {
         settings.rules().forEach(rule -> countIndexed(rule.tracking(), 1));
     }
 
-    DestinationSettings settings() {
-        return settings;
+    /** The configured settings that apply to a name. */
+    DestinationSettings settingsOf(String name) {
+        return rules.of(name);
     }
 
     public ShardMembership shards() {
@@ -114,40 +135,35 @@ public final class DestinationPolicyResolver {
 
     /** The limits that a destination would have with these properties. */
     public DestinationLimits limits(String name, DestinationProperties properties) {
-        return properties.over(settings.limits(name));
+        return properties.over(rules.of(name).limits(name));
     }
 
-    /** The topics that match a pattern and have properties. */
-    public Stream<String> topicsWithProperties(NamePattern pattern) {
-        return overrides.keySet().stream()
-                .filter(QueueName::isTopic)
-                .map(QueueName::destination)
-                .filter(name -> !NamePattern.isPattern(name) && pattern.matches(name));
+    /** Whether any topic that matches a pattern has a last-value key. */
+    public boolean hasKeyedTopic(String pattern) {
+        return keyedTopics.matching(pattern).findAny().isPresent();
     }
 
     /** Whether any topic that matches a pattern may have limits, including topics that do not exist yet. */
-    public boolean mayHaveLimits(NamePattern pattern) {
-        return topicsWithProperties(pattern).anyMatch(name -> limits(name, true).isAny())
-                || settings.rules().stream()
-                        .anyMatch(
-                                rule -> rule.limits().isAny() && rule.pattern().overlaps(pattern.text()));
+    public boolean mayHaveLimits(String pattern) {
+        return limitedTopics.matching(pattern).findAny().isPresent()
+                || limitedPatterns.stream().anyMatch(limited -> limited.overlaps(pattern));
     }
 
     /** How long the journal retains a destination's consumed messages. */
     public Retention retention(String name, boolean isTopic) {
-        return properties(name, isTopic).over(settings.retention(name));
+        return properties(name, isTopic).over(rules.of(name).retention(name));
     }
 
     public DuplicateDetection duplicateDetection(String name, boolean isTopic) {
-        return properties(name, isTopic).over(settings.duplicateDetection(name));
+        return properties(name, isTopic).over(rules.of(name).duplicateDetection(name));
     }
 
     public AutoDeletion autoDeletion(String name, boolean isTopic) {
-        return properties(name, isTopic).over(settings.autoDeletion(name));
+        return properties(name, isTopic).over(rules.of(name).autoDeletion(name));
     }
 
     public Addressing.ForeignSyntax foreignSyntax(String name, boolean isTopic) {
-        return properties(name, isTopic).over(settings.addressing(name)).foreignSyntax();
+        return properties(name, isTopic).over(rules.of(name).addressing(name)).foreignSyntax();
     }
 
     /**
@@ -165,7 +181,7 @@ public final class DestinationPolicyResolver {
             boolean isTopic = ofTopic.over(Addressing.DEFAULT).kind() == Addressing.Kind.TOPIC;
             return isQueue == isTopic ? Addressing.Kind.AUTO : isQueue ? Addressing.Kind.QUEUE : Addressing.Kind.TOPIC;
         }
-        Addressing.Kind kind = settings.addressing(name).kind();
+        Addressing.Kind kind = rules.of(name).addressing(name).kind();
         boolean isExempt = kind == Addressing.Kind.QUEUE && NamePattern.isPattern(name)
                 || kind == Addressing.Kind.TOPIC && isForDeadLetters(name);
         return isExempt ? Addressing.Kind.AUTO : kind;
@@ -212,7 +228,9 @@ public final class DestinationPolicyResolver {
             return Tracking.DEFAULT.trace();
         }
         PolicyOverride own = overrides.get(key(queue.destination(), queue.isTopic()));
-        return own == null ? settings.tracking(queue.destination()).trace() : own.trace();
+        return own == null
+                ? rules.of(queue.destination()).tracking(queue.destination()).trace()
+                : own.trace();
     }
 
     /**
@@ -224,7 +242,7 @@ public final class DestinationPolicyResolver {
             return ConsumerLimits.NONE;
         }
         PolicyOverride own = overrides.get(key(queue.destination(), queue.isTopic()));
-        return own == null ? settings.consumerLimits(queue.destination()) : own.consumerLimits();
+        return own == null ? rules.of(queue.destination()).consumerLimits(queue.destination()) : own.consumerLimits();
     }
 
     /**
@@ -232,7 +250,9 @@ public final class DestinationPolicyResolver {
      */
     public boolean hasStickyGroups(QueueName queue) {
         DestinationProperties own = properties(queue.destination(), queue.isTopic());
-        return own.over(settings.grouping(queue.destination())).isSticky() && !own.isExclusive();
+        return own.over(rules.of(queue.destination()).grouping(queue.destination()))
+                        .isSticky()
+                && !own.isExclusive();
     }
 
     /** The shortest acknowledgement timeout of any rule or destination; 0 if there is none. */
@@ -257,7 +277,7 @@ public final class DestinationPolicyResolver {
 
     /** Whether any destination may block or reject sends. */
     public boolean mayReject() {
-        return settings.rules().stream().anyMatch(rule -> rule.limits().isAny()) || !overrides.isEmpty();
+        return !limitedPatterns.isEmpty() || !overrides.isEmpty();
     }
 
     /** Whether an administrator has paused delivery for a queue, or for a subscription's topic. */
@@ -267,7 +287,10 @@ public final class DestinationPolicyResolver {
     }
 
     public void set(String name, boolean isTopic, DestinationProperties properties) {
-        if (!retention(name, isTopic).equals(properties.over(settings.retention(name)))) {
+        if (properties.isEmpty() && !overrides.containsKey(key(name, isTopic))) {
+            return;
+        } else if (!retention(name, isTopic)
+                .equals(properties.over(rules.of(name).retention(name)))) {
             retentions = null;
         }
         // Adding first keeps the list if the names stay the same.
@@ -280,17 +303,26 @@ public final class DestinationPolicyResolver {
                 - count(properties(name, isTopic).over(ConsumerLimits.NONE));
         deliveryPausedCount -= properties(name, isTopic).isPausedForReceivers() ? 1 : 0;
         deliveryPausedCount += properties.isPausedForReceivers() ? 1 : 0;
+        propertyBytes += bytesOf(properties) - bytesOf(properties(name, isTopic));
         if (properties.isEmpty()) {
             overrides.remove(key(name, isTopic));
         } else {
-            Tracking.Trace trace = properties.over(settings.tracking(name)).trace();
+            Tracking.Trace trace =
+                    properties.over(rules.of(name).tracking(name)).trace();
             overrides.put(
                     key(name, isTopic),
                     new PolicyOverride(
                             properties,
-                            properties.over(settings.policy(name)),
+                            properties.over(rules.of(name).policy(name)),
                             trace,
-                            properties.over(settings.consumerLimits(name))));
+                            properties.over(rules.of(name).consumerLimits(name))));
+        }
+        if (isTopic && !NamePattern.isPattern(name)) {
+            list(
+                    limitedTopics,
+                    name,
+                    !properties.isEmpty() && limits(name, properties).isAny());
+            list(keyedTopics, name, !properties.lastValueKey().isEmpty());
         }
         routes.set(key(name, isTopic), properties);
         shortestAckTimeoutMs = -1;
@@ -298,10 +330,27 @@ public final class DestinationPolicyResolver {
         onChange.accept(key(name, isTopic));
     }
 
+    private static long bytesOf(DestinationProperties properties) {
+        return properties.isEmpty() ? 0 : ObjectSizeEstimates.ofProperties(properties);
+    }
+
+    /** The heap size of all destinations' properties. */
+    public long heapBytes() {
+        return propertyBytes;
+    }
+
+    private static void list(NameTable<String> table, String name, boolean isListed) {
+        if (isListed) {
+            table.put(name, name);
+        } else {
+            table.remove(name, name);
+        }
+    }
+
     /** The delivery policy of a queue. A subscription uses its topic's. */
     public DeliveryPolicy policy(QueueName queue) {
         PolicyOverride own = overrides.isEmpty() ? null : overrides.get(key(queue.destination(), queue.isTopic()));
-        return own == null ? settings.policy(queue.destination()) : own.policy();
+        return own == null ? rules.of(queue.destination()).policy(queue.destination()) : own.policy();
     }
 
     /** Whether this is a dead-letter or expiry queue of any destination. */
@@ -313,6 +362,6 @@ public final class DestinationPolicyResolver {
                 deadLetterQueues.add(own.policy().expiryQueueOf(name.destination()));
             });
         }
-        return deadLetterQueues.contains(queue) || settings.isForDeadLetters(queue);
+        return deadLetterQueues.contains(queue) || rules.isForDeadLetters(queue);
     }
 }

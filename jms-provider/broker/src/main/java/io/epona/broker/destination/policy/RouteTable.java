@@ -8,6 +8,7 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.Route;
+import io.epona.broker.settings.pattern.PatternTree;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardMap;
 import java.util.ArrayDeque;
@@ -25,7 +26,9 @@ public final class RouteTable {
     public static final int EFFECTS_VERSION = 14;
 
     private final Map<QueueName, List<Entry>> bySource = new LinkedHashMap<>();
-    private final Map<QueueName, List<Entry>> byWildcard = new LinkedHashMap<>();
+    private final PatternTree<QueueName> wildcardSources = new PatternTree<>();
+    private final PatternTree<Entry> queueTargets = new PatternTree<>();
+    private final PatternTree<Entry> topicTargets = new PatternTree<>();
     private long version;
 
     /**
@@ -53,7 +56,10 @@ public final class RouteTable {
         public long estimatedSize() {
             return ObjectSizeEstimates.ROUTE
                     + ObjectSizeEstimates.ofName(route.toString())
-                    + ObjectSizeEstimates.ofSelector(route.selector());
+                    + ObjectSizeEstimates.ofSelector(route.selector())
+                    + route.targets().stream()
+                            .mapToLong(target -> ObjectSizeEstimates.ofWords(target.nameFor(source.destination())))
+                            .sum();
         }
 
         @Override
@@ -93,27 +99,39 @@ public final class RouteTable {
 
     void set(QueueName source, DestinationProperties properties) {
         List<Entry> entries = parse(source.destination(), source.isTopic(), properties);
-        Map<QueueName, List<Entry>> table = isWildcard(source) ? byWildcard : bySource;
-        if (!entries.isEmpty()) {
-            table.put(source, entries);
-            version++;
-        } else if (table.remove(source) != null) {
-            version++;
+        List<Entry> former = entries.isEmpty() ? bySource.remove(source) : bySource.put(source, entries);
+        if (former == null && entries.isEmpty()) {
+            return;
+        } else if (former != null) {
+            former.forEach(entry ->
+                    entry.targets().forEach(set -> targetsOf(set.isQueue()).remove(set.name(), entry)));
         }
+        entries.forEach(entry ->
+                entry.targets().forEach(set -> targetsOf(set.isQueue()).add(set.name(), entry)));
+        if (isWildcard(source) && former == null) {
+            wildcardSources.add(source.destination(), source);
+        } else if (isWildcard(source) && entries.isEmpty()) {
+            wildcardSources.remove(source.destination(), source);
+        }
+        version++;
+    }
+
+    private PatternTree<Entry> targetsOf(boolean areQueues) {
+        return areQueues ? queueTargets : topicTargets;
     }
 
     /** Called when a queue is created or deleted, which may change what a wildcard target stands for. */
     public void onQueueChanged(String name) {
-        if (!isEmpty()
-                && all().flatMap(entry -> entry.targets().stream())
-                        .anyMatch(set -> set.isPattern() && set.contains(name, true))) {
+        if (queueTargets.matching(name).stream()
+                .flatMap(entry -> entry.targets().stream())
+                .anyMatch(set -> set.isPattern() && set.contains(name, true))) {
             version++;
         }
     }
 
     /** Whether a route may send to this destination. */
     public boolean isTarget(String name, boolean isQueue) {
-        return all().flatMap(entry -> entry.targets().stream()).anyMatch(set -> set.contains(name, isQueue));
+        return !targetsOf(isQueue).matching(name).isEmpty();
     }
 
     /** Changes whenever the routes of a destination, or the queues that they stand for, may have changed. */
@@ -122,21 +140,20 @@ public final class RouteTable {
     }
 
     public boolean isEmpty() {
-        return bySource.isEmpty() && byWildcard.isEmpty();
+        return bySource.isEmpty();
     }
 
     public Stream<Entry> all() {
-        return Stream.concat(bySource.values().stream(), byWildcard.values().stream())
-                .flatMap(List::stream);
+        return bySource.values().stream().flatMap(List::stream);
     }
 
     /** The routes of a destination: its own, and those of the wildcard topics that match it. */
     public List<Entry> of(String name, boolean isQueue) {
-        List<Entry> entries = new ArrayList<>(
-                bySource.getOrDefault(isQueue ? QueueName.ofQueue(name) : QueueName.ofTopic(name), List.of()));
-        byWildcard.values().stream()
-                .filter(routes -> routes.get(0).sources().contains(name, isQueue))
-                .forEach(entries::addAll);
+        QueueName own = isQueue ? QueueName.ofQueue(name) : QueueName.ofTopic(name);
+        List<Entry> entries = new ArrayList<>(isWildcard(own) ? List.of() : bySource.getOrDefault(own, List.of()));
+        if (!isQueue) {
+            wildcardSources.matching(name).forEach(source -> entries.addAll(bySource.get(source)));
+        }
         return entries;
     }
 

@@ -49,6 +49,15 @@ final class KeyTable {
         size++;
     }
 
+    /** Removes one pair, which must be present. */
+    void remove(int key, long value) {
+        int at = ceiling(key, value);
+        assert hasKeyAt(at, key) && values[at] == value;
+        size--;
+        System.arraycopy(keys, at + 1, keys, at, size - at);
+        System.arraycopy(values, at + 1, values, at, size - at);
+    }
+
     void addAll(KeyTable other) {
         for (int at = 0; at < other.size; at++) {
             add(other.keys[at], other.values[at]);

@@ -4,8 +4,8 @@ import io.epona.broker.message.selector.IndexedFieldHashes;
 import io.epona.broker.message.selector.MessageKeys;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.message.selector.SelectorEqualityCondition;
+import io.epona.shaded.org.agrona.collections.IntArrayList;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,14 +27,21 @@ public final class SelectorIndex<T> {
     /** The key of the members that are candidates for every message. A real key that equals it only adds candidates. */
     private static final int ANY = 0;
 
+    private static final int[] ANY_KEYS = {ANY};
+
     private static final int FIELD_BYTES = 512;
-    private static final int MEMBER_BYTES = 12;
+    private static final int MEMBER_BYTES = 40;
 
     private final List<T> members = new ArrayList<>();
+    private final List<int[]> memberKeys = new ArrayList<>();
     /** The values are indexes of {@link #members}. */
     private final KeyTable table = new KeyTable(4);
 
-    private final BitSet found = new BitSet();
+    /** The indexes of the candidates while they are searched, as a list and as flags. */
+    private final IntArrayList found = new IntArrayList();
+
+    private boolean[] isFound = new boolean[0];
+
     private final List<T> candidates = new ArrayList<>();
     private List<String> fields = List.of();
     private MessageKeys messageKeys = new MessageKeys(fields);
@@ -94,33 +101,37 @@ public final class SelectorIndex<T> {
 
     /** @param keys from {@link #chooseKeys}; null makes the member a candidate for every message */
     public void add(T member, int[] keys) {
-        addKeys(members.size(), keys);
-        members.add(member);
-    }
-
-    /** Gives a member other keys. It keeps its place in the order. */
-    public void replace(T member, int[] keys) {
-        int at = members.indexOf(member);
-        if (at >= 0) {
-            table.replaceValues(value -> value == at ? KeyTable.REMOVED : value);
-            addKeys(at, keys);
-        }
-    }
-
-    private void addKeys(int at, int[] keys) {
-        for (int key : keys == null ? new int[] {ANY} : keys) {
-            table.add(key, at);
+        for (int key : keys == null ? ANY_KEYS : keys) {
+            table.add(key, members.size());
             maxSharers = keys == null ? maxSharers : Math.max(maxSharers, table.count(key));
         }
+        members.add(member);
+        if (isFound.length < members.size()) {
+            isFound = new boolean[2 * members.size()];
+        }
+        memberKeys.add(keys == null ? ANY_KEYS : keys);
     }
 
-    public void remove(T member) {
+    /** Returns whether it was a member. The last member takes its place, so that no other keys change. */
+    public boolean remove(T member) {
         int at = members.indexOf(member);
-        if (at >= 0) {
-            members.remove(at);
-            candidates.clear();
-            table.replaceValues(value -> value == at ? KeyTable.REMOVED : value - (value > at ? 1 : 0));
+        if (at < 0) {
+            return false;
         }
+        int last = members.size() - 1;
+        for (int key : memberKeys.get(at)) {
+            table.remove(key, at);
+        }
+        for (int i = 0; at < last && i < memberKeys.get(last).length; i++) {
+            table.remove(memberKeys.get(last)[i], last);
+            table.add(memberKeys.get(last)[i], at);
+        }
+        members.set(at, members.get(last));
+        members.remove(last);
+        memberKeys.set(at, memberKeys.get(last));
+        memberKeys.remove(last);
+        candidates.clear();
+        return true;
     }
 
     public List<T> members() {
@@ -145,18 +156,15 @@ public final class SelectorIndex<T> {
         return messageKeys;
     }
 
-    /**
-     * The members that may match the message that {@link #messageKeys} has read, oldest first. Valid until the next
-     * call.
-     */
+    /** The members that may match the message that {@link #messageKeys} has read. Valid until the next call. */
     public List<T> candidates() {
+        candidates.clear();
         find(ANY);
         for (int i = 0; i < messageKeys.count(); i++) {
             find(messageKeys.get(i));
         }
-        candidates.clear();
-        for (int at = found.nextSetBit(0); at >= 0; at = found.nextSetBit(at + 1)) {
-            candidates.add(members.get(at));
+        for (int i = 0; i < found.size(); i++) {
+            isFound[found.getInt(i)] = false;
         }
         found.clear();
         return candidates;
@@ -164,11 +172,19 @@ public final class SelectorIndex<T> {
 
     private void find(int key) {
         for (int at = table.ceiling(key, 0); table.hasKeyAt(at, key); at++) {
-            found.set((int) table.valueAt(at));
+            int member = (int) table.valueAt(at);
+            if (!isFound[member]) {
+                isFound[member] = true;
+                found.addInt(member);
+                candidates.add(members.get(member));
+            }
         }
     }
 
     public long heapBytes() {
-        return table.heapBytes() + FIELD_BYTES * (1L + fields.size()) + (long) MEMBER_BYTES * members.size();
+        return table.heapBytes()
+                + (long) Integer.BYTES * table.size()
+                + FIELD_BYTES * (1L + fields.size())
+                + (long) MEMBER_BYTES * members.size();
     }
 }

@@ -38,6 +38,30 @@ public record QueueStatistics(
                 queue.recovery().recoveredCount() + queue.addedCount - queue.messageCount());
     }
 
+    /**
+     * A lower bound of the numbers of a queue's messages from a number on, whatever their states; the highest long if
+     * there are none. It pages nothing in, and is exact unless that would be needed.
+     */
+    public static long lowestNumberFrom(MessageQueue queue, long number) {
+        long lowest = Long.MAX_VALUE;
+        for (QueuePriorityLane lane : queue.lanes) {
+            lowest = lane == null ? lowest : Math.min(lowest, lowestNumberFrom(lane.chunks(), number));
+        }
+        return lowest;
+    }
+
+    private static long lowestNumberFrom(QueueChunkList chunks, long number) {
+        QueueEntryChunk chunk = chunks.chunkBeyond(number - 1);
+        for (; chunk != null && !chunk.isPagedOut(); chunk = chunks.chunkBeyond(chunk.lastNumber())) {
+            for (int index = chunk.indexAfter(number - 1); index < chunk.size(); index++) {
+                if (!chunk.isGone(index)) {
+                    return chunk.number(index);
+                }
+            }
+        }
+        return chunk == null ? Long.MAX_VALUE : Math.max(number, chunk.firstNumber());
+    }
+
     private static long older(long number, long other) {
         return number == 0 || other != 0 && other < number ? other : number;
     }

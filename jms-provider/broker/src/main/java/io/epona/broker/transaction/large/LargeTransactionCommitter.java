@@ -22,6 +22,7 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
 import io.epona.shaded.org.agrona.collections.LongHashSet;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,7 +42,22 @@ public final class LargeTransactionCommitter {
     private final JournalReferenceCounts references;
     private final Map<LargeTransaction, LargeTransactionScan> preloads = new WeakHashMap<>();
 
-    private record Route(SendDestination sendDestination, List<MessageQueue> queues) {}
+    /** @param sendDestination null if the messages go nowhere */
+    private record Route(SendDestination sendDestination) {
+        /** Unfiltered: selectors are evaluated per message. */
+        List<MessageQueue> queues() {
+            return sendDestination == null ? List.of() : sendDestination.queues();
+        }
+
+        /** A topic without any is not searched, since it may have very many other subscriptions. */
+        List<MessageQueue> durableQueues() {
+            boolean mayHaveAny = sendDestination != null
+                    && (sendDestination.isQueue() || sendDestination.durableSubscriptionCount() > 0);
+            return mayHaveAny
+                    ? queues().stream().filter(MessageQueue::isDurable).toList()
+                    : List.of();
+        }
+    }
 
     public LargeTransactionCommitter(
             LargeTransactionStore store,
@@ -104,8 +120,8 @@ public final class LargeTransactionCommitter {
                 router.appender().onPublished(sendDestination, sends.messages().messageCount());
                 destinations.addInt(sendDestination.number());
             }
-            for (MessageQueue queue : routes[sends.ordinal()].queues()) {
-                if (queue.isDurable() && sends.destination() != 0) {
+            for (MessageQueue queue : routes[sends.ordinal()].durableQueues()) {
+                if (sends.destination() != 0) {
                     pairs.addInt(sends.destination());
                     pairs.addInt(queue.number());
                 }
@@ -118,6 +134,7 @@ public final class LargeTransactionCommitter {
         LongHashSet duplicates = dropDuplicates(transaction, routes, shift);
         // The messages that a selector or their id keeps out of a queue.
         Map<MessageQueue, LongArrayList> excluded = new LinkedHashMap<>();
+        Set<MessageQueue> selecting = new HashSet<>();
         List<MessageQueue> scratch = new ArrayList<>();
         LargeTransactionIterator iterator = new LargeTransactionIterator(transaction.parts());
         while (iterator.next()) {
@@ -126,29 +143,35 @@ public final class LargeTransactionCommitter {
             List<MessageQueue> queues = route.queues();
             if (duplicates.contains(number)) {
                 queues = List.of();
-                exclude(route.queues(), queues, number, excluded);
+                exclude(route, queues, number, excluded);
             } else if (route.sendDestination() != null
                     && transaction.needsSelection(iterator.sends(), route.sendDestination())) {
                 StoredMessage message = reader.pending(iterator.chunk(), iterator.index());
                 // Selectors cannot evaluate a corrupt message, so every queue receives and quarantines it.
                 queues = message == null ? queues : route.sendDestination().selected(message, sender, scratch);
-                exclude(route.queues(), queues, number, excluded);
+                exclude(route, queues, number, excluded);
+                selecting.addAll(queues);
             }
-            if (route.sendDestination() != null
-                    && !QueueEntryAttributes.isSpilled(iterator.chunk().traits(iterator.index()))) {
-                router.appender()
-                        .onJournaled(
-                                route.sendDestination(),
-                                number,
-                                iterator.chunk().length(iterator.index()));
+            if (route.sendDestination() != null) {
+                report(route.sendDestination(), number, iterator);
             }
             move(iterator, number, queues);
         }
         excluded.forEach((queue, numbers) -> effects.messagesRemoved(queue.number(), numbers));
+        selecting.forEach(queue -> queue.withhold(shift + 1, position));
         for (Route route : routes) {
-            route.queues().forEach(queue -> queue.withhold(shift + 1, position));
+            if (route.sendDestination() != null && !route.sendDestination().isSelective()) {
+                route.queues().forEach(queue -> queue.withhold(shift + 1, position));
+            }
         }
         store.end(transaction, shift, position, destinations);
+    }
+
+    private void report(SendDestination destination, long number, LargeTransactionIterator message) {
+        destination.onQueued(number, number);
+        if (!QueueEntryAttributes.isSpilled(message.chunk().traits(message.index()))) {
+            router.appender().onJournaled(destination, number, message.chunk().length(message.index()));
+        }
     }
 
     /** Adds the ids of the messages to their windows, and returns the numbers of the duplicates. */
@@ -214,16 +237,15 @@ public final class LargeTransactionCommitter {
             if (sendDestination == null || sendDestination.isDeleted()) {
                 StoredMessage first = firstIntact(sends);
                 if (first == null) {
-                    return new Route(null, List.of());
+                    return new Route(null);
                 }
                 sendDestination = router.lookup().resolve(first);
             }
-            // Unfiltered: selectors are evaluated per message.
-            return new Route(sendDestination, List.copyOf(sendDestination.queues()));
+            return new Route(sendDestination);
         } catch (RequestRejectedException e) {
             // The send was accepted earlier, so its destination has since been forbidden or deleted.
             router.logRejection("large transaction", e);
-            return new Route(null, List.of());
+            return new Route(null);
         }
     }
 
@@ -265,12 +287,10 @@ public final class LargeTransactionCommitter {
     }
 
     private static void exclude(
-            List<MessageQueue> queues,
-            List<MessageQueue> admitting,
-            long number,
-            Map<MessageQueue, LongArrayList> excluded) {
-        for (MessageQueue queue : queues) {
-            if (queue.isDurable() && !admitting.contains(queue)) {
+            Route route, List<MessageQueue> admitting, long number, Map<MessageQueue, LongArrayList> excluded) {
+        Set<MessageQueue> admitted = new HashSet<>(admitting);
+        for (MessageQueue queue : route.durableQueues()) {
+            if (!admitted.contains(queue)) {
                 excluded.computeIfAbsent(queue, key -> new LongArrayList()).addLong(number);
             }
         }
