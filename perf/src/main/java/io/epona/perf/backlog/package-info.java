@@ -1,6 +1,5 @@
 /**
- * Measures how a backlog drains that is not in the page cache, and how long other clients wait meanwhile.
- *
- * <p>Start with {@link io.epona.perf.backlog.ColdBacklogBenchmark}.
+ * Measures backlogs: {@link io.epona.perf.backlog.ColdBacklogBenchmark} one that is not in the page cache, and
+ * {@link io.epona.perf.backlog.TopicBacklogBenchmark} those of very many topics and subscriptions.
  */
 package io.epona.perf.backlog;

@@ -1,6 +1,7 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.backlog.ColdBacklogBenchmark;
+import io.epona.perf.backlog.TopicBacklogBenchmark;
 import io.epona.perf.backlog.WrongDeliveryException;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.BrokerProcess;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -42,6 +44,12 @@ final class BacklogBenchmarkCommand implements Callable<Integer> {
     private static final long BASELINE_HEAP = 256L << 20;
 
     private static final long COLD_MESSAGES = 1_000_000;
+
+    private static final int BASELINE_TOPICS = 10;
+    private static final int MAX_TOPICS = 500_000;
+    private static final int TOPICS_PER_SUBSCRIPTION = 10;
+    private static final int MESSAGES_PER_TOPIC = 10;
+    private static final int FAN_OUT_MESSAGES = 1_000;
 
     @Spec
     private CommandSpec spec;
@@ -83,6 +91,13 @@ final class BacklogBenchmarkCommand implements Callable<Integer> {
             description = "With --cold, the pause between filling and draining (default: ${DEFAULT-VALUE}).")
     private int restS;
 
+    @Option(
+            names = "--topics",
+            paramLabel = "N",
+            description = "Instead, publish to offline subscriptions: on N topics with a tenth as many wildcard"
+                    + " subscriptions, and on one topic with that tenth. The baselines have ten of each.")
+    private int topics;
+
     @Mixin
     private OutputOptions output;
 
@@ -99,6 +114,9 @@ final class BacklogBenchmarkCommand implements Callable<Integer> {
                     PerfExitCode.USAGE, "--rest requires --cold, which excludes --baseline", null);
         } else if (restS < 0) {
             throw new PerfCommandException(PerfExitCode.USAGE, "--rest must be at least 0", null);
+        } else if (given.hasMatchedOption("--topics")) {
+            measureTopics(given);
+            return PerfExitCode.DONE;
         } else if (isCold) {
             measureCold(given.hasMatchedOption("--messages") ? messages : COLD_MESSAGES);
             return PerfExitCode.DONE;
@@ -129,6 +147,39 @@ final class BacklogBenchmarkCommand implements Callable<Integer> {
             }
         }
         output.report("epona-perf-cold-backlog/1", spec, figures, provider, target.data());
+    }
+
+    private void measureTopics(ParseResult given) throws Exception {
+        if (topics < BASELINE_TOPICS * TOPICS_PER_SUBSCRIPTION
+                || topics > MAX_TOPICS
+                || Stream.of("--cold", "--messages", "--baseline").anyMatch(given::hasMatchedOption)) {
+            throw new PerfCommandException(
+                    PerfExitCode.USAGE,
+                    "--topics must be 100 to 500000, and excludes --cold, --messages and --baseline",
+                    null);
+        }
+        int subscriptions = topics / TOPICS_PER_SUBSCRIPTION;
+        int count = MESSAGES_PER_TOPIC * topics;
+        measureTopics(each -> each.runWildcards(BASELINE_TOPICS, BASELINE_TOPICS, count));
+        measureTopics(each -> each.runWildcards(topics, subscriptions, count));
+        measureTopics(each -> each.runFanOut(BASELINE_TOPICS, FAN_OUT_MESSAGES));
+        Map<String, Object> provider = measureTopics(each -> each.runFanOut(subscriptions, FAN_OUT_MESSAGES));
+        output.report("epona-perf-topics/1", spec, figures, provider, target.data());
+    }
+
+    @FunctionalInterface
+    private interface TopicWorkload {
+        Map<String, Object> run(TopicBacklogBenchmark benchmark) throws Exception;
+    }
+
+    /** Returns the description of the provider. */
+    private Map<String, Object> measureTopics(TopicWorkload workload) throws Exception {
+        try (BenchmarkTarget opened = target.open(Map.of(), List.of("-Xmx" + heap))) {
+            figures.putAll(workload.run(new TopicBacklogBenchmark(singleBroker(opened), opened.connector(false))));
+            return opened.describe();
+        } catch (WrongDeliveryException e) {
+            throw new PerfCommandException(PerfExitCode.NOT_VERIFIED, e.getMessage(), e);
+        }
     }
 
     private static BrokerProcess singleBroker(BenchmarkTarget opened) throws PerfCommandException {

@@ -172,7 +172,22 @@ class PerfCliTest {
     }
 
     @Test
+    void shouldMeasureManyTopicsBesideTen() {
+        int code = perf("backlog", "--topics", "200", "--data", directory.toString());
+
+        assertEquals(0, code, err.toString());
+        for (String figure : List.of(
+                "10 topics, 10 wildcard subscriptions: CPU per publish",
+                "200 topics, 20 wildcard subscriptions: start after a kill",
+                "20 subscriptions of one topic: CPU per publish in quarter 4")) {
+            assertTrue(out.toString().contains(figure), out.toString());
+        }
+    }
+
+    @Test
     void shouldRejectBacklogOptionsThatWouldBeIgnored() {
+        assertEquals(2, perf("backlog", "--topics", "99"));
+        assertEquals(2, perf("backlog", "--topics", "100", "--cold"));
         assertEquals(2, perf("backlog", "--rest", "1"));
         assertEquals(2, perf("backlog", "--cold", "--baseline", "1"));
         assertEquals(2, perf("backlog", "--cold", "--rest", "-1"));
