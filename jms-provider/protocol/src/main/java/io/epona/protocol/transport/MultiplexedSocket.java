@@ -145,7 +145,8 @@ final class MultiplexedSocket extends ChannelInboundHandlerAdapter
     boolean open(int limit, Function<FrameLink, FrameListener> ofLink) {
         boolean hasRoom =
                 isClient && isShareable && !isClosedToOthers && links.size() < Math.min(limit, Protocol.MAX_LINKS);
-        if (!hasRoom || isEnding || !channel.isActive()) {
+        // Link numbers must ascend, so a new socket takes over when they are used up.
+        if (!hasRoom || lastNumber == Integer.MAX_VALUE || isEnding || !channel.isActive()) {
             return false;
         }
         writer.share();

@@ -10,6 +10,7 @@ import io.epona.protocol.loop.EventLoops;
 import io.epona.shaded.io.netty.channel.Channel;
 import io.epona.shaded.io.netty.channel.EventLoopGroup;
 import java.io.OutputStream;
+import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -115,6 +116,24 @@ class SharedSocketTest {
             frame[i] = (byte) (seed + i);
         }
         return frame;
+    }
+
+    @Test
+    void shouldOpenNoMoreLinksOnceTheirNumbersAreUsedUp() throws Exception {
+        Pair first = connect(1).get(0);
+        Field socket = MultiplexedTcpLink.class.getDeclaredField("socket");
+        Field lastNumber = MultiplexedSocket.class.getDeclaredField("lastNumber");
+        Field.setAccessible(new Field[] {socket, lastNumber}, true);
+        lastNumber.setInt(socket.get(first.client().link()), Integer.MAX_VALUE - 1);
+        LinkRecorder last = new LinkRecorder(clientLoop);
+
+        assertTrue(open(first.client(), Protocol.MAX_LINKS, last));
+        assertFalse(open(first.client(), Protocol.MAX_LINKS, new LinkRecorder(clientLoop)));
+
+        last.write(frame(1));
+        assertArrayEquals(frame(1), accepted().frame());
+        first.client().write(frame(2));
+        assertArrayEquals(frame(2), first.server().frame());
     }
 
     @Test
