@@ -63,6 +63,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
     private boolean isCloseDeferred;
 
     private boolean isEnded;
+    private boolean isReleased;
 
     ClientSession(
             XaSessionTransport transport,
@@ -356,7 +357,11 @@ public final class ClientSession implements SessionXaBranches.Owner {
      * Stops routing frames here and frees the buffers: the application may keep the session, if only through a message.
      */
     private void release() {
-        transport.remove(sessionNumber);
+        // By the time of a second call, the number may belong to another session.
+        if (!isReleased) {
+            isReleased = true;
+            transport.remove(sessionNumber);
+        }
         consumers.dropPrefetched();
         sends.trimBuffers();
         branches.work().trimBuffers();

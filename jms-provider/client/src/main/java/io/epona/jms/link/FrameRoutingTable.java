@@ -1,35 +1,36 @@
 package io.epona.jms.link;
 
 import io.epona.jms.receive.ClientConsumer;
+import io.epona.protocol.WrappingCounter;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /** Maps the session, consumer and request numbers of incoming frames to their objects. Thread-safe. */
 final class FrameRoutingTable {
     private final Map<Integer, ClientSession> sessions = new ConcurrentHashMap<>();
     private final PagedIdToObjectMap<ClientConsumer> consumers = new PagedIdToObjectMap<>();
-    /** Session numbers by request number. */
+    /**
+     * Session numbers by request number. The request that opens a session stays here as long as the session, since each
+     * resume repeats it with the same number.
+     */
     private final Map<Integer, Integer> requests = new ConcurrentHashMap<>();
 
-    private final AtomicInteger lastSession = new AtomicInteger();
-    private final AtomicInteger lastConsumer = new AtomicInteger();
-    private final AtomicInteger lastRequest = new AtomicInteger();
+    private final WrappingCounter sessionNumbers = new WrappingCounter();
+    private final WrappingCounter consumerNumbers = new WrappingCounter();
+    private final WrappingCounter requestNumbers = new WrappingCounter();
 
     int nextSession() {
-        return lastSession.incrementAndGet();
+        return sessionNumbers.next(sessions::containsKey);
     }
 
     int nextConsumer() {
-        return lastConsumer.incrementAndGet();
+        return consumerNumbers.next(number -> consumers.get(number) != null);
     }
 
     /** Returns the number of a new request. */
     int addRequest(int session) {
-        int request = lastRequest.incrementAndGet();
-        requests.put(request, session);
-        return request;
+        return requestNumbers.next(request -> requests.putIfAbsent(request, session) != null);
     }
 
     void add(int number, ClientSession session) {
@@ -46,8 +47,11 @@ final class FrameRoutingTable {
         consumers.add(consumer.number(), consumer);
     }
 
+    /** Does nothing if the consumer was removed before, even if another one has its number by now. */
     void remove(ClientConsumer consumer) {
-        consumers.remove(consumer.number());
+        if (consumers.get(consumer.number()) == consumer) {
+            consumers.remove(consumer.number());
+        }
     }
 
     Collection<ClientSession> sessions() {

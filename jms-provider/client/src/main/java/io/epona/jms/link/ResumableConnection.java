@@ -220,7 +220,8 @@ public final class ResumableConnection implements XaSessionTransport {
             session.awaitOpen(() -> false);
             return session;
         } catch (JMSException e) {
-            remove(session.number());
+            // The broker may have opened the session, and would reject the next one with its number.
+            session.discard();
             throw e;
         }
     }

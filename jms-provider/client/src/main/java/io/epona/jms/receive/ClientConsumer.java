@@ -59,6 +59,7 @@ public final class ClientConsumer {
 
     private boolean isOpenOnLink;
     private boolean isShortLived;
+    private int historyGeneration;
     private boolean mayCloseEarly;
     private ErrorCodeAndText failure;
     /** Null if none is set. */
@@ -278,6 +279,15 @@ public final class ClientConsumer {
     void openWith(RequestsAwaitingResponse.Request request) {
         openRequest = request;
         isOpenOnLink = false;
+    }
+
+    /** The generation of the {@link ConsumerHistory} in which it was created. */
+    int historyGeneration() {
+        return historyGeneration;
+    }
+
+    void setHistoryGeneration(int generation) {
+        historyGeneration = generation;
     }
 
     /** See {@link ConsumerHistory}. */

@@ -12,22 +12,24 @@ public final class ConsumerHistory {
 
     private int streak;
     private boolean hasHadShortLived;
-    private int lastOpened;
 
-    /** The consumers up to this number are older than the last {@link #onRequeued}. */
-    private int ignoredTo;
+    /** Advances with each {@link #onRequeued}. Consumers of an earlier generation are ignored. */
+    private int generation;
+
+    synchronized void onCreated(ClientConsumer consumer) {
+        consumer.setHistoryGeneration(generation);
+    }
 
     /** A consumer that has received nothing does not show what the application would have done. */
     synchronized void onClosing(ClientConsumer consumer) {
         long receivedCount = consumer.deliveries().deliveredTo();
-        if (isEligible(consumer.spec()) && receivedCount > 0 && consumer.number() > ignoredTo) {
+        if (isEligible(consumer.spec()) && receivedCount > 0 && consumer.historyGeneration() == generation) {
             streak = receivedCount == 1 ? Math.min(STREAK, streak + 1) : 0;
         }
     }
 
     /** Returns whether a new consumer is to be short-lived. */
     synchronized boolean onOpening(ClientConsumer consumer) {
-        lastOpened = consumer.number();
         boolean isShortLived = streak == STREAK && isEligible(consumer.spec());
         hasHadShortLived |= isShortLived;
         return isShortLived;
@@ -42,7 +44,7 @@ public final class ConsumerHistory {
      * their delivery counts, so it must mark the queues that the client does not reopen.
      */
     public synchronized void onRequeued() {
-        ignoredTo = lastOpened;
+        generation++;
         streak = 0;
         hasHadShortLived = false;
     }

@@ -98,8 +98,10 @@ public final class ConsumerLifecycle {
     }
 
     private ClientConsumer create(ConsumerDestinationSpec spec) {
-        return new ClientConsumer(
+        ClientConsumer consumer = new ClientConsumer(
                 transport.nextConsumer(), handler, spec, new PrefetchCredit(uri), consumers.waiting());
+        transport.consumerHistory().onCreated(consumer);
+        return consumer;
     }
 
     private void begin(ClientConsumer consumer) {

@@ -14,6 +14,7 @@ import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.WrappingCounter;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import io.epona.protocol.wire.BranchVerb;
@@ -31,6 +32,9 @@ import javax.transaction.xa.XAResource;
  * interrupted thread typically rolls back, and nobody would retry that rollback.
  */
 public final class SessionXaBranches {
+    /** Older brokers need ascending parts, so these use the whole unsigned range, except for SBE's null value. */
+    private static final int MAX_PART = 0xFFFF_FFFE;
+
     private final XaParticipantRegistry participants;
     private final int sessionNumber;
     private final FrameWriter writer;
@@ -50,7 +54,7 @@ public final class SessionXaBranches {
 
     private final boolean areStartsEarly;
 
-    private int lastPart;
+    private final WrappingCounter partNumbers = new WrappingCounter(MAX_PART);
     /**
      * The branch whose early start the broker has rejected; null once a start has succeeded. Until then starts are
      * awaited, so that a lasting cause does not roll back one delivery after another.
@@ -146,11 +150,12 @@ public final class SessionXaBranches {
                     link.responseWait("start branch xid=" + xid));
             // Messages consumed before the start belong to no branch.
             acknowledgements.write();
-            boolean isEarly = mayBeEarly && registerEarly(xid, kind);
+            int number = partNumbers.next();
+            boolean isEarly = mayBeEarly && registerEarly(xid, kind, number);
             FirstXaBranchPart firstPart =
                     isEarly || kind != BranchStart.BEGIN ? participants.firstPart(xid) : FirstXaBranchPart.NONE;
             RequestsAwaitingResponse.Request request = isEarly ? null : requests.addFrameless(() -> {});
-            SessionXaBranchPart part = new SessionXaBranchPart(xid, ++lastPart, kind, timeoutMs, firstPart, request);
+            SessionXaBranchPart part = new SessionXaBranchPart(xid, number, kind, timeoutMs, firstPart, request);
             work.setCurrent(part);
             if (transaction.hasFailedInOutage()) {
                 // The branch takes over what was received before its start, and one such message has gone to another
@@ -172,7 +177,7 @@ public final class SessionXaBranches {
     }
 
     /** Registers the session's next part if its start need not be awaited. */
-    private boolean registerEarly(BranchXid xid, BranchStart kind) {
+    private boolean registerEarly(BranchXid xid, BranchStart kind, int number) {
         if (!areStartsEarly
                 || rejected != null
                 || !link.isAlive()
@@ -180,7 +185,7 @@ public final class SessionXaBranches {
             return false;
         }
         return kind == BranchStart.BEGIN
-                ? participants.beginEarly(xid, this, new FirstXaBranchPart(owner.producerId(), lastPart + 1))
+                ? participants.beginEarly(xid, this, new FirstXaBranchPart(owner.producerId(), number))
                 : participants.joinEarly(xid, this);
     }
 
@@ -290,8 +295,9 @@ public final class SessionXaBranches {
      */
     public void adoptLocalTransaction(BranchXid xid) {
         assert lock.isHeld() && link.allows(LinkCall.EXCHANGE);
+        int number = partNumbers.next();
         SessionXaBranchPart part = new SessionXaBranchPart(
-                xid, ++lastPart, BranchStart.BEGIN, 0, FirstXaBranchPart.NONE, requests.addFrameless(() -> {}));
+                xid, number, BranchStart.BEGIN, 0, FirstXaBranchPart.NONE, requests.addFrameless(() -> {}));
         work.setCurrent(part);
         work.adopt(transaction.sends());
         transaction.reset();
