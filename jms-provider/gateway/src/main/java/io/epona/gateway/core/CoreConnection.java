@@ -4,6 +4,7 @@ import io.epona.gateway.budget.Account;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.WrappingCounter;
 import io.epona.protocol.gateway.GatewayHost;
 import io.epona.protocol.loop.EventLoops;
 import io.epona.protocol.transport.FrameLink;
@@ -47,6 +48,7 @@ public final class CoreConnection {
     private final CoreConsumers consumers;
     private final CoreDestinations destinations;
     private final Int2ObjectHashMap<CoreSession> sessions = new Int2ObjectHashMap<>();
+    private final WrappingCounter sessionNumbers = new WrappingCounter(GatewayClient.STOPS_AT_FIRST_ERROR - 1);
     private final Set<CoreTransaction> transactions = new LinkedHashSet<>();
     /**
      * Sessions are reused, because opening one waits for the journal, and some clients open a link for each message.
@@ -57,7 +59,6 @@ public final class CoreConnection {
     private FrameLink link;
     private Runnable onOpened;
     private int maxMessageLength;
-    private int lastSession = CoreFrameWriter.CONSUMER_SESSION;
     private long bufferedBytes;
     private long messageCount;
     private long sendRateLimit;
@@ -168,7 +169,9 @@ public final class CoreConnection {
             }
         }
         int flags = mode == CoreSession.Mode.STOP_AT_FIRST_ERROR ? GatewayClient.STOPS_AT_FIRST_ERROR : 0;
-        CoreSession session = new CoreSession(this, frames, ++lastSession | flags, mode);
+        int number = sessionNumbers.next(
+                each -> each == CoreFrameWriter.CONSUMER_SESSION || sessions.containsKey(each | flags));
+        CoreSession session = new CoreSession(this, frames, number | flags, mode);
         sessions.put(session.number(), session);
         openSession(session.number(), session::onOpened);
         return session;

@@ -1,6 +1,8 @@
 package io.epona.gateway.core;
 
+import io.epona.protocol.WrappingCounter;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.IntHashSet;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,6 +17,10 @@ public final class CoreConsumers {
     private final CoreFrameWriter frames;
     private final PendingRequests requests;
     private final Int2ObjectHashMap<CoreConsumer> byNumber = new Int2ObjectHashMap<>();
+    /** The numbers of the loaded consumers of open transactions, which exist only in the core. */
+    private final IntHashSet loadedNumbers = new IntHashSet();
+
+    private final WrappingCounter numbers = new WrappingCounter();
     private final Map<Integer, CoreBrowser> browsersByRequest = new HashMap<>();
     /** The consumers whose credit is reconciled with the core's at the next flush. */
     private final Set<CoreConsumer> changed = new LinkedHashSet<>();
@@ -22,7 +28,6 @@ public final class CoreConsumers {
     private final ArrayDeque<Confirmation> confirmations = new ArrayDeque<>();
     private final List<Runnable> unrequestedConfirmations = new ArrayList<>();
     private boolean hasSession;
-    private int lastNumber;
 
     private record Confirmation(long sequence, List<Runnable> tasks) {}
 
@@ -88,11 +93,19 @@ public final class CoreConsumers {
         }
     }
 
-    int nextNumber() {
-        do {
-            lastNumber = lastNumber % Integer.MAX_VALUE + 1;
-        } while (byNumber.containsKey(lastNumber));
-        return lastNumber;
+    private int nextNumber() {
+        return numbers.next(number -> byNumber.containsKey(number) || loadedNumbers.contains(number));
+    }
+
+    /** Returns the number for a loaded consumer, which is in use until {@link #removeLoaded}. */
+    int addLoaded() {
+        int number = nextNumber();
+        loadedNumbers.add(number);
+        return number;
+    }
+
+    void removeLoaded(int number) {
+        loadedNumbers.remove(number);
     }
 
     CoreConsumer find(int number) {

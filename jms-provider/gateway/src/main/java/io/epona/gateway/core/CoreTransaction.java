@@ -62,12 +62,13 @@ public final class CoreTransaction {
         LongArrayList ids = deliveries.remove(consumer);
         for (int start = 0; ids != null && start < ids.size(); start += Protocol.MAX_GROUP_COUNT) {
             List<Long> part = ids.subList(start, Math.min(ids.size(), start + Protocol.MAX_GROUP_COUNT));
-            int number = connection.consumers().nextNumber();
+            int number = connection.consumers().addLoaded();
             pendingLoads++;
             int request = requests.add(error -> {
                 if (error == null) {
                     loaded.add(new LoadedConsumer(number, part.size()));
                 } else {
+                    connection.consumers().removeLoaded(number);
                     fail(error);
                     part.forEach(id -> frames.settle(consumer.number(), id, id, Settlement.REDELIVER));
                 }
@@ -131,6 +132,7 @@ public final class CoreTransaction {
     }
 
     private void end(Runnable onDone) {
+        loaded.forEach(each -> connection.consumers().removeLoaded(each.number()));
         connection.onTransactionEnded(this, session);
         onDone.run();
         onEnded.run();

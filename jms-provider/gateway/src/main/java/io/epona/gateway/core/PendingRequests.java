@@ -1,11 +1,12 @@
 package io.epona.gateway.core;
 
+import io.epona.protocol.WrappingCounter;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 
 /** The requests that wait for a response from the core, by number. */
 final class PendingRequests {
     private final Int2ObjectHashMap<Pending<?>> byNumber = new Int2ObjectHashMap<>();
-    private int lastNumber;
+    private final WrappingCounter numbers = new WrappingCounter();
 
     private record Pending<T>(Class<T> type, Result<T> result) {
         void complete(Object value, CoreError error) {
@@ -15,9 +16,9 @@ final class PendingRequests {
 
     /** Returns the number for a request whose response has a value of this type. */
     <T> int add(Class<T> type, Result<T> result) {
-        lastNumber = lastNumber % Integer.MAX_VALUE + 1;
-        byNumber.put(lastNumber, new Pending<>(type, result));
-        return lastNumber;
+        int number = numbers.next(byNumber::containsKey);
+        byNumber.put(number, new Pending<>(type, result));
+        return number;
     }
 
     int add(Completion completion) {
