@@ -57,7 +57,7 @@ public final class BrokerConnection implements SendingClient {
         BrokerSession create(BrokerConnection connection, int number, long producerId);
     }
 
-    /** @param number higher than that of every earlier connection */
+    /** @param number see {@link #number()} */
     BrokerConnection(
             int number,
             long sinceMs,
@@ -190,7 +190,7 @@ public final class BrokerConnection implements SendingClient {
         return user() == null ? "" : user().name();
     }
 
-    /** Returns a number that is unique and increases in creation order. */
+    /** Returns a number that is positive and unique, and increases in creation order until it wraps. */
     int number() {
         return number;
     }

@@ -25,6 +25,7 @@ import io.epona.broker.users.User;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.WrappingCounter;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.SupervisedShard;
 import java.util.ArrayList;
@@ -72,7 +73,7 @@ public final class ConnectionRegistry implements JournaledState {
     /** Those of the shards' supervisors, which count neither against the limit nor as applications in a move. */
     private final Set<BrokerConnection> supervisors = new LinkedHashSet<>();
 
-    private int lastNumber;
+    private final WrappingCounter numbers = new WrappingCounter();
     private int gatewayCount;
 
     public ConnectionRegistry(
@@ -236,7 +237,7 @@ public final class ConnectionRegistry implements JournaledState {
                 use -> List.copyOf(supervisors)
                         .forEach(each -> each.authorizer().shards().relay(use)));
         return new BrokerConnection(
-                ++lastNumber,
+                numbers.next(byNumber::containsKey),
                 clock.time(),
                 new SendingConnectionIdentity(id, clientId),
                 socket,
@@ -362,7 +363,7 @@ public final class ConnectionRegistry implements JournaledState {
         byClientId.remove(connection.clientId(), connection);
     }
 
-    /** Returns the connections from the given number on, in creation order. */
+    /** Returns the connections from the given number on, in the order of their numbers. */
     Collection<BrokerConnection> from(int number) {
         return byNumber.tailMap(number, true).values();
     }

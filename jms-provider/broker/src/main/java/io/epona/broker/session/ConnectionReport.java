@@ -5,7 +5,7 @@ import io.epona.broker.runtime.report.ReportPageBuilder;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.protocol.report.ConnectionRow;
 
-/** Reports the connections, in creation order. */
+/** Reports the connections, in the order of their {@linkplain BrokerConnection#number numbers}. */
 public final class ConnectionReport implements Report<ConnectionRow> {
     private final ConnectionRegistry connections;
 

@@ -2,6 +2,7 @@ package io.epona.broker.message.queue;
 
 import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.collections.LongRowHashTable;
+import io.epona.protocol.WrappingCounter;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     /** Closed consumers whose sessions still have to settle their messages. */
     private final List<QueueConsumer> closedOwners = new ArrayList<>(0);
 
-    private int lastOwner = NOBODY;
+    private final WrappingCounter ownerNumbers = new WrappingCounter();
     /**
      * Advances whenever a consumer attaches. Groups assigned in an earlier generation are rebalanced, unless they are
      * sticky. In that case it also advances with deliveries, and a group has the generation of its last delivery.
@@ -215,8 +216,13 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     private int numberOf(QueueConsumer consumer) {
         if (consumer.groupOwner() == NOBODY) {
-            consumer.setGroupOwner(++lastOwner);
-            owners.put(lastOwner, consumer);
+            consumer.setGroupOwner(ownerNumbers.nextUnlisted(inUse -> {
+                owners.keySet().forEach(inUse::accept);
+                closedOwners.forEach(former -> inUse.accept(former.groupOwner()));
+                // A row keeps the number of a consumer that is gone, whose group must not pass for a new one's.
+                table.forEachRow(row -> inUse.accept(owner(row)));
+            }));
+            owners.put(consumer.groupOwner(), consumer);
         }
         return consumer.groupOwner();
     }

@@ -6,12 +6,30 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.Random;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class XaReplayWindowsTest {
     private static final int SIZE = XaReplayWindows.SIZE;
     private static final int SPAN = 8 * SIZE;
+
+    @Test
+    void shouldContinueWhenThePartNumbersWrap() {
+        long last = (1L << Integer.SIZE) - 2;
+        long window = XaReplayWindows.with(0, last);
+        assertFalse(XaReplayWindows.contains(window, 1));
+
+        window = XaReplayWindows.with(window, 2);
+
+        assertTrue(XaReplayWindows.contains(window, last - SIZE));
+        assertFalse(XaReplayWindows.contains(window, last - 1));
+        assertTrue(XaReplayWindows.contains(XaReplayWindows.with(window, last - 1), last - 1));
+        assertTrue(XaReplayWindows.contains(window, last));
+        assertFalse(XaReplayWindows.contains(window, 1));
+        assertTrue(XaReplayWindows.contains(window, 2));
+        assertFalse(XaReplayWindows.contains(window, 3));
+    }
 
     /** The first part is also the seed. The last value reaches the highest part number of the protocol. */
     @ParameterizedTest
