@@ -39,6 +39,7 @@ import javax.net.ssl.SSLContext;
  */
 public final class BrokerTransport implements BrokerEventLoop, DurabilityListener {
     private static final int STOP_TIMEOUT_S = 10;
+    private static final long LONG_CYCLE_NS = TimeUnit.MILLISECONDS.toNanos(5);
     private static final long LONG_SATURATION_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final EventLoopGroup group;
@@ -287,7 +288,12 @@ public final class BrokerTransport implements BrokerEventLoop, DurabilityListene
         if (core != null) {
             stalls.onWork();
             guard(core::onDurable);
-            cycles.end();
+            if (stalls.lastNs() < LONG_CYCLE_NS) {
+                cycles.end();
+            } else {
+                // While cycles outlast the disk, each finds this task queued again, and no socket would be read.
+                cycles.requestAfterSockets();
+            }
         }
     }
 

@@ -23,9 +23,18 @@ final class DutyCycleScheduler {
 
     /** Schedules the end of another cycle. */
     void request() {
+        request(isEnding);
+    }
+
+    /** Like {@link #request}, and lets the event loop read the sockets first. */
+    void requestAfterSockets() {
+        request(true);
+    }
+
+    private void request(boolean isAfterSockets) {
         if (!isRequested) {
             isRequested = true;
-            if (isEnding) {
+            if (isAfterSockets) {
                 loop.schedule(requested, 0, TimeUnit.NANOSECONDS);
             } else {
                 loop.execute(requested);

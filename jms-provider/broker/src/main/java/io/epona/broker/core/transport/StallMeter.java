@@ -14,6 +14,7 @@ final class StallMeter {
     private boolean isInCycle;
     private long cycleStartNs;
     private long period;
+    private long lastNs;
     private long longestNs;
     private long previousLongestNs;
 
@@ -32,8 +33,14 @@ final class StallMeter {
     void onCycleEnded() {
         long nowNs = nanoTime.getAsLong();
         advanceTo(nowNs);
-        longestNs = Math.max(longestNs, nowNs - cycleStartNs);
+        lastNs = nowNs - cycleStartNs;
+        longestNs = Math.max(longestNs, lastNs);
         isInCycle = false;
+    }
+
+    /** The duration of the cycle that has ended last. */
+    long lastNs() {
+        return lastNs;
     }
 
     /** The longest cycle that has ended in this minute or the previous one. */

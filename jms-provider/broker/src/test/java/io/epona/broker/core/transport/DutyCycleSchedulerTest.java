@@ -18,7 +18,8 @@ import java.net.Socket;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DutyCycleSchedulerTest {
     /** Maximum number of consecutive cycles if no client arrives. */
@@ -32,6 +33,7 @@ class DutyCycleSchedulerTest {
     private Socket client;
     private int count;
     private boolean isAccepted;
+    private boolean isRequestedByTask;
 
     @AfterEach
     void close() throws IOException {
@@ -53,13 +55,17 @@ class DutyCycleSchedulerTest {
         }
         if (isAccepted || count == LIMIT) {
             response.complete(count);
+        } else if (isRequestedByTask) {
+            loop.execute(cycles::requestAfterSockets);
         } else {
             cycles.request();
         }
     }
 
-    @Test
-    void shouldServeSocketsBetweenConsecutiveCycles() throws Exception {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldServeSocketsBetweenConsecutiveCycles(boolean isByTask) throws Exception {
+        isRequestedByTask = isByTask;
         address = (InetSocketAddress) new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)
@@ -75,6 +81,7 @@ class DutyCycleSchedulerTest {
                 .localAddress();
         loop.execute(cycles::request);
         int passed = response.get(60, TimeUnit.SECONDS);
-        assertTrue(passed < LIMIT, "cycles=" + passed);
+        // Netty itself reads the sockets only after 64 tasks.
+        assertTrue(passed < 16, "cycles=" + passed);
     }
 }
