@@ -16,6 +16,7 @@ import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.pattern.NameTable;
 import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.JournaledState;
 import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.producer.DuplicateIdStore;
@@ -297,6 +298,11 @@ public final class DestinationRegistry {
             return queue == null ? List.of() : List.of(queue);
         }
         return topics.subscriptions(name);
+    }
+
+    /** Like {@link #queuesOf} for a topic that is not temporary, but may leave out those that reject a message. */
+    public List<MessageQueue> candidatesOf(String topic, StoredMessage message) {
+        return topics.candidates(topic, message);
     }
 
     /** The durable subscription, null if there is none. */

@@ -89,6 +89,15 @@ final class MatchingSubscriptions extends AbstractList<MessageQueue> implements 
         return scratch;
     }
 
+    /** The subscriptions that the indexes of their selectors cannot rule out for a message, in a new list. */
+    List<MessageQueue> candidates(StoredMessage message) {
+        List<MessageQueue> candidates = new ArrayList<>();
+        for (SubscriptionSet set : sets) {
+            candidates.addAll(set.candidates(message));
+        }
+        return candidates;
+    }
+
     /** An upper bound of the number of subscriptions that admit one message. */
     int maxFanOut() {
         return maxFanOut;

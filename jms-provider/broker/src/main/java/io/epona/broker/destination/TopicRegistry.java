@@ -4,6 +4,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.pattern.NameTable;
+import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
 import java.util.Collection;
 import java.util.List;
@@ -79,9 +80,17 @@ final class TopicRegistry {
      * subscription is added or removed.
      */
     List<MessageQueue> subscriptions(String name) {
+        return matching(name).queues();
+    }
+
+    /** Like {@link #subscriptions}, but may leave out those whose selectors do not match a message. */
+    List<MessageQueue> candidates(String name, StoredMessage message) {
+        MatchingSubscriptions matching = matching(name);
+        return matching.maxFanOut() < matching.size() ? matching.candidates(message) : matching.queues();
+    }
+
+    private MatchingSubscriptions matching(String name) {
         Topic known = byName.get(name);
-        return known != null
-                ? known.subscriptions()
-                : MatchingSubscriptions.of(null, wildcards.matching(name)).queues();
+        return known != null ? known.matching() : MatchingSubscriptions.of(null, wildcards.matching(name));
     }
 }

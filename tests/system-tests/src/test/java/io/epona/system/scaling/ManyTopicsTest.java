@@ -16,14 +16,20 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.TransactionRolledBackException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What many topics and subscriptions may not do to a broker with a small heap budget. */
 class ManyTopicsTest extends JmsTest {
     private static final int BUDGET = 256 * 1024;
 
-    private static final long TIMEOUT_MS = 30_000;
+    private static final int SEGMENT_LENGTH = 64 * 1024;
+
+    private static final int DESKS = 10;
 
     /** The budget has no room for so many topics. */
     private static final int ORDERS = BUDGET / 1_000;
@@ -32,7 +38,8 @@ class ManyTopicsTest extends JmsTest {
     protected BrokerBuilder store(BrokerBuilder builder) {
         return super.store(builder)
                 .durability(Durability.OS)
-                .budgets(Budgets.ofProcess().withHeap(BUDGET));
+                .budgets(Budgets.ofProcess().withHeap(BUDGET))
+                .journal(config -> config.segmentLength(SEGMENT_LENGTH));
     }
 
     @Test
@@ -60,6 +67,48 @@ class ManyTopicsTest extends JmsTest {
 
     private static boolean isDeleted(ScalingClient client, String topic) {
         return assertDoesNotThrow(() -> client.admin.topic(topic)) == null;
+    }
+
+    @Test
+    void shouldCompactTheMessagesOfSubscriptionsWithIndexedSelectors() throws Exception {
+        try (ScalingClient client = new ScalingClient(uri())) {
+            for (int i = 0; i < DESKS; i++) {
+                client.subscribe("prices.#", "desk" + i, "desk = 'd" + i + "'");
+            }
+            client.session.createConsumer(client.topic("prices.*"), "desk = 'd0'");
+            for (int i = 0; i < DESKS; i++) {
+                client.send(client.topic("prices." + i), "desk", "d" + i);
+            }
+            Path first = oldestSegment();
+            assertTrue(ConditionPoller.await(() -> passGarbage(client) && !Files.exists(first), TIMEOUT_MS));
+        }
+        restartBroker();
+
+        try (ScalingClient client = new ScalingClient(uri())) {
+            for (int i = 0; i < DESKS; i++) {
+                MessageConsumer desk = client.session.createSharedDurableConsumer(
+                        client.topic("prices.#"), "desk" + i, "desk = 'd" + i + "'");
+                assertEquals("d" + i, desk.receive(TIMEOUT_MS).getStringProperty("desk"));
+                assertNull(desk.receiveNoWait());
+            }
+        }
+    }
+
+    private Path oldestSegment() throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(".epj"))
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
+        }
+    }
+
+    private static boolean passGarbage(ScalingClient client) {
+        assertDoesNotThrow(() -> {
+            client.send(client.queue("stream"), "padding", "x".repeat(SEGMENT_LENGTH / 4));
+            client.receive(client.queue("stream"), null);
+        });
+        return true;
     }
 
     /** Its commit would list each message for each subscription that does not take it. */

@@ -2,19 +2,27 @@ package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
+import io.epona.broker.storage.effect.JournalMessageRecord;
+import io.epona.broker.storage.effect.MessageTargets;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.wire.DestinationKind;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Finds the destination that an encoded message names. Event loop only. */
 public final class DestinationLookup {
+    /** Looking into so few queues costs less than reading a message's properties. */
+    private static final int FEW_QUEUES = 2;
+
     private final DestinationRegistry destinations;
     private final SentMessage.Parser parser;
     private final SentMessage parsed = new SentMessage();
@@ -57,6 +65,33 @@ public final class DestinationLookup {
     public List<MessageQueue> queuesOf(StoredMessage message) {
         wrap(message);
         return destinations.queuesOf(encoded.text(MessagePart.DESTINATION), encoded.isForQueue());
+    }
+
+    /**
+     * The queues that may have the current message of a record. Of a topic's subscriptions with indexed selectors, it
+     * has only those that the message may match, and those that the record lists.
+     */
+    public List<MessageQueue> holdersOf(JournalMessageRecord record) {
+        StoredMessage message = record.stored();
+        List<MessageQueue> all = queuesOf(message);
+        // The record of a large transaction lists no queues.
+        if (all.size() <= FEW_QUEUES || record.transaction() != 0) {
+            return all;
+        }
+        String topic = encoded.text(MessagePart.DESTINATION);
+        List<MessageQueue> candidates =
+                TemporaryDestinations.isTemporary(topic) ? all : destinations.candidatesOf(topic, message);
+        if (candidates.size() == all.size()) {
+            return all;
+        }
+        // Another shard, or an earlier release, may have decided otherwise about a message than its selector does now.
+        Set<MessageQueue> holders = new LinkedHashSet<>(candidates);
+        MessageTargets targets = record.targets();
+        for (int i = 0; i < targets.count(); i++) {
+            holders.add(destinations.queueByNumber(targets.queue(i)));
+        }
+        holders.remove(null);
+        return List.copyOf(holders);
     }
 
     /** The priority of a message that the broker has stored, which names its lane in those queues. */

@@ -52,6 +52,7 @@ public final class MessageRelocator {
     private final List<MessageQueue> redelivering = new ArrayList<>();
 
     private long foundNumber;
+    private long visitCount;
 
     // The run of a batch's messages that has not been written yet
     private final MessageBatchRecordBuilder messageBatchRecordBuilder = new MessageBatchRecordBuilder();
@@ -81,11 +82,11 @@ public final class MessageRelocator {
     /**
      * Whether the pages with a message's entries are in memory. If not, starts to load them, and the caller may park.
      */
-    public boolean fetch(long number, StoredMessage message) {
-        int priority = lookup.priorityOf(message);
+    public boolean fetch(long number, JournalMessageRecord record) {
+        int priority = lookup.priorityOf(record.stored());
         int left = MAX_FETCHED_QUEUES;
         boolean isFetched = true;
-        for (MessageQueue queue : lookup.queuesOf(message)) {
+        for (MessageQueue queue : lookup.holdersOf(record)) {
             QueueEntryChunk chunk = queue.chunkBeyond(priority, number - 1);
             if (chunk != null && chunk.isPagedOut() && left-- > 0) {
                 isFetched &= chunk.fetch(1);
@@ -96,6 +97,21 @@ public final class MessageRelocator {
 
     /** Finds the queue entries that refer to a message at a position, and returns whether there are any. */
     public boolean find(long number, StoredMessage message, long position) {
+        return find(number, message, position, lookup.queuesOf(message));
+    }
+
+    /** Like {@link #find(long, StoredMessage, long)}, for the current message of a record, which is cheaper. */
+    public boolean find(long number, JournalMessageRecord record, long position) {
+        return find(number, record.stored(), position, lookup.holdersOf(record));
+    }
+
+    /** How many queues all searches so far have looked into. */
+    public long visitCount() {
+        return visitCount;
+    }
+
+    private boolean find(long number, StoredMessage message, long position, List<MessageQueue> queues) {
+        visitCount += queues.size();
         found.clear();
         targets.clear();
         histories.clear();
@@ -103,7 +119,7 @@ public final class MessageRelocator {
         redelivering.clear();
         foundNumber = number;
         int priority = lookup.priorityOf(message);
-        for (MessageQueue queue : lookup.queuesOf(message)) {
+        for (MessageQueue queue : queues) {
             queue.visit(number, priority, (chunk, index) -> {
                 if (chunk.position(index) == position) {
                     addFound(queue, chunk, index);
@@ -185,7 +201,7 @@ public final class MessageRelocator {
         endRun();
         do {
             StoredMessage message = batch.stored();
-            boolean isQueued = find(batch.number(), message, position);
+            boolean isQueued = find(batch.number(), batch, position);
             if (isQueued && !hasRoomFor.test(lengthToCopy(message))) {
                 endRun();
                 return false;
@@ -271,8 +287,8 @@ public final class MessageRelocator {
 
     /** @param entries all that refer to one message */
     private void repoint(List<Entry> entries, long position) {
+        origins.add(position, entries.get(0).chunk().position(entries.get(0).index()));
         for (Entry entry : entries) {
-            origins.add(position, entry.chunk().position(entry.index()));
             references.release(entry.chunk(), entry.index());
             entry.chunk().relocate(entry.index(), position, entries.size());
             references.retain(entry.chunk(), entry.index());

@@ -30,6 +30,9 @@ final class SegmentCopier {
     /** How many bytes of the segment one step scans, and how many it takes from the buffer, live or not. */
     private static final int SCAN_LENGTH = 1024 * 1024;
 
+    /** How many queues one step looks into. A short message may be in thousands of subscriptions. */
+    private static final int MAX_VISITS = 16 * 1024;
+
     /** A longer record is worth a read of its own, and is copied at once. */
     private static final int MAX_SORTED_LENGTH = 64 * 1024;
 
@@ -120,6 +123,7 @@ final class SegmentCopier {
      */
     Progress step(long appendLimit) {
         long scanLimit = cursor.position() + SCAN_LENGTH;
+        long visitLimit = relocator.visitCount() + MAX_VISITS;
         long takenLength = 0;
         Progress progress = Progress.MORE;
         try {
@@ -128,6 +132,7 @@ final class SegmentCopier {
                     return Progress.DONE;
                 } else if (cursor.position() >= scanLimit
                         || takenLength >= SCAN_LENGTH
+                        || relocator.visitCount() >= visitLimit
                         || journal.appendPosition() >= appendLimit) {
                     break;
                 }
@@ -196,7 +201,7 @@ final class SegmentCopier {
     private MessageQueue longestQueueOf(JournalMessageRecord stored) {
         MessageQueue longest = null;
         if (stored.transaction() != 0 || stored.isSpilled()) {
-            for (MessageQueue queue : lookup.queuesOf(stored.stored())) {
+            for (MessageQueue queue : lookup.holdersOf(stored)) {
                 longest = longer(longest, queue);
             }
         } else {
@@ -232,7 +237,7 @@ final class SegmentCopier {
 
     private Progress copy(JournalMessageRecord stored, long position, int recordLength) {
         long shift = stored.transaction() == 0 ? 0 : largeTransactions.shift(stored.transaction());
-        if (shift >= 0 && !relocator.fetch(shift + stored.number(), stored.stored())) {
+        if (shift >= 0 && !relocator.fetch(shift + stored.number(), stored)) {
             return Progress.AWAITING_READ;
         }
         return relocate(stored, position, recordLength) ? Progress.MORE : Progress.OUT_OF_ROOM;
@@ -261,7 +266,7 @@ final class SegmentCopier {
             }
             number += shift;
         }
-        if (!relocator.find(number, message, position)) {
+        if (!relocator.find(number, stored, position)) {
             return true;
         } else if (!hasRoomFor.test(relocator.lengthToCopy(message))) {
             return false;
