@@ -203,7 +203,6 @@ final class CoreComponents {
         this.branches = branchAssociations();
         this.keyHolds = keyHolds();
         this.connections = connectionRegistry(throttle);
-
         this.resolver = resolver();
         this.gracePeriod = gracePeriod();
         this.scheduler = scheduler();
