@@ -76,6 +76,11 @@ public final class DestinationDeleter {
         return count;
     }
 
+    /** See {@link MessageHistoryMetadata#deletionCount}. */
+    int rememberedCount() {
+        return history.deletionCount();
+    }
+
     /** After a restart, clients that have not resumed yet may still hold messages. */
     static boolean isUnused(MessageQueue queue) {
         return queue.isIdle()

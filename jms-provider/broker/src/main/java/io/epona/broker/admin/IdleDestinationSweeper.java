@@ -38,6 +38,8 @@ public final class IdleDestinationSweeper implements DestinationListener {
     private static final long INTERVAL_MS = 1_000;
     private static final int MAX_VISITS = 20_000;
     private static final int MAX_DELETIONS = 256;
+    /** The heap size of a remembered deletion with a name of ordinary length. */
+    private static final long DELETION_BYTES = 192;
 
     /** So many new candidates cause an extra step, which lets deletion keep up with any rate of creation. */
     private static final int BURST = 64;
@@ -245,6 +247,14 @@ public final class IdleDestinationSweeper implements DestinationListener {
         return heap.estimate() > heap.limit() / 2;
     }
 
+    /**
+     * A deletion is remembered for as long as its messages are in the journal, which a backlog prolongs without limit.
+     * That is not charged to the budget: an exhausted budget would stop the writes that let old segments go.
+     */
+    private boolean hasRoomForDeletions() {
+        return deleter.rememberedCount() * DELETION_BYTES < heap.limit() / 4;
+    }
+
     private long configuredMs(QueueName name) {
         return destinations
                 .policies()
@@ -277,8 +287,7 @@ public final class IdleDestinationSweeper implements DestinationListener {
         }
         Topic topic = destinations.topicByNumber(number);
         // Its messages stay in wildcard subscriptions without it, and lose nothing but the effect of its properties.
-        boolean isDispensable =
-                isHeapShort() && destinations.properties(topic.name(), true).isEmpty();
+        boolean isDispensable = isHeapShort() && hasRoomForDeletions() && destinations.properties(topic.name(), true).isEmpty();
         boolean isUnused =
                 topic.ownSubscriptions().isEmpty() && (isDispensable || !topic.mayHaveQueuedMessages(backlogs));
         return isUnused ? topic.activity() : -1;

@@ -182,6 +182,11 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
         return deletions.isEmpty() ? 0 : deletions.getOrDefault(new DeletedDestinationKey(isQueue, name), 0L);
     }
 
+    /** The number of deleted destinations whose messages may still be in the journal. */
+    public int deletionCount() {
+        return deletions.size();
+    }
+
     /** The commit of a large transaction; null if it is unknown. */
     public CommittedLargeTransaction commitOf(long transaction) {
         return commits.get(transaction);
