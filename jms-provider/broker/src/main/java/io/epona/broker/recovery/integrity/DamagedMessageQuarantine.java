@@ -191,6 +191,8 @@ public final class DamagedMessageQuarantine {
         // The report for another subscription may have led to the relocation of this message.
         boolean isRelocated = !ranges.contains(position) && reader.intact(chunk, index) != null;
         if (isRelocated || chunk.isInFlight(index)) {
+            // A selector that could not read the message has taken it for one that does not match.
+            chunk.reoffer(queue, index);
             return true;
         }
         if (!effects.reserve().admit(DiskUse.MESSAGES, 1, chunk.length(index))) {
@@ -199,6 +201,7 @@ public final class DamagedMessageQuarantine {
         StoredMessage unharmed = reader.intact(chunk, index);
         if (unharmed != null && relocator.find(chunk.number(index), unharmed, position)) {
             relocator.relocateFound(chunk.number(index), unharmed, !reader.isPersistent());
+            chunk.reoffer(queue, index);
             return true;
         }
         ExternalBody body = reader.salvageBody(chunk, index);
