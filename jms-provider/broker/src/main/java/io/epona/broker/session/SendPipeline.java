@@ -244,7 +244,7 @@ public final class SendPipeline {
             boolean areStored = targets == destination.alone()
                     ? router.publishSent(destination, batch.first(run.count()), sender, origin, isResent)
                     : router.publishRouted(destination, targets, batch.get(0).stored(), sender, origin, isResent);
-            backpressure.onAccepted(credit, lastQueues(targets, batch.get(run.count() - 1)), run.length());
+            backpressure.onAccepted(credit, lastQueues(destination, targets, batch.get(run.count() - 1)), run.length());
             confirmer.advance(last, before);
             confirmer.confirm(scope.confirmablePosition(), last, run.length(), run.count());
             if (!areStored) {
@@ -260,7 +260,7 @@ public final class SendPipeline {
             transaction.add(run.destination(), targets, batch.get(i).stored());
         }
         if (backpressure.hasStarved()) {
-            backpressure.onAccepted(credit, queuesOf(targets, batch.get(run.count() - 1)), run.length());
+            backpressure.onAccepted(credit, queuesOf(run.destination(), targets, batch.get(run.count() - 1)), run.length());
         }
         returnCredit(SendMode.TRANSACTED, run.length());
     }
@@ -276,14 +276,17 @@ public final class SendPipeline {
     }
 
     /** The queues that may have received the message that was just published. */
-    private List<MessageQueue> lastQueues(List<SendDestination> targets, SentMessage message) {
-        return targets.size() == 1 ? router.lastQueues(targets.get(0)) : queuesOf(targets, message);
+    private List<MessageQueue> lastQueues(SendDestination source, List<SendDestination> targets, SentMessage message) {
+        return targets.size() == 1 ? router.lastQueues(targets.get(0)) : queuesOf(source, targets, message);
     }
 
     /** The queues that accept a message. A topic may have very many others. */
-    private List<MessageQueue> queuesOf(List<SendDestination> targets, SentMessage message) {
+    private List<MessageQueue> queuesOf(SendDestination source, List<SendDestination> targets, SentMessage message) {
         List<MessageQueue> queues = new ArrayList<>();
-        targets.forEach(target -> queues.addAll(target.selected(message.stored(), sender, new ArrayList<>())));
+        for (SendDestination target : targets) {
+            StoredMessage copy = router.routes().copyFor(target, source, message.stored());
+            queues.addAll(target.selected(copy, sender, new ArrayList<>()));
+        }
         return queues;
     }
 
@@ -301,7 +304,7 @@ public final class SendPipeline {
         if (!exceeded.isEmpty()) {
             backpressure.onAcceptedOverLimit(credit, exceeded.get(exceeded.size() - 1), message.size());
         } else {
-            backpressure.onAcceptedUnconfirmed(credit, lastQueues(targets, message), message.size());
+            backpressure.onAcceptedUnconfirmed(credit, lastQueues(destination, targets, message), message.size());
         }
     }
 
