@@ -118,7 +118,7 @@ public final class BrokerCore {
         checkpoints = components.checkpoints;
         storage = components.storage;
         check = components.check;
-        handover = components.handover;
+        handover = components.moves.source;
         metrics = components.metrics;
         gracePeriod = components.gracePeriod;
         leadership = components.leadership;

@@ -14,7 +14,6 @@ import io.epona.broker.admin.SharedUseHandler;
 import io.epona.broker.admin.SubscriptionAdminHandler;
 import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
-import io.epona.broker.admin.handover.HandoverSource;
 import io.epona.broker.admin.handover.MoveCheckReport;
 import io.epona.broker.admin.metrics.MetricsHistoryReport;
 import io.epona.broker.admin.metrics.MetricsHistorySampler;
@@ -130,7 +129,6 @@ final class CoreComponents {
     final DestinationRegistry destinations;
     final StorageReleaser storage;
     final ConsistencyCheck check;
-    final HandoverSource handover;
     final IdleDestinationSweeper sweeper;
     final MetricsHistorySampler metrics;
     final DutyCycle dutyCycle;
@@ -145,7 +143,7 @@ final class CoreComponents {
     private final SubscriptionCatchUpCoordinator catchUp;
     private final TemporaryDestinationHandler temporaryRequests;
     private final CrossShardResolver resolver;
-    private final HandoverComponents moves;
+    final HandoverComponents moves;
     private final DamagedMessageQuarantine quarantine;
     private final CronScheduler scheduler;
     private final FlowControl flow;
@@ -203,11 +201,11 @@ final class CoreComponents {
         this.branches = branchAssociations();
         this.keyHolds = keyHolds();
         this.connections = connectionRegistry(throttle);
+
         this.resolver = resolver();
         this.gracePeriod = gracePeriod();
         this.scheduler = scheduler();
         this.moves = moves();
-        this.handover = moves.source;
         this.sweeper = sweeper(throttle.heap());
         this.metrics = new MetricsHistorySampler(destinations, router, deliveries, journal, loop, clock);
         this.acceptor = acceptor(requests());
@@ -380,7 +378,7 @@ final class CoreComponents {
         boolean isDurable = settings.isDurable();
         DestinationDeleter deleter = deleter();
         BulkMessageOperations bulkOperations = new BulkMessageOperations(
-                destinations, effects, numbers, router, state.history(), deliveries, handover, loop);
+                destinations, effects, numbers, router, state.history(), deliveries, moves.source, loop);
         ShardMapHandler shardMaps = new ShardMapHandler(
                 destinations, effects, numbers, state.history(), shardConnections(), isDurable, clock);
         return new AdminRequestDecoder(
@@ -409,7 +407,7 @@ final class CoreComponents {
                 backups(),
                 shardMaps,
                 new SharedUseHandler(destinations, access),
-                new HandoverRequestDecoder(handover, moves.target, moves.deadline));
+                new HandoverRequestDecoder(moves.source, moves.target, moves.deadline));
     }
 
     private ReportRequestHandler reports(ShardMapHandler shardMaps) {

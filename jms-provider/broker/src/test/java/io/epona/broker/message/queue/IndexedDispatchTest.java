@@ -15,6 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cost of dispatch with indexed selectors, in reads and in heap. */
 class IndexedDispatchTest {
+    private static final int PROGRESS_BYTES = 400;
+
     private final SelectorQueueFixture fixture = new SelectorQueueFixture(true, QueueEntryChunk.CAPACITY);
     private final KeyIndexBudget heap = fixture.memory.keyIndexBudget();
     private long lastNumber;
@@ -99,7 +101,7 @@ class IndexedDispatchTest {
         add(100);
 
         assertEquals(100, take("JMSMessageID", 100));
-        assertEquals(0, heap.usedBytes());
+        assertHasNoIndex(1);
     }
 
     @Test
@@ -136,11 +138,16 @@ class IndexedDispatchTest {
     @Test
     void shouldDropAnIndexThatNobodyUses() {
         addIndexedBacklog("JMSMessageID", 100);
-        assertTrue(heap.usedBytes() > 0);
+        assertTrue(heap.usedBytes() > 2 * PROGRESS_BYTES);
 
         add(5_000);
 
-        assertEquals(0, heap.usedBytes());
+        assertHasNoIndex(2);
+    }
+
+    /** The budget also pays for the progress of each closed consumer's selector. */
+    private void assertHasNoIndex(int closedSelectors) {
+        assertTrue(heap.usedBytes() <= closedSelectors * PROGRESS_BYTES, "bytes=" + heap.usedBytes());
     }
 
     @Test
