@@ -12,7 +12,7 @@
     <name>Epona performance harness</name>
 
     <properties>
-        <!-- Runs from a clone: ./epona perf. -->
+        <!-- Ships in the archive, as epona perf. -->
         <maven.deploy.skip>true</maven.deploy.skip>
         <jmh.version>1.37</jmh.version>
         <rocketmq.version>5.5.0</rocketmq.version>
@@ -25,6 +25,11 @@
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-harness</artifactId>
+        </dependency>
+        <!-- Only to read password files and environment variables as Epona's other commands do. -->
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-protocol</artifactId>
         </dependency>
         <dependency>
             <groupId>jakarta.jms</groupId>

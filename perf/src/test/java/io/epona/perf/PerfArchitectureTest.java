@@ -29,6 +29,7 @@ class PerfArchitectureTest {
                 .should()
                 .onlyDependOnClassesThat(resideInAPackage("io.epona.perf..")
                         .or(resideInAPackage("io.epona.harness.."))
+                        .or(resideInAPackage("io.epona.protocol.text"))
                         .or(resideInAPackage("jakarta.jms.."))
                         .or(resideInAPackage("java.."))
                         .or(resideInAPackage("javax.naming.."))

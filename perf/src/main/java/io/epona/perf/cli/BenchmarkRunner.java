@@ -1,8 +1,9 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.driver.BenchmarkDriver;
-import io.epona.perf.driver.jms.JmsBenchmarkDriver;
 import io.epona.perf.load.BenchmarkProgressListener;
+import io.epona.perf.load.BenchmarkProgressListener.Stage;
+import io.epona.perf.load.BenchmarkProgressListener.Tick;
 import io.epona.perf.load.DisconnectInjector;
 import io.epona.perf.load.LoadMeasurement;
 import io.epona.perf.load.RawMeasurements;
@@ -113,8 +114,7 @@ final class BenchmarkRunner {
             throws Exception {
         try (ProxiedConnections detours = target.proxiedConnections()) {
             DisconnectInjector cutter = new DisconnectInjector(detours, workload.cutIntervalS(), CUT_S);
-            BenchmarkDriver driver = new JmsBenchmarkDriver(target.connector(false)::connect, detours::connect);
-            return runLoad(driver, workload, number, tick -> {
+            return runLoad(target.driver(detours), workload, number, tick -> {
                 listener.onTick(tick);
                 cutter.onTick(tick);
             });

@@ -92,7 +92,7 @@ final class FindMaxRateCommand implements Callable<Integer> {
     }
 
     private boolean isWithinBound(BenchmarkResult result) {
-        return result.isQuotable() && bounded(result).p99Ns() <= boundMs * NS_PER_MS;
+        return PerfExitCode.of(result) == PerfExitCode.DONE && bounded(result).p99Ns() <= boundMs * NS_PER_MS;
     }
 
     private List<String> row(double rate, BenchmarkResult result, boolean isGood) {
@@ -101,6 +101,6 @@ final class FindMaxRateCommand implements Callable<Integer> {
                 NumberFormat.rate(result.throughput().sentPerS()),
                 NumberFormat.ms(bounded(result).p50Ns()),
                 NumberFormat.ms(bounded(result).p99Ns()),
-                isGood ? "" : result.caveat().isEmpty() ? "TOO SLOW" : result.caveat());
+                isGood || !result.isQuotable() ? result.caveat() : "TOO SLOW");
     }
 }

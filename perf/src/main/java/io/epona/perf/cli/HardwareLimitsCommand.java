@@ -102,10 +102,10 @@ final class HardwareLimitsCommand implements Callable<Integer> {
         table.add(List.of(
                 name,
                 Long.toString(summary.count()),
-                NumberFormat.ms(summary.p50Ns()),
-                NumberFormat.ms(summary.p90Ns()),
-                NumberFormat.ms(summary.p99Ns()),
-                NumberFormat.ms(summary.p999Ns()),
+                NumberFormat.percentileMs(histogram, 50),
+                NumberFormat.percentileMs(histogram, 90),
+                NumberFormat.percentileMs(histogram, 99),
+                NumberFormat.percentileMs(histogram, 99.9),
                 NumberFormat.ms(summary.maxNs())));
     }
 }

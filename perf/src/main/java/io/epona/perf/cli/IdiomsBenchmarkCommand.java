@@ -9,6 +9,7 @@ import io.epona.perf.idiom.IdiomResult;
 import io.epona.perf.idiom.IdiomRow;
 import io.epona.perf.idiom.IdiomSizes;
 import io.epona.perf.provider.BenchmarkTarget;
+import io.epona.perf.provider.PresetRegistry;
 import io.epona.perf.provider.ProviderException;
 import io.epona.perf.provider.ProviderPreset;
 import java.io.IOException;
@@ -117,6 +118,7 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
         requireSeconds("warmup", warmupS);
         requireSeconds("duration", durationS);
         target.delayBy(delays);
+        omitUnavailableDefaultPeer();
         return openAndCompare(rows(), contenders(), new ArrayList<>());
     }
 
@@ -134,6 +136,18 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
             return ids.stream().map(IdiomRow::parse).distinct().toList();
         } catch (IllegalArgumentException e) {
             throw new PerfCommandException(PerfExitCode.USAGE, e.getMessage(), e);
+        }
+    }
+
+    /** A peer's jars come through Maven, which an installation need not have. */
+    private void omitUnavailableDefaultPeer() {
+        if (!spec.commandLine().getParseResult().hasMatchedOption("--peers")) {
+            try {
+                PresetRegistry.named(peers.get(0)).jars();
+            } catch (ProviderException e) {
+                print(spec.commandLine().getErr(), "measuring without " + peers.get(0) + ": " + e.getMessage());
+                peers = List.of("none");
+            }
         }
     }
 

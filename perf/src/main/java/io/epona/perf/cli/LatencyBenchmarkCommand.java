@@ -3,20 +3,25 @@ package io.epona.perf.cli;
 import static io.epona.perf.cli.PerfCommandException.require;
 
 import io.epona.perf.machine.HardwareLimitsBenchmark;
+import io.epona.perf.machine.MachineDescription;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.PresetRegistry;
+import io.epona.perf.provider.ProviderException;
 import io.epona.perf.provider.ProviderPreset;
 import io.epona.perf.report.ProgressPrinter;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.table.LatencyCurves;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -38,9 +43,12 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
             names = "--providers",
             paramLabel = "NAME",
             split = ",",
-            defaultValue = "epona,epona-cluster",
-            description = "The presets to measure (default: ${DEFAULT-VALUE}).")
+            description = "The presets to measure (default: epona,epona-cluster). With --url, the one preset that"
+                    + " provides the client (default: epona).")
     private List<String> providers;
+
+    @Mixin
+    private RunningBrokerOptions running;
 
     @Option(
             names = "--rate",
@@ -84,10 +92,13 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
             description = "Directory for latency.md, latency.svg and each run's result (default: ${DEFAULT-VALUE}).")
     private Path out;
 
-    @Option(names = "--data", paramLabel = "DIR", description = "Parent of the brokers' data directories.")
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "The disk of the floor, and the parent of the brokers' data directories.")
     private Path data = Path.of(System.getProperty("java.io.tmpdir"));
 
-    private final LatencyCurves curves = new LatencyCurves();
+    private LatencyCurves curves;
     private int exitCode = PerfExitCode.DONE;
 
     @Override
@@ -95,22 +106,57 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
         require(ratePerS >= 1, "rate=" + ratePerS + " minimum=1");
         require(rounds >= 1, "rounds=" + rounds + " minimum=1");
         long durationMs = workload(1).durations().durationMs();
-        List<ProviderPreset> presets = new ArrayList<>();
-        for (String provider : providers) {
-            presets.add(PresetRegistry.named(provider));
-        }
+        List<ProviderPreset> presets = presets();
+        curves = new LatencyCurves(conditions());
         Files.createDirectories(out);
         Files.createDirectories(data);
-        measureFloor(durationMs);
-        for (ProviderPreset preset : presets) {
-            measure(preset);
-            // After each broker, so that an interrupted benchmark leaves what it has measured.
-            Files.writeString(out.resolve("latency.md"), curves.markdown());
-            Files.writeString(out.resolve("latency.svg"), curves.svg());
+        if (running.isGiven()) {
+            try (BenchmarkTarget target = running.connect(presets.get(0))) {
+                // A wrong address or password ends the command before the floor has taken its minutes.
+                target.driver(workload(1)).checkReady();
+                measureFloor(durationMs);
+                measure(target);
+            }
+        } else {
+            running.requireUnused();
+            measureFloor(durationMs);
+            for (ProviderPreset preset : presets) {
+                try (BenchmarkTarget target = BenchmarkTarget.start(preset, data)) {
+                    measure(target);
+                }
+            }
         }
         spec.commandLine().getOut().println(curves.markdown() + "results: " + out);
         spec.commandLine().getOut().flush();
         return exitCode;
+    }
+
+    private List<ProviderPreset> presets() throws PerfCommandException, ProviderException {
+        if (providers != null && running.isGiven() && (providers.size() > 1 || running.hasFactory())) {
+            throw new PerfCommandException(
+                    PerfExitCode.USAGE,
+                    "a running broker has one client: choose one of --providers, or --factory",
+                    null);
+        }
+        List<String> defaults = running.isGiven() ? List.of("epona") : List.of("epona", "epona-cluster");
+        List<ProviderPreset> presets = new ArrayList<>();
+        for (String provider : providers == null ? defaults : providers) {
+            presets.add(PresetRegistry.named(provider));
+        }
+        return presets;
+    }
+
+    private List<String> conditions() {
+        String load = String.format(
+                Locale.ROOT,
+                "%,d persistent messages of 1 KiB per second, sent %s, in %d %s of %s s.",
+                ratePerS,
+                window == 0 ? "blocking" : "asynchronously",
+                rounds,
+                rounds == 1 ? "round" : "rounds",
+                BigDecimal.valueOf(durationS).stripTrailingZeros().toPlainString());
+        String machine = running.isGiven() ? "Machine of the clients and the floor: " : "Machine: ";
+        return List.of(load, machine + MachineDescription.summary());
     }
 
     private BenchmarkWorkload workload(int round) throws PerfCommandException {
@@ -132,19 +178,22 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
         }
     }
 
-    private void measure(ProviderPreset preset) throws Exception {
+    private void measure(BenchmarkTarget target) throws Exception {
         List<String> arguments = spec.commandLine().getParseResult().originalArgs();
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
-        try (BenchmarkTarget target = BenchmarkTarget.start(preset, data)) {
-            BenchmarkRunner runner = new BenchmarkRunner(target, data, arguments);
-            for (int round = 1; round <= rounds; round++) {
-                Path file = out.resolve(preset.name() + "-" + round + ".json");
-                String label = preset.name() + " round " + round;
-                BenchmarkResult result = runner.runLogged(workload(round), label, List.of(progress), file);
-                result.writeTo(file);
-                curves.add(preset.name(), result);
-                exitCode = exitCode == PerfExitCode.DONE ? PerfExitCode.of(result) : exitCode;
-            }
+        BenchmarkRunner runner = new BenchmarkRunner(target, data, arguments);
+        // The name of a factory's class would not fit into the legend.
+        String name = target.name().substring(target.name().lastIndexOf('.') + 1);
+        for (int round = 1; round <= rounds; round++) {
+            Path file = out.resolve(name + "-" + round + ".json");
+            BenchmarkResult result =
+                    runner.runLogged(workload(round), name + " round " + round, List.of(progress), file);
+            result.writeTo(file);
+            curves.add(name, result);
+            exitCode = exitCode == PerfExitCode.DONE ? PerfExitCode.of(result) : exitCode;
+            // After each round, so that an interrupted benchmark leaves what it has measured.
+            Files.writeString(out.resolve("latency.md"), curves.markdown());
+            Files.writeString(out.resolve("latency.svg"), curves.svg());
         }
     }
 }

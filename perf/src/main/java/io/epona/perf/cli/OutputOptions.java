@@ -4,6 +4,7 @@ import io.epona.perf.machine.BenchmarkClock;
 import io.epona.perf.machine.MachineDescription;
 import io.epona.perf.report.NumberFormat;
 import io.epona.perf.result.JsonCodec;
+import io.epona.perf.result.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,9 +41,11 @@ final class OutputOptions {
             Map<String, Object> map = new LinkedHashMap<>();
             map.put("format", format);
             map.put("startedAt", BenchmarkClock.timestamp());
-            map.put("arguments", spec.commandLine().getParseResult().originalArgs());
+            map.put(
+                    "arguments",
+                    Secrets.hideIn(spec.commandLine().getParseResult().originalArgs()));
             map.put("figures", figures);
-            map.put("provider", provider);
+            map.put("provider", Secrets.hideIn(provider));
             map.put("machine", MachineDescription.describe(data));
             Files.createDirectories(json.toAbsolutePath().getParent());
             Files.writeString(json, JsonCodec.write(map));

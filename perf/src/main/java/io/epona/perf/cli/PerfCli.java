@@ -1,9 +1,16 @@
 package io.epona.perf.cli;
 
+import io.epona.perf.result.Secrets;
 import java.io.PrintWriter;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
@@ -17,14 +24,14 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         subcommands = {
             RunBenchmarkCommand.class,
+            LatencyBenchmarkCommand.class,
+            IdiomsBenchmarkCommand.class,
+            CompareBenchmarkResultsCommand.class,
+            HardwareLimitsCommand.class,
             SeriesCommand.class,
             TableCommand.class,
-            IdiomsBenchmarkCommand.class,
             AppServerBenchmarkCommand.class,
-            LatencyBenchmarkCommand.class,
-            CompareBenchmarkResultsCommand.class,
             FindMaxRateCommand.class,
-            HardwareLimitsCommand.class,
             FootprintBenchmarkCommand.class,
             BacklogBenchmarkCommand.class,
             DelaysBenchmarkCommand.class,
@@ -40,6 +47,8 @@ import picocli.CommandLine.Spec;
             ListBenchmarkProvidersCommand.class
         })
 public final class PerfCli implements Runnable {
+    private static final Set<String> FOR_USERS = Set.of("run", "latency", "idioms", "compare", "limits");
+
     @Spec
     private CommandSpec spec;
 
@@ -52,9 +61,10 @@ public final class PerfCli implements Runnable {
 
     private PerfCli() {}
 
-    /** Runs a command and exits with its exit code. */
+    /** Runs a command and exits with its exit code. The arguments may begin with {@code perf}. */
     public static void main(String[] arguments) {
-        System.exit(commandLine().execute(arguments));
+        int first = arguments.length > 0 && arguments[0].equals("perf") ? 1 : 0;
+        System.exit(commandLine().execute(Arrays.copyOfRange(arguments, first, arguments.length)));
     }
 
     /** Runs a command in this process. */
@@ -63,20 +73,34 @@ public final class PerfCli implements Runnable {
     }
 
     private static CommandLine commandLine() {
-        return new CommandLine(new PerfCli())
-                .setUsageHelpAutoWidth(true)
+        CommandLine line = new CommandLine(new PerfCli());
+        line.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+        line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, PerfCli::listCommands);
+        return line.setUsageHelpAutoWidth(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setAbbreviatedOptionsAllowed(true)
                 .setParameterExceptionHandler((e, arguments) -> {
                     CommandLine command = e.getCommandLine();
                     String name = command.getCommandSpec().qualifiedName();
-                    command.getErr().println(name + ": " + e.getMessage() + " (see " + name + " --help)");
+                    command.getErr().println(name + ": " + Secrets.hide(e.getMessage()) + " (see " + name + " --help)");
                     return PerfExitCode.USAGE;
                 })
                 .setExecutionExceptionHandler((e, command, parsed) -> {
-                    command.getErr().println("perf: " + (e.getMessage() == null ? e : e.getMessage()));
+                    command.getErr()
+                            .println("perf: " + Secrets.hide(e.getMessage() == null ? e.toString() : e.getMessage()));
                     return e instanceof PerfCommandException known ? known.exitCode() : PerfExitCode.FAILED;
                 });
+    }
+
+    private static String listCommands(Help help) {
+        Map<String, Help> first = new LinkedHashMap<>(help.subcommands());
+        Map<String, Help> others = new LinkedHashMap<>(first);
+        first.keySet().retainAll(FOR_USERS);
+        others.keySet().removeAll(FOR_USERS);
+        return help.createHeading("%nMeasure your broker:%n")
+                + help.commandList(first)
+                + help.createHeading("%nFurther benchmarks:%n")
+                + help.commandList(others);
     }
 
     /** Rejects a command line without a subcommand. */

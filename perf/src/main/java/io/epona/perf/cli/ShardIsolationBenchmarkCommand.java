@@ -2,8 +2,8 @@ package io.epona.perf.cli;
 
 import io.epona.perf.isolation.ShardIsolationBenchmark;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.provider.EponaShardAdmin;
 import io.epona.perf.provider.PresetRegistry;
+import io.epona.perf.provider.ReflectiveEponaAdmin;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -55,8 +55,8 @@ final class ShardIsolationBenchmarkCommand implements Callable<Integer> {
         BenchmarkWorkload paced = bystander("--window 256 --rate 1000", (1 + MOVE_PHASES) * durationS);
         try (BenchmarkTarget target =
                         BenchmarkTarget.start(PresetRegistry.named("epona").withShards(2), data);
-                EponaShardAdmin admin =
-                        EponaShardAdmin.connect(target.broker().orElseThrow().factory())) {
+                ReflectiveEponaAdmin admin = ReflectiveEponaAdmin.connect(
+                        target.broker().orElseThrow().factory())) {
             ShardIsolationBenchmark benchmark = new ShardIsolationBenchmark(target, admin, durationS);
             benchmark.freeze(fullSpeed);
             benchmark.move(paced, backlog);

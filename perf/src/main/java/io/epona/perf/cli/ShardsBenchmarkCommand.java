@@ -251,7 +251,7 @@ final class ShardsBenchmarkCommand implements Callable<Integer> {
                     .getErr()
                     .println(file + ": " + NumberFormat.rate(result.throughput().receivedPerS()) + "/s" + problem);
             spec.commandLine().getErr().flush();
-            if (exitCode != PerfExitCode.NOT_VERIFIED && !result.isQuotable()) {
+            if (exitCode != PerfExitCode.NOT_VERIFIED && PerfExitCode.of(result) != PerfExitCode.DONE) {
                 exitCode = PerfExitCode.of(result);
             }
         }

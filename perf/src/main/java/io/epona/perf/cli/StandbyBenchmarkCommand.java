@@ -152,7 +152,7 @@ final class StandbyBenchmarkCommand implements Callable<Integer> {
                 .println(result.label() + ": send p99 "
                         + NumberFormat.ms(result.sends().p99Ns()) + " ms " + result.caveat());
         spec.commandLine().getErr().flush();
-        exitCode = result.isQuotable() ? exitCode : PerfExitCode.of(result);
+        exitCode = PerfExitCode.of(result) == PerfExitCode.DONE ? exitCode : PerfExitCode.of(result);
         return result.sends();
     }
 

@@ -1,19 +1,17 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.provider.ConnectionFactorySpec;
 import io.epona.perf.provider.PresetRegistry;
 import io.epona.perf.provider.ProviderException;
 import io.epona.perf.provider.ProviderPreset;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Command-line options that select the provider and broker to measure. */
@@ -25,30 +23,8 @@ final class TargetOptions {
                     + " broker is started for the run in a separate process.")
     private String provider;
 
-    @Option(names = "--url", paramLabel = "URL", description = "URL of a running broker.")
-    private String url;
-
-    @Option(
-            names = "--factory",
-            paramLabel = "CLASS",
-            description =
-                    "ConnectionFactory class of any provider, or a BenchmarkDriver; with --lookup, its initial context factory class.")
-    private String factory;
-
-    @Option(names = "--lookup", paramLabel = "NAME", description = "The ConnectionFactory's name in JNDI.")
-    private String lookup;
-
-    @Option(
-            names = "--jars",
-            paramLabel = "PATH",
-            description = "Class path for --factory: a jar or a directory of jars; may be repeated.")
-    private List<Path> jars = new ArrayList<>();
-
-    @Option(
-            names = "--property",
-            paramLabel = "NAME=VALUE",
-            description = "A property of the factory or of the JNDI environment; may be repeated.")
-    private Map<String, String> properties = new LinkedHashMap<>();
+    @Mixin
+    private RunningBrokerOptions running = new RunningBrokerOptions();
 
     @Option(
             names = "--set",
@@ -143,45 +119,35 @@ final class TargetOptions {
 
     private BenchmarkTarget startOrConnect(Map<String, String> needed, List<String> jvmOptions)
             throws PerfCommandException, ProviderException, IOException {
-        if ((factory != null || url != null) && !(settings.isEmpty() && needed.isEmpty())) {
+        if (running.isGiven() && !(settings.isEmpty() && needed.isEmpty())) {
             throw new PerfCommandException(
                     PerfExitCode.USAGE,
                     "broker settings require a broker started by the harness: leave out --url and --factory",
                     null);
         }
-        if (delays.fsyncUs() > 0 && (factory != null || url != null || !preset().isStartable())) {
+        if (delays.fsyncUs() > 0 && (running.isGiven() || !preset().isStartable())) {
             throw new PerfCommandException(
                     PerfExitCode.USAGE,
                     "an fsync delay requires a broker started by the harness: sync-us=" + delays.fsyncUs(),
                     null);
         }
-        if (factory != null) {
-            if (provider != null) {
-                throw new PerfCommandException(PerfExitCode.USAGE, "choose --provider or --factory", null);
-            }
-            if (checkout != null) {
-                throw new PerfCommandException(PerfExitCode.USAGE, "choose --epona or --factory", null);
-            }
-            return BenchmarkTarget.connect(
-                    factory, new ConnectionFactorySpec(files(), factory, url, properties, lookup));
+        if (running.hasFactory() && provider != null) {
+            throw new PerfCommandException(PerfExitCode.USAGE, "choose --provider or --factory", null);
+        }
+        if (running.hasFactory() && checkout != null) {
+            throw new PerfCommandException(PerfExitCode.USAGE, "choose --epona or --factory", null);
         }
         ProviderPreset preset = preset();
-        if (url == null && preset.isStartable()) {
-            if (!properties.isEmpty()) {
-                throw new PerfCommandException(PerfExitCode.USAGE, "--property needs --url or --factory", null);
-            }
-            Map<String, String> all = new LinkedHashMap<>(needed);
-            all.putAll(settings);
-            for (String option : jvmOptions) {
-                preset = preset.withJvmOption(option);
-            }
-            return BenchmarkTarget.start(preset.with(all), data, delays.fsyncUs());
+        if (running.isGiven() || !preset.isStartable()) {
+            return running.connect(preset);
         }
-        ConnectionFactorySpec spec = preset.factory(url == null ? preset.url(0) : url);
-        Map<String, String> all = new LinkedHashMap<>(spec.properties());
-        all.putAll(properties);
-        return BenchmarkTarget.connect(
-                preset, new ConnectionFactorySpec(spec.jars(), spec.className(), spec.url(), all, spec.lookup()));
+        running.requireUnused();
+        Map<String, String> all = new LinkedHashMap<>(needed);
+        all.putAll(settings);
+        for (String option : jvmOptions) {
+            preset = preset.withJvmOption(option);
+        }
+        return BenchmarkTarget.start(preset.with(all), data, delays.fsyncUs());
     }
 
     ProviderPreset preset() throws ProviderException {
@@ -193,21 +159,5 @@ final class TargetOptions {
     /** The data directory of a broker that the harness starts. */
     Path data() {
         return data;
-    }
-
-    private List<Path> files() throws IOException {
-        List<Path> files = new ArrayList<>();
-        for (Path path : jars) {
-            if (Files.isDirectory(path)) {
-                try (Stream<Path> list = Files.list(path)) {
-                    list.filter(file -> file.toString().endsWith(".jar"))
-                            .sorted()
-                            .forEach(files::add);
-                }
-            } else {
-                files.add(path);
-            }
-        }
-        return files;
     }
 }

@@ -11,6 +11,9 @@ import java.util.stream.IntStream;
  * @param measurement distinguishes this measurement's messages and destinations from those of other measurements
  */
 public record MeasurementContext(BenchmarkWorkload workload, int measurement) {
+    /** The start of the name of every destination, unless the broker's user chooses another. */
+    public static final String PREFIX = "perf_";
+
     /**
      * The destinations' names by index. They have only letters, digits and underscores, which every provider allows.
      */
@@ -22,7 +25,7 @@ public record MeasurementContext(BenchmarkWorkload workload, int measurement) {
 
     /** The name of the destination with this index. */
     public String destinationName(int destination) {
-        return "perf_" + Integer.toHexString(measurement) + "_" + destination;
+        return PREFIX + Integer.toHexString(measurement) + "_" + destination;
     }
 
     /** The indexes of the destinations that a consumer receives from. */

@@ -1,5 +1,6 @@
 package io.epona.perf.idiom;
 
+import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.ConnectionSupplier;
 import io.epona.perf.provider.ProviderException;
@@ -43,8 +44,11 @@ final class IdiomClients implements AutoCloseable {
         connections = target.connector(false, options);
     }
 
-    static String newDestinationName() {
-        return "perf_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
+    String newDestinationName(boolean isTopic) {
+        return target.destinationName(
+                MeasurementContext.PREFIX
+                        + Long.toHexString(ThreadLocalRandom.current().nextLong()),
+                isTopic);
     }
 
     static Message message(Session session) throws JMSException {
@@ -102,7 +106,7 @@ final class IdiomClients implements AutoCloseable {
     }
 
     CountedQueue newQueue(int backlog) throws JMSException {
-        CountedQueue queue = new CountedQueue(connections, newDestinationName());
+        CountedQueue queue = new CountedQueue(connections, newDestinationName(false));
         queues.add(queue);
         queue.fillTo(backlog);
         return queue;

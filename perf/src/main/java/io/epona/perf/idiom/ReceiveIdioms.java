@@ -56,7 +56,7 @@ final class ReceiveIdioms {
     static IdiomLoad selectors(IdiomClients clients, boolean isTopic) throws JMSException {
         Session session = clients.session(Session.AUTO_ACKNOWLEDGE);
         Destination destination = isTopic
-                ? session.createTopic(IdiomClients.newDestinationName())
+                ? session.createTopic(clients.newDestinationName(true))
                 : clients.newQueue(0).queue();
         Semaphore window = new Semaphore(IN_FLIGHT);
         listenToEachStore(clients, destination, window);

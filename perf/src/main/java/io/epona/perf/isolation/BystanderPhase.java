@@ -1,6 +1,6 @@
 package io.epona.perf.isolation;
 
-import io.epona.perf.machine.StealTime;
+import io.epona.perf.machine.MachineCpuTime;
 import io.epona.perf.result.LatencySummary;
 import java.util.BitSet;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +22,7 @@ final class BystanderPhase {
     private final BitSet confirmed = new BitSet();
     private final BitSet received = new BitSet();
     private final BitSet failed = new BitSet();
-    private final long stolenAtStartNs = StealTime.totalNs();
+    private final long stolenAtStartNs = MachineCpuTime.read().stealPerCpuNs();
     private final long startNs = System.nanoTime() + LEAD_NS;
     private final double intervalNs;
     private final int size;
@@ -113,6 +113,6 @@ final class BystanderPhase {
                 size - completed,
                 failed.cardinality(),
                 firstFailure,
-                (StealTime.totalNs() - stolenAtStartNs) / elapsedNs);
+                (MachineCpuTime.read().stealPerCpuNs() - stolenAtStartNs) / elapsedNs);
     }
 }

@@ -1,12 +1,14 @@
 package io.epona.perf.isolation;
 
 import io.epona.perf.load.BenchmarkProgressListener;
+import io.epona.perf.load.BenchmarkProgressListener.Stage;
+import io.epona.perf.load.BenchmarkProgressListener.Tick;
 import io.epona.perf.load.DestinationPreloader;
 import io.epona.perf.load.LoadMeasurement;
 import io.epona.perf.load.RawMeasurements;
 import io.epona.perf.machine.ProcessFreeze;
 import io.epona.perf.provider.BenchmarkTarget;
-import io.epona.perf.provider.EponaShardAdmin;
+import io.epona.perf.provider.ReflectiveEponaAdmin;
 import io.epona.perf.workload.BenchmarkWorkload;
 import jakarta.jms.Message;
 import java.util.LinkedHashMap;
@@ -31,7 +33,7 @@ public final class ShardIsolationBenchmark {
     private static final double NS_PER_S = 1e9;
 
     private final BenchmarkTarget target;
-    private final EponaShardAdmin admin;
+    private final ReflectiveEponaAdmin admin;
     private final int idleS;
     private final int bystanderShard;
     private final Map<String, Object> figures = new LinkedHashMap<>();
@@ -39,7 +41,7 @@ public final class ShardIsolationBenchmark {
     private boolean isVerified = true;
 
     /** @param target two empty shards, over which all queues are partitioned */
-    public ShardIsolationBenchmark(BenchmarkTarget target, EponaShardAdmin admin, int idleS) throws Exception {
+    public ShardIsolationBenchmark(BenchmarkTarget target, ReflectiveEponaAdmin admin, int idleS) throws Exception {
         this.target = target;
         this.admin = admin;
         this.idleS = idleS;

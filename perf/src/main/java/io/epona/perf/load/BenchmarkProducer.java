@@ -4,19 +4,28 @@ import io.epona.harness.ledger.SentMessages;
 import io.epona.perf.driver.BenchmarkDriverProducer;
 import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.machine.TimedWaitPrecision;
+import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.ProducerSettings;
+import java.util.concurrent.TimeUnit;
 
 /** One producer of a load measurement. Sends until the measurement ends or it has sent its share of the messages. */
 final class BenchmarkProducer {
 
+    /** Abandoned messages are recorded in groups, since an impossible rate can leave billions of them. */
+    private static final int ABANDON_STEPS = 100_000;
+
     private final SendStrategy sender;
+    private final BenchmarkWorkload workload;
+    private final LatencyRecorder latencies;
     private final InFlightLimiter limiter;
     private final long share;
+    private volatile long overdueCount;
 
-    private BenchmarkProducer(SendStrategy sender, InFlightLimiter limiter, long share) {
-
+    private BenchmarkProducer(SendStrategy sender, BenchmarkWorkload workload, ProducerTracking tracking, long share) {
         this.sender = sender;
-        this.limiter = limiter;
+        this.workload = workload;
+        this.latencies = tracking.latencies();
+        this.limiter = tracking.limiter();
         this.share = share;
     }
 
@@ -43,7 +52,8 @@ final class BenchmarkProducer {
         }
         return new BenchmarkProducer(
                 sender,
-                tracking.limiter(),
+                context.workload(),
+                tracking,
                 share(context.workload().durations().messageLimit(), number, producerSettings));
     }
 
@@ -56,25 +66,54 @@ final class BenchmarkProducer {
     }
 
     /**
-     * Sends, and returns once all sends are confirmed.
-     *
-     * @param dropsOverdueSends whether to stop at the end of the measurement even if sends that were due earlier are
-     *     left
+     * Sends every message that is due before the end of the measurement, and returns once all are confirmed. Messages
+     * that are overdue at the end are still sent, for up to the drain timeout.
      */
-    void run(SendPacer pace, Timeline timeline, boolean dropsOverdueSends) throws Exception {
+    void run(SendPacer pace, Timeline timeline) throws Exception {
         TimedWaitPrecision.minimise();
+        long catchUpNs = TimeUnit.MILLISECONDS.toNanos(workload.durations().drainMs());
+        long catchUpStartNs = 0;
         for (long sequence = 0; sequence < share; sequence++) {
             limiter.await(sequence);
             long intendedNs = pace.awaitNext();
             long endNs = timeline.endNs();
-            if (intendedNs - endNs >= 0 || dropsOverdueSends && System.nanoTime() - endNs >= 0) {
+            if (intendedNs - endNs >= 0) {
                 break;
             }
             if (Thread.interrupted()) {
                 throw new InterruptedException("producer interrupted: sequence=" + sequence);
             }
+            if (workload.producerSettings().isOpenLoop() && System.nanoTime() - endNs >= 0) {
+                catchUpStartNs = overdueCount == 0 ? System.nanoTime() : catchUpStartNs;
+                if (System.nanoTime() - catchUpStartNs >= catchUpNs) {
+                    abandon(intendedNs, endNs, share - sequence);
+                    break;
+                }
+                overdueCount++;
+            }
             sender.send(sequence, intendedNs);
         }
         sender.finish();
+    }
+
+    /** Gives the messages that will never be sent the latency that they have reached, which is a lower bound. */
+    private void abandon(long firstNs, long endNs, long maxCount) {
+        ProducerSettings settings = workload.producerSettings();
+        double intervalNs = 1e9 * settings.producers() / settings.ratePerS();
+        long count = Math.min(maxCount, (long) Math.ceil((endNs - firstNs) / intervalNs));
+        double deliveriesEach = workload.durations().isBacklog() ? 0 : workload.deliveriesPerMessage();
+        long nowNs = System.nanoTime();
+        long step = 1 + count / ABANDON_STEPS;
+        for (long done = 0; done < count; done += step) {
+            long part = Math.min(step, count - done);
+            long lastNs = Math.min(endNs - 1, firstNs + (long) ((done + part - 1) * intervalNs));
+            latencies.abandoned(lastNs, nowNs, part, Math.round(part * deliveriesEach));
+        }
+        overdueCount += count;
+    }
+
+    /** The number of messages that were due before the end of the measurement, but not sent by then. */
+    long overdueCount() {
+        return overdueCount;
     }
 }

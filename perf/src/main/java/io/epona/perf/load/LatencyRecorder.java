@@ -32,6 +32,14 @@ final class LatencyRecorder {
         deliveries.recorders[kind(intendedNs)].recordValue(latency(intendedNs, nowNs));
     }
 
+    /** Records messages that were due, but are never sent, with the time that they have waited. */
+    void abandoned(long intendedNs, long nowNs, long sendCount, long deliveryCount) {
+        sends.recorders[kind(intendedNs)].recordValueWithCount(latency(intendedNs, nowNs), sendCount);
+        if (deliveryCount > 0) {
+            deliveries.recorders[kind(intendedNs)].recordValueWithCount(latency(intendedNs, nowNs), deliveryCount);
+        }
+    }
+
     private int kind(long intendedNs) {
         long signOfOthers = intendedNs - timeline.measuredNs() | timeline.endNs() - 1 - intendedNs;
         return (int) (signOfOthers >>> Long.SIZE - 1);

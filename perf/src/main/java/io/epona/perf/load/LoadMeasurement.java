@@ -6,9 +6,10 @@ import io.epona.perf.load.BenchmarkProgressListener.Stage;
 import io.epona.perf.load.BenchmarkProgressListener.Tick;
 import io.epona.perf.load.ThroughputMeter.Reading;
 import io.epona.perf.machine.CpuMeter;
-import io.epona.perf.machine.StealTime;
+import io.epona.perf.machine.MachineCpuTime;
 import io.epona.perf.result.CpuCost;
 import io.epona.perf.result.Throughput;
+import io.epona.perf.result.WarmUpResult;
 import io.epona.perf.workload.BenchmarkWorkload;
 import io.epona.perf.workload.DurationSettings;
 import io.epona.perf.workload.ProducerSettings;
@@ -60,7 +61,7 @@ public final class LoadMeasurement {
     private double drainedPerS;
 
     /** The counters and CPU times at one end of the measured interval. */
-    private record Boundary(Reading counts, long brokerCpuNs, long clientCpuNs) {}
+    private record Boundary(Reading counts, long brokerCpuNs, long clientCpuNs, MachineCpuTime machine) {}
 
     /**
      * @param number distinguishes this measurement's messages and destinations from those of other measurements
@@ -91,7 +92,8 @@ public final class LoadMeasurement {
         workload = context.workload();
         latencies = new LatencyRecorder(timeline);
         warmUp = new WarmUp(workload, timeline, cpu);
-        steal = new StealMonitor(timeline, StealTime::totalNs, warmUp.isAdaptive() && !isQuietQueue);
+        steal = new StealMonitor(
+                timeline, () -> MachineCpuTime.read().stealPerCpuNs(), warmUp.isAdaptive() && !isQuietQueue);
         clients = new BenchmarkClients(driver, context, errors);
         int limit = workload.durations().isBacklog()
                 ? 0
@@ -123,7 +125,7 @@ public final class LoadMeasurement {
                 latencies.allSends(),
                 latencies.allDeliveries(),
                 clients.verifier().verify(errors.texts()),
-                warmUp.result(steal.share()),
+                warmUp.result(steal.share(), foreignShare()),
                 cpuCost(),
                 new Histogram(0));
     }
@@ -213,8 +215,7 @@ public final class LoadMeasurement {
 
     private void send(BenchmarkProducer producer, SendPacer pace, CountDownLatch left) {
         try {
-            // The quiet queue finishes its schedule, or the sends that the flood delayed most would go unmeasured.
-            producer.run(pace, timeline, workload.producerSettings().isOpenLoop() && !isQuietQueue);
+            producer.run(pace, timeline);
         } catch (Exception e) {
             errors.add("producer", e);
         } finally {
@@ -224,6 +225,7 @@ public final class LoadMeasurement {
 
     /** Emits ticks until all producers have finished, a client has failed, or the producers are long overdue. */
     private void watch(CountDownLatch left) throws InterruptedException {
+        long catchUpNs = TimeUnit.MILLISECONDS.toNanos(workload.durations().drainMs());
         boolean isMeasuring = false;
         while (true) {
             long nowNs = System.nanoTime();
@@ -247,7 +249,7 @@ public final class LoadMeasurement {
                     warmUp.onTick(tick);
                 }
             }
-            long limitNs = timeline.endNs() + PRODUCER_LIMIT_NS;
+            long limitNs = timeline.endNs() + PRODUCER_LIMIT_NS + catchUpNs;
             if (nowNs - limitNs >= 0 || !errors.isEmpty()) {
                 break;
             }
@@ -264,7 +266,7 @@ public final class LoadMeasurement {
     }
 
     private Boundary readBoundary() {
-        return new Boundary(meter.read(), cpu.brokerNs(), cpu.clientNs());
+        return new Boundary(meter.read(), cpu.brokerNs(), cpu.clientNs(), MachineCpuTime.read());
     }
 
     /** Waits until all sent messages have arrived, or none has arrived for the drain timeout. */
@@ -321,13 +323,28 @@ public final class LoadMeasurement {
                 (end.clientCpuNs - start.clientCpuNs) / messages);
     }
 
+    /** See {@link WarmUpResult#foreignShare}. */
+    private double foreignShare() {
+        // A broker that the harness did not start may run on this machine, and a closed loop is meant to saturate it.
+        if (cpu.brokers().isEmpty() && !workload.producerSettings().isOpenLoop()) {
+            return 0;
+        }
+        long ownNs = Math.max(0, end.brokerCpuNs - start.brokerCpuNs) + end.clientCpuNs - start.clientCpuNs;
+        return end.machine.foreignShareSince(start.machine, ownNs);
+    }
+
     private double sentPerS() {
         if (!workload.producerSettings().isOpenLoop() || canReachMessageLimit()) {
             return end.counts.sentPerS(start.counts);
         }
         // Count by intended send time, so that a transaction still open at the end of the interval does not count as
         // late.
-        return latencies.allSends().getTotalCount() * 1e3 / workload.durations().durationMs();
+        long overdue = clients.producers().stream()
+                .mapToLong(BenchmarkProducer::overdueCount)
+                .sum();
+        return Math.max(0, latencies.allSends().getTotalCount() - overdue)
+                * 1e3
+                / workload.durations().durationMs();
     }
 
     /** Whether an open loop may end before its time is up. */

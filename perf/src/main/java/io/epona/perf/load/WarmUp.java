@@ -74,8 +74,9 @@ final class WarmUp {
         return minNs != maxNs;
     }
 
-    WarmUpResult result(double stealShare) {
+    WarmUpResult result(double stealShare, double foreignShare) {
         long endNs = isDecided ? timeline.measuredNs() : System.nanoTime();
-        return new WarmUpResult((endNs - firstNs) / 1e9, isAdaptive() && !detector.isSteady(), stealShare);
+        return new WarmUpResult(
+                (endNs - firstNs) / 1e9, isAdaptive() && !detector.isSteady(), stealShare, foreignShare);
     }
 }

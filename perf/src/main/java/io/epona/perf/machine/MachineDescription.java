@@ -36,9 +36,20 @@ public final class MachineDescription {
         return map;
     }
 
+    /** Describes the machine in a sentence. */
+    public static String summary() {
+        return Runtime.getRuntime().availableProcessors() + " CPUs (" + fieldOf("/proc/cpuinfo", "model name") + "), "
+                + System.getProperty("os.name") + " " + System.getProperty("os.version") + ", Java "
+                + Runtime.version().feature() + ".";
+    }
+
     /** The commit of the checkout, marked if there are uncommitted changes. */
     private static String commit() {
         Path code = codeLocation();
+        // An installation may lie within some other repository.
+        if (code.getParent().endsWith("lib")) {
+            return "unknown";
+        }
         String commit = output("git", "-C", directoryOf(code), "rev-parse", "--short=12", "HEAD");
         if (commit.isEmpty()) {
             return "unknown";

@@ -3,7 +3,6 @@ package io.epona.perf.provider;
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.jms.JmsBenchmarkDriver;
 import io.epona.perf.workload.BenchmarkWorkload;
-import jakarta.jms.ConnectionFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** The broker under test: either started by the harness or already running. */
@@ -26,6 +26,10 @@ public final class BenchmarkTarget implements AutoCloseable {
     private final Path directory;
     private ConnectionFactorySpec factory;
     private LoopbackProxy network;
+    /** Null unless the destinations are to be removed. */
+    private BorrowedDestinations borrowed;
+
+    private Consumer<String> warnings;
     private boolean hasEnded;
 
     private BenchmarkTarget(
@@ -112,9 +116,37 @@ public final class BenchmarkTarget implements AutoCloseable {
         Map<String, Object> description = new LinkedHashMap<>(spec.describe());
         description.put("preset", name);
         if (preset != null) {
-            description.put("description", preset.description());
+            description.put("description", "a running broker, with the client of the preset " + name);
         }
         return new BenchmarkTarget(name, spec, preset, description, null, null);
+    }
+
+    /**
+     * Gives the destinations of JMS measurements this prefix, and removes them at {@link #close}, or at a graceful
+     * shutdown of this JVM.
+     *
+     * @param leftovers is told if that fails
+     */
+    public synchronized void borrowDestinations(String prefix, Consumer<String> leftovers) {
+        borrowed = new BorrowedDestinations(prefix);
+        warnings = leftovers;
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> returnDestinations(true), "perf-destinations-end"));
+    }
+
+    private synchronized void returnDestinations(boolean isInterrupted) {
+        if (borrowed != null && !hasEnded) {
+            hasEnded = true;
+            borrowed.remove(factory, isInterrupted, warnings);
+        }
+    }
+
+    /** Returns the name to use for a destination; see {@link JmsBenchmarkDriver.DestinationNamer}. */
+    public String destinationName(String defaultName, boolean isTopic) {
+        return borrowed == null ? defaultName : borrowed.name(defaultName, isTopic);
+    }
+
+    private ConnectionSupplier tracked(ConnectionSupplier connections) {
+        return borrowed == null ? connections : borrowed.track(connections);
     }
 
     /** The name used in results. */
@@ -154,12 +186,22 @@ public final class BenchmarkTarget implements AutoCloseable {
      */
     public BenchmarkDriver driver(BenchmarkWorkload workload) throws ProviderException {
         if (workload.isXa()) {
-            return new JmsBenchmarkDriver(connector(true)::connect);
+            return jmsDriver(connector(true));
         }
         Optional<String> option = preset != null && workload.producerSettings().window() > 0
                 ? preset.asyncSendOption()
                 : Optional.empty();
-        return (option.isPresent() ? factory.withOption(option.get()) : factory).createDriver();
+        return (option.isPresent() ? factory.withOption(option.get()) : factory)
+                .createDriver(connections -> jmsDriver(tracked(connections)));
+    }
+
+    private BenchmarkDriver jmsDriver(ConnectionSupplier connections) {
+        return new JmsBenchmarkDriver(connections::connect, connections::connect, this::destinationName);
+    }
+
+    /** Returns a driver whose consumers connect through these proxies. */
+    public BenchmarkDriver driver(ProxiedConnections consumers) throws ProviderException {
+        return new JmsBenchmarkDriver(connector(false)::connect, tracked(consumers)::connect, this::destinationName);
     }
 
     /** The broker's processes; empty if the harness did not start it. */
@@ -181,10 +223,10 @@ public final class BenchmarkTarget implements AutoCloseable {
     public ConnectionSupplier connector(boolean isXa, String options) throws ProviderException {
         ConnectionFactorySpec spec = options.isEmpty() ? factory : factory.withOption(options);
         if (!isXa) {
-            return spec.create()::createConnection;
+            return tracked(spec.connections());
         }
         ConnectionFactorySpec xaFactory = preset == null ? spec : spec.withClass(preset.xaFactoryClass());
-        return xaFactory.createXa()::createXAConnection;
+        return tracked(xaFactory.xaConnections());
     }
 
     /**
@@ -198,8 +240,7 @@ public final class BenchmarkTarget implements AutoCloseable {
 
     /** Like {@link #connector(String)}, for connections of a user. */
     public ConnectionSupplier connector(String option, String user, String password) throws ProviderException {
-        ConnectionFactory created = factory.withOption(option).create();
-        return () -> created.createConnection(user, password);
+        return factory.withOption(option).withLogin(new Login(user, password)).connections();
     }
 
     /**
@@ -237,6 +278,7 @@ public final class BenchmarkTarget implements AutoCloseable {
 
     @Override
     public synchronized void close() {
+        returnDestinations(false);
         try {
             if (network != null) {
                 network.close();

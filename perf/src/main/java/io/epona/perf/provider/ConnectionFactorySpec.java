@@ -3,6 +3,7 @@ package io.epona.perf.provider;
 import io.epona.perf.driver.BenchmarkDriver;
 import io.epona.perf.driver.jms.JmsBenchmarkDriver;
 import io.epona.perf.machine.MachineDescription;
+import io.epona.perf.result.Secrets;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.XAConnectionFactory;
 import java.lang.reflect.Constructor;
@@ -13,9 +14,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Properties;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.naming.InitialContext;
@@ -31,9 +32,10 @@ import javax.naming.NamingException;
  * @param properties additional settings, passed to {@code setName(value)}, to {@code setProperty(name, value)} if there
  *     is no such setter, or to the JNDI environment
  * @param lookup the JNDI name, or null to instantiate the class
+ * @param login null to connect as the factory's default user
  */
 public record ConnectionFactorySpec(
-        List<Path> jars, String className, String url, Map<String, String> properties, String lookup) {
+        List<Path> jars, String className, String url, Map<String, String> properties, String lookup, Login login) {
     private static final Pattern ADDRESS = Pattern.compile("(?<=//)(\\[[^]]+]|[^/:?,]+):(\\d+)");
     private static final List<String> URL_SETTERS =
             List.of("setBrokerURL", "setUrl", "setUri", "setURI", "setRemoteURI", "setServerUrl", "setAddressList");
@@ -42,6 +44,12 @@ public record ConnectionFactorySpec(
     public ConnectionFactorySpec {
         jars = List.copyOf(jars);
         properties = Map.copyOf(properties);
+    }
+
+    /** Specifies a factory whose connections have its default user. */
+    public ConnectionFactorySpec(
+            List<Path> jars, String className, String url, Map<String, String> properties, String lookup) {
+        this(jars, className, url, properties, lookup, null);
     }
 
     /** Specifies a factory by class name and URL only. */
@@ -88,11 +96,40 @@ public record ConnectionFactorySpec(
     }
 
     ConnectionFactorySpec withClass(String otherClassName) {
-        return new ConnectionFactorySpec(jars, otherClassName, url, properties, lookup);
+        return new ConnectionFactorySpec(jars, otherClassName, url, properties, lookup, login);
     }
 
     ConnectionFactorySpec withUrl(String otherUrl) {
-        return new ConnectionFactorySpec(jars, className, otherUrl, properties, lookup);
+        return new ConnectionFactorySpec(jars, className, otherUrl, properties, lookup, login);
+    }
+
+    /** Returns this specification for connections of this user. */
+    public ConnectionFactorySpec withLogin(Login otherLogin) {
+        return new ConnectionFactorySpec(jars, className, url, properties, lookup, otherLogin);
+    }
+
+    /** Whether this is Epona's own client. */
+    public boolean isEpona() {
+        return className.startsWith("io.epona.jms.");
+    }
+
+    /** Creates the factory as {@link #create()} does, and returns the source of its connections. */
+    ConnectionSupplier connections() throws ProviderException {
+        return connectionsOf(create());
+    }
+
+    private ConnectionSupplier connectionsOf(ConnectionFactory factory) {
+        return login == null
+                ? factory::createConnection
+                : () -> factory.createConnection(login.user(), login.password());
+    }
+
+    /** As {@link #connections}, for XA. */
+    ConnectionSupplier xaConnections() throws ProviderException {
+        XAConnectionFactory factory = createXa();
+        return login == null
+                ? factory::createXAConnection
+                : () -> factory.createXAConnection(login.user(), login.password());
     }
 
     /**
@@ -112,10 +149,18 @@ public record ConnectionFactorySpec(
 
     /** As {@link #create()}, for a class that is either a driver or a ConnectionFactory. */
     BenchmarkDriver createDriver() throws ProviderException {
+        return createDriver(connections -> new JmsBenchmarkDriver(connections::connect));
+    }
+
+    /** @param jmsDriver creates the driver if the class is a ConnectionFactory */
+    BenchmarkDriver createDriver(Function<ConnectionSupplier, BenchmarkDriver> jmsDriver) throws ProviderException {
         Object created = createObject();
-        return created instanceof BenchmarkDriver driver
-                ? driver
-                : new JmsBenchmarkDriver(as(ConnectionFactory.class, created)::createConnection);
+        if (!(created instanceof BenchmarkDriver driver)) {
+            return jmsDriver.apply(connectionsOf(as(ConnectionFactory.class, created)));
+        } else if (login != null) {
+            throw new ProviderException("a login requires a JMS client: class=" + className);
+        }
+        return driver;
     }
 
     private static <T> T as(Class<T> type, Object factory) throws ProviderException {
@@ -221,14 +266,9 @@ public record ConnectionFactorySpec(
         map.put("url", url);
         map.put("lookup", lookup);
         Map<String, Object> shown = new LinkedHashMap<>();
-        properties.forEach((name, value) -> shown.put(name, isSecret(name) ? "(not shown)" : value));
+        properties.forEach((name, value) -> shown.put(name, Secrets.isSecret(name) ? Secrets.HIDDEN : value));
         map.put("properties", shown);
         map.put("jars", jars.stream().map(jar -> jar.getFileName().toString()).toList());
         return map;
-    }
-
-    private static boolean isSecret(String name) {
-        String lower = name.toLowerCase(Locale.ROOT);
-        return lower.contains("password") || lower.contains("credentials") || lower.contains("secret");
     }
 }

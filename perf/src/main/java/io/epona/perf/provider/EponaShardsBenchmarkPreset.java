@@ -64,7 +64,7 @@ record EponaShardsBenchmarkPreset(EponaBenchmarkPreset single, int count) implem
 
     @Override
     public void configure(int port) throws ProviderException {
-        try (EponaShardAdmin admin = new EponaShardAdmin(jars(), url(port))) {
+        try (ReflectiveEponaAdmin admin = ReflectiveEponaAdmin.connect(factory(url(port)))) {
             for (String url : otherUrls(port)) {
                 admin.add(url);
             }

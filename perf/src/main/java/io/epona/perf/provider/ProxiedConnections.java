@@ -28,7 +28,7 @@ public final class ProxiedConnections implements ConnectionSupplier, AutoCloseab
         try {
             LoopbackProxy detour = new LoopbackProxy(broker, speed);
             detours.add(detour);
-            return spec.through(detour).create().createConnection();
+            return spec.through(detour).connections().connect();
         } catch (IOException | ProviderException e) {
             JMSException failed = new JMSException("cannot connect through proxy: broker=" + broker + " problem=" + e);
             failed.initCause(e);

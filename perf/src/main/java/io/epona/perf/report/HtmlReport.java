@@ -89,7 +89,8 @@ public final class HtmlReport {
                             filled.stream().map(BenchmarkResult::label).toList(),
                             filled.stream()
                                     .map(result -> of.apply(result).histogram())
-                                    .toList())
+                                    .toList(),
+                            List.of())
                     .svg());
         }
     }

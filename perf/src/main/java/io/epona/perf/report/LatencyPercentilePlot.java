@@ -1,5 +1,6 @@
 package io.epona.perf.report;
 
+import io.epona.perf.result.LatencySummary;
 import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
@@ -20,22 +21,26 @@ public final class LatencyPercentilePlot {
 
     private final List<String> names;
     private final List<Histogram> histograms;
+    private final List<String> caption;
     private final int decadesRight;
     private final int lowDecade;
     private final int highDecade;
 
-    /** @param histograms none of them empty */
-    LatencyPercentilePlot(List<String> names, List<Histogram> histograms) {
-        this(names, histograms, PERCENTILES.size() - 1);
-    }
-
-    /** @param maxNines the highest percentile to plot, such as 4 for 99.99 % */
-    public LatencyPercentilePlot(List<String> names, List<Histogram> histograms, int maxNines) {
+    /**
+     * Each curve ends at the highest percentile for which it has enough latencies.
+     *
+     * @param histograms none of them empty
+     * @param caption lines of text below the plot
+     */
+    public LatencyPercentilePlot(List<String> names, List<Histogram> histograms, List<String> caption) {
+        this.caption = caption;
         this.names = names;
         this.histograms = histograms;
-        long count =
-                histograms.stream().mapToLong(Histogram::getTotalCount).max().orElse(1);
-        decadesRight = (int) Math.min(maxNines, Math.max(1, Math.ceil(Math.log10(count))));
+        double nines = histograms.stream()
+                .mapToDouble(LatencyPercentilePlot::nines)
+                .max()
+                .orElse(1);
+        decadesRight = (int) Math.min(PERCENTILES.size() - 1, Math.max(1, Math.ceil(nines)));
         lowDecade = (int) Math.floor(Math.log10(histograms.stream()
                 .mapToLong(h -> Math.max(1, h.getMinValue()))
                 .min()
@@ -50,7 +55,11 @@ public final class LatencyPercentilePlot {
 
     /** The plot as an SVG image. */
     public String svg() {
-        SvgBuilder svg = new SvgBuilder(WIDTH, HEIGHT).bar(0, 0, WIDTH, HEIGHT, "#fff");
+        int height = HEIGHT + caption.size() * LEGEND_LINE;
+        SvgBuilder svg = new SvgBuilder(WIDTH, height).bar(0, 0, WIDTH, height, "#fff");
+        for (int i = 0; i < caption.size(); i++) {
+            svg.label(LEFT, HEIGHT + i * LEGEND_LINE + 6, "start", caption.get(i));
+        }
         for (int decade = 0; decade <= decadesRight; decade++) {
             double x = x(decade);
             svg.line(x, TOP, x, HEIGHT - BOTTOM, GREY)
@@ -73,15 +82,22 @@ public final class LatencyPercentilePlot {
 
     private List<double[]> points(Histogram histogram) {
         List<double[]> points = new ArrayList<>();
+        double last = Math.min(decadesRight, nines(histogram));
         for (HistogramIterationValue value : histogram.percentiles(TICKS_PER_HALF)) {
             double rest = 1 - value.getPercentileLevelIteratedTo() / 100;
-            double decade = rest <= 0 ? decadesRight : Math.min(decadesRight, -Math.log10(rest));
-            points.add(new double[] {x(decade), y(Math.max(1, value.getValueIteratedTo()))});
-            if (decade == decadesRight) {
+            double decade = rest <= 0 ? last : Math.min(last, -Math.log10(rest));
+            long ns = histogram.getValueAtPercentile(100 - 100 * Math.pow(10, -decade));
+            points.add(new double[] {x(decade), y(Math.max(1, ns))});
+            if (decade == last) {
                 break;
             }
         }
         return points;
+    }
+
+    /** The highest percentile to plot, as its number of nines: 3 for 99.9 %. */
+    private static double nines(Histogram histogram) {
+        return -Math.log10(1 - Math.max(0, LatencySummary.highestPercentile(histogram)) / 100);
     }
 
     private double x(double decade) {

@@ -1,6 +1,8 @@
 package io.epona.perf.report;
 
+import io.epona.perf.result.LatencySummary;
 import java.util.Locale;
+import org.HdrHistogram.Histogram;
 
 /** Formats numbers consistently for all reports. */
 public final class NumberFormat {
@@ -11,6 +13,13 @@ public final class NumberFormat {
     /** Nanoseconds as milliseconds, with three significant digits. */
     public static String ms(double ns) {
         return significant(ns / NS_PER_MS);
+    }
+
+    /** A percentile in milliseconds, or a dash if there are too few latencies for it. */
+    public static String percentileMs(Histogram latencies, double percentile) {
+        return LatencySummary.highestPercentile(latencies) >= percentile
+                ? ms(latencies.getValueAtPercentile(percentile))
+                : "-";
     }
 
     /** A rate, with thousands separators. */

@@ -3,7 +3,9 @@ package io.epona.perf.report;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.CpuCost;
 import io.epona.perf.result.LatencySummary;
+import io.epona.perf.result.WarmUpResult;
 import java.util.List;
+import org.HdrHistogram.Histogram;
 
 /** Formats the result of a measurement for a terminal. */
 public final class TextReport {
@@ -40,11 +42,21 @@ public final class TextReport {
                     .append(NumberFormat.rate(throughput.targetPerS()))
                     .append("/s; the provider could not keep up, so the latencies are not representative\n");
         }
+        if (result.warmUp().isOverloaded()) {
+            text.append(overload(result.warmUp())).append('\n');
+        }
         return text.append(latencies.text())
                 .append(conditions(result))
                 .append(result.deliveryCheck().text())
                 .append('\n')
                 .toString();
+    }
+
+    /** Says who has overloaded the machine. */
+    public static String overload(WarmUpResult conditions) {
+        return BenchmarkResult.OVERLOADED + ": other processes took " + Math.round(100 * conditions.foreignShare())
+                + " % of the CPU time, and the hypervisor " + Math.round(100 * conditions.stealShare())
+                + " %, so do not quote these figures";
     }
 
     private static String conditions(BenchmarkResult result) {
@@ -59,15 +71,16 @@ public final class TextReport {
     }
 
     private static List<String> row(String name, LatencySummary summary) {
+        Histogram histogram = summary.histogram();
         return List.of(
                 name,
                 Long.toString(summary.count()),
                 NumberFormat.ms(summary.meanNs()),
-                NumberFormat.ms(summary.p50Ns()),
-                NumberFormat.ms(summary.p90Ns()),
-                NumberFormat.ms(summary.p99Ns()),
-                NumberFormat.ms(summary.p999Ns()),
-                NumberFormat.ms(summary.p9999Ns()),
+                NumberFormat.percentileMs(histogram, 50),
+                NumberFormat.percentileMs(histogram, 90),
+                NumberFormat.percentileMs(histogram, 99),
+                NumberFormat.percentileMs(histogram, 99.9),
+                NumberFormat.percentileMs(histogram, 99.99),
                 NumberFormat.ms(summary.maxNs()));
     }
 }

@@ -40,11 +40,14 @@ public record BenchmarkResult(
         WarmUpResult warmUp,
         CpuCost cpu,
         LatencySummary quietDeliveries) {
+    /** The {@link #caveat} of a measurement on an overloaded machine. */
+    public static final String OVERLOADED = "OVERLOADED";
+
     private static final String FORMAT = "epona-perf-run/1";
 
     /** Whether the figures may be quoted. */
     public boolean isQuotable() {
-        return deliveryCheck.isGood() && !throughput.isMissed();
+        return caveat().isEmpty();
     }
 
     /** A short table label for why the figures must not be quoted; empty if they may. */
@@ -52,7 +55,10 @@ public record BenchmarkResult(
         if (!deliveryCheck.isGood()) {
             return "NOT VERIFIED";
         }
-        return throughput.isMissed() ? "MISSED RATE" : "";
+        if (throughput.isMissed()) {
+            return "MISSED RATE";
+        }
+        return warmUp.isOverloaded() ? OVERLOADED : "";
     }
 
     /** The durability of a send when the provider confirmed it. */
@@ -68,7 +74,7 @@ public record BenchmarkResult(
         map.put("format", FORMAT);
         map.put("label", label);
         map.put("startedAt", startedAt);
-        map.put("arguments", arguments);
+        map.put("arguments", Secrets.hideIn(arguments));
         map.put("quotable", isQuotable());
         map.put("rates", throughput.toMap());
         map.put("sendLatency", sends.toMap());
@@ -76,9 +82,9 @@ public record BenchmarkResult(
         map.put("quietQueueLatency", quietDeliveries.toMap());
         map.put("cpuPerMessage", cpu.toMap());
         map.put("warmUp", warmUp.toMap());
-        map.put("verification", deliveryCheck.toMap());
+        map.put("verification", Secrets.hideIn(deliveryCheck.toMap()));
         map.put("workload", workload);
-        map.put("provider", provider);
+        map.put("provider", Secrets.hideIn(provider));
         map.put("broker", broker);
         map.put("machine", machine);
         return map;
@@ -103,7 +109,7 @@ public record BenchmarkResult(
                 DeliveryCheckResult.of(fields.object("verification")),
                 fields.object("broker").map(),
                 // Files of earlier versions lack these fields.
-                fields.has("warmUp") ? WarmUpResult.of(fields.object("warmUp")) : new WarmUpResult(0, false, 0),
+                fields.has("warmUp") ? WarmUpResult.of(fields.object("warmUp")) : new WarmUpResult(0, false, 0, 0),
                 fields.has("cpuPerMessage") ? CpuCost.of(fields.object("cpuPerMessage")) : new CpuCost(0, 0),
                 fields.has("quietQueueLatency")
                         ? LatencySummary.of(fields.object("quietQueueLatency"))

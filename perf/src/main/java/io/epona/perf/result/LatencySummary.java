@@ -24,6 +24,14 @@ public record LatencySummary(
         long maxNs,
         String encoded) {
 
+    /** So many latencies must lie above a percentile, or a single message would decide it. */
+    private static final int MIN_ABOVE = 10;
+
+    /** The highest percentile for which a histogram has enough latencies; at most 0 if it has too few for any. */
+    public static double highestPercentile(Histogram histogram) {
+        return 100.0 * (histogram.getTotalCount() - MIN_ABOVE) / Math.max(1, histogram.getTotalCount());
+    }
+
     /** The summary of a histogram. */
     public static LatencySummary of(Histogram histogram) {
         ByteBuffer buffer = ByteBuffer.allocate(histogram.getNeededByteBufferCapacity());

@@ -7,7 +7,7 @@ import java.util.Map;
  * The throughput of a measurement over the measured interval, in messages per second.
  *
  * @param targetPerS the scheduled rate; 0: closed loop
- * @param sentPerS confirmed sends; in an open loop, those whose intended send time is in the interval
+ * @param sentPerS confirmed sends; in an open loop, those that were due in the interval and sent by its end
  * @param receivedPerS total of all consumers
  * @param drainedPerS the rate at which the backlog was drained; 0: no backlog
  * @param measuredS length of the interval in seconds

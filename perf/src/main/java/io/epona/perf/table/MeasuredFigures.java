@@ -86,7 +86,8 @@ record MeasuredFigures(Map<String, Double> figures, String caveat, MeasurementCo
                 kept.put(name, value);
             }
         });
-        return new MeasuredFigures(kept, caveat, conditions);
+        // The other processes were the measurements that ran while this one was suspended.
+        return new MeasuredFigures(kept, caveat.equals(BenchmarkResult.OVERLOADED) ? "" : caveat, conditions);
     }
 
     Map<String, Object> toMap() {

@@ -12,15 +12,20 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A driver without a broker. With the URL {@code corrupt}, it changes the last byte of one message per queue. */
+/**
+ * A driver without a broker. With the URL {@code corrupt}, it changes the last byte of one message per queue. With
+ * {@code pause:SEQUENCE:MS}, it pauses in the send with that sequence number.
+ */
 public final class InMemoryDriver implements BenchmarkDriver {
     private static final int VICTIM = 7;
 
     private final boolean corrupts;
+    private final String[] script;
     private final BlockingQueue<byte[]> queue = new LinkedBlockingQueue<>();
 
     public InMemoryDriver(String url) {
         corrupts = url.equals("corrupt");
+        script = url.split(":");
     }
 
     @Override
@@ -30,7 +35,10 @@ public final class InMemoryDriver implements BenchmarkDriver {
     public BenchmarkDriverProducer openProducer(MeasurementContext context, Consumer<Exception> onFailure) {
         return new BenchmarkDriverProducer() {
             @Override
-            public void send(long sequence, byte[] body, int length) {
+            public void send(long sequence, byte[] body, int length) throws InterruptedException {
+                if (script[0].equals("pause") && sequence == Long.parseLong(script[1])) {
+                    Thread.sleep(Long.parseLong(script[2]));
+                }
                 byte[] copy = Arrays.copyOf(body, length);
                 if (corrupts && sequence == VICTIM) {
                     copy[length - 1]++;
@@ -39,7 +47,8 @@ public final class InMemoryDriver implements BenchmarkDriver {
             }
 
             @Override
-            public void send(long sequence, byte[] body, int length, SendCompletion completion) {
+            public void send(long sequence, byte[] body, int length, SendCompletion completion)
+                    throws InterruptedException {
                 send(sequence, body, length);
                 completion.onConfirmed();
             }

@@ -119,6 +119,7 @@ class PerfCliTest {
                 "30000000",
                 "--duration",
                 "0.3",
+                "--drain-timeout=2",
                 "--quiet",
                 "--json",
                 directory.resolve("a.json").toString());
@@ -346,7 +347,7 @@ class PerfCliTest {
         // Whether a busy machine sustains the rate is a matter of time.
         assertTrue(code == PerfExitCode.DONE || code == PerfExitCode.MISSED_RATE, err + " " + out);
         String table = Files.readString(directory.resolve("latency.md"));
-        assertTrue(table.contains(code == PerfExitCode.DONE ? "| epona, send |" : "MISSED RATE"), table);
+        assertTrue(table.contains("| epona, send |") && table.contains("| 400 |"), table);
         assertTrue(Files.readString(directory.resolve("latency.svg")).contains(">floor<"));
     }
 

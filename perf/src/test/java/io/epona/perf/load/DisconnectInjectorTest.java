@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
-import io.epona.perf.driver.jms.JmsBenchmarkDriver;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.ConnectionFactorySpec;
 import io.epona.perf.provider.ProxiedConnections;
@@ -50,13 +49,7 @@ class DisconnectInjectorTest {
                 ProxiedConnections detours = target.proxiedConnections()) {
             DisconnectInjector cutter = new DisconnectInjector(detours, 1, 1);
 
-            RawMeasurements outcome = new LoadMeasurement(
-                            new JmsBenchmarkDriver(target.connector(false)::connect, detours::connect),
-                            workload,
-                            1,
-                            List.of(),
-                            cutter)
-                    .run();
+            RawMeasurements outcome = new LoadMeasurement(target.driver(detours), workload, 1, List.of(), cutter).run();
 
             assertTrue(outcome.deliveryCheck().isGood(), outcome.deliveryCheck().text());
             assertEquals(outcome.deliveryCheck().sent(), outcome.deliveryCheck().received());

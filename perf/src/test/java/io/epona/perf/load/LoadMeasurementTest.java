@@ -116,8 +116,7 @@ class LoadMeasurementTest extends BrokerTest {
                 .build());
 
         assertTrue(outcome.deliveryCheck().isGood(), outcome.deliveryCheck().text());
-        // On a busy machine the schedule may be cut short at its end.
-        assertTrue(outcome.sends().getTotalCount() <= 100, outcome.sends().toString());
+        assertEquals(100, outcome.sends().getTotalCount());
         long warmUp = outcome.deliveryCheck().sent() - outcome.sends().getTotalCount();
         assertTrue(warmUp > 100, "the warm-up begins in a hurry: sent=" + warmUp);
         assertEquals(outcome.sends().getTotalCount(), outcome.deliveries().getTotalCount());
@@ -132,7 +131,7 @@ class LoadMeasurementTest extends BrokerTest {
 
         assertTrue(outcome.deliveryCheck().isGood(), outcome.deliveryCheck().text());
         // Regardless of how long a transaction begun in that second took to commit.
-        assertEquals(outcome.sends().getTotalCount(), outcome.throughput().sentPerS());
+        assertEquals(2_000, outcome.sends().getTotalCount());
     }
 
     @Test
@@ -144,6 +143,7 @@ class LoadMeasurementTest extends BrokerTest {
 
         assertTrue(outcome.throughput().isMissed(), outcome.throughput().toString());
         assertTrue(outcome.deliveryCheck().isGood(), outcome.deliveryCheck().text());
+        assertEquals(25_000_000, outcome.sends().getTotalCount(), 1);
         // The schedule does not wait: messages sent at the end are late by nearly the whole measurement.
         assertTrue(outcome.sends().getMaxValue() > 300_000_000L);
     }

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BenchmarkResultTest {
     @TempDir
@@ -65,6 +67,18 @@ class BenchmarkResultTest {
         assertFalse(missed.isQuotable());
         assertEquals("MISSED RATE", missed.caveat());
         assertTrue(SampleResults.of("good", 10, 1).isQuotable());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"stealShare", "foreignShare"})
+    void shouldNotQuoteARunOnAnOverloadedMachine(String share) {
+        Map<String, Object> fields = SampleResults.of("busy", 10, 1).toMap();
+        fields.put("warmUp", Map.of("seconds", 1.0, "cutShort", false, share, 0.3));
+
+        BenchmarkResult result = BenchmarkResult.of(new JsonFieldReader("busy.json", fields));
+
+        assertEquals("OVERLOADED", result.caveat());
+        assertEquals(false, result.toMap().get("quotable"));
     }
 
     @Test

@@ -32,7 +32,7 @@ public final class SampleResults {
                 summary,
                 new DeliveryCheckResult(10, 1, 9, 0, 0, 0, 0, 0, 2, 0, List.of(), List.of()),
                 Map.of("cpuPercent", 12.5),
-                new WarmUpResult(7, true, 0),
+                new WarmUpResult(7, true, 0, 0),
                 new CpuCost(2_500, 1_500),
                 summary);
     }

@@ -16,7 +16,7 @@ class MeasurementStoreTest {
     @CsvSource({"0, true", "0.02, true", "0.03, false"})
     void shouldNotResumeWithAMeasurementThatStealHasDisturbed(double steal, boolean isKept, @TempDir Path directory)
             throws IOException {
-        String warmUp = "5" + new WarmUpResult(5, false, steal).stealRemark();
+        String warmUp = "5" + new WarmUpResult(5, false, steal, 0).stealRemark();
         MeasurementStore store = new MeasurementStore(directory, true);
 
         store.put(

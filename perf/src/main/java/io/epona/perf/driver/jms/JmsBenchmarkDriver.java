@@ -19,16 +19,28 @@ import java.util.function.Consumer;
 public final class JmsBenchmarkDriver implements BenchmarkDriver {
     private final Callable<Connection> producerConnections;
     private final Callable<Connection> consumerConnections;
+    private final DestinationNamer namer;
+
+    /** Names the destinations of a measurement. */
+    @FunctionalInterface
+    public interface DestinationNamer {
+        /** Returns the name to use in place of the default, which begins with {@link MeasurementContext#PREFIX}. */
+        String name(String defaultName, boolean isTopic);
+    }
 
     /** @param connections must create XA connections if the workload uses XA */
     public JmsBenchmarkDriver(Callable<Connection> connections) {
-        this(connections, connections);
+        this(connections, connections, (name, isTopic) -> name);
     }
 
     /** For consumers that connect in another way than producers. */
-    public JmsBenchmarkDriver(Callable<Connection> producerConnections, Callable<Connection> consumerConnections) {
+    public JmsBenchmarkDriver(
+            Callable<Connection> producerConnections,
+            Callable<Connection> consumerConnections,
+            DestinationNamer namer) {
         this.producerConnections = producerConnections;
         this.consumerConnections = consumerConnections;
+        this.namer = namer;
     }
 
     @Override
@@ -86,8 +98,9 @@ public final class JmsBenchmarkDriver implements BenchmarkDriver {
                 : connection.createSession(mode);
     }
 
-    private static Destination destination(MeasurementContext context, Session session, int index) throws JMSException {
-        String name = context.destinationName(index);
-        return context.workload().destinations().isTopic() ? session.createTopic(name) : session.createQueue(name);
+    private Destination destination(MeasurementContext context, Session session, int index) throws JMSException {
+        boolean isTopic = context.workload().destinations().isTopic();
+        String name = namer.name(context.destinationName(index), isTopic);
+        return isTopic ? session.createTopic(name) : session.createQueue(name);
     }
 }

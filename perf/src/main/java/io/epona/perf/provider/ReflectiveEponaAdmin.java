@@ -1,33 +1,52 @@
 package io.epona.perf.provider;
 
+import jakarta.jms.ConnectionFactory;
 import java.lang.reflect.InvocationTargetException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** Administers Epona's shards. Uses reflection, because the harness is not compiled against any provider. */
-public final class EponaShardAdmin implements AutoCloseable {
+/** Administers Epona. Uses reflection, because the harness is not compiled against any provider. */
+public final class ReflectiveEponaAdmin implements AutoCloseable {
     private static final String ADMIN_PACKAGE = "io.epona.jms.admin.";
 
     private final Object admin;
     private final Object shards;
     private final Object moveOptions;
 
-    EponaShardAdmin(List<Path> jars, String url) throws ProviderException {
-        ClassLoader loader = ProviderClassLoader.of(jars);
+    private ReflectiveEponaAdmin(ClassLoader loader, String url, Object user, Object password)
+            throws ProviderException {
         moveOptions = call(() -> loader.loadClass(ADMIN_PACKAGE + "MoveOptions")
                 .getField("DEFAULT")
                 .get(null));
         admin = call(() -> loader.loadClass(ADMIN_PACKAGE + "EponaAdmin")
-                .getMethod("connect", String.class)
-                .invoke(null, url));
+                .getMethod("connect", String.class, String.class, String.class)
+                .invoke(null, url, user, password));
         shards = get(admin, "shards");
     }
 
-    /** Connects to the deployment that the factory's URL leads to. */
-    public static EponaShardAdmin connect(ConnectionFactorySpec factory) throws ProviderException {
-        return new EponaShardAdmin(factory.jars(), factory.url());
+    /** Connects to the broker of this factory, as the user of its connections. */
+    public static ReflectiveEponaAdmin connect(ConnectionFactorySpec spec) throws ProviderException {
+        ConnectionFactory factory = spec.create();
+        Login login = spec.login();
+        return new ReflectiveEponaAdmin(
+                factory.getClass().getClassLoader(),
+                (String) get(factory, "uri"),
+                login == null ? get(factory, "getUserName") : login.user(),
+                login == null ? get(factory, "getPassword") : login.password());
+    }
+
+    /** Deletes a destination with its messages, if it exists. */
+    void delete(String name, boolean isTopic) throws ProviderException {
+        call(() -> {
+            Class<?> type = admin.getClass();
+            boolean exists =
+                    type.getMethod(isTopic ? "topic" : "queue", String.class).invoke(admin, name) != null;
+            return exists
+                    ? type.getMethod(isTopic ? "deleteTopic" : "deleteQueue", String.class, boolean.class)
+                            .invoke(admin, name, true)
+                    : null;
+        });
     }
 
     void add(String url) throws ProviderException {
@@ -66,7 +85,7 @@ public final class EponaShardAdmin implements AutoCloseable {
             return call.run();
         } catch (ReflectiveOperationException e) {
             Throwable problem = e instanceof InvocationTargetException ? e.getCause() : e;
-            throw new ProviderException("cannot administer the shards: problem=" + problem, e);
+            throw new ProviderException("cannot administer the broker: problem=" + problem, e);
         }
     }
 
