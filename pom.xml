@@ -58,9 +58,9 @@
         <module>integrations/ra-javax</module>
         <module>integrations/spring-boot-starter</module>
         <module>integrations/junit</module>
+        <module>perf</module>
         <module>jms-provider/distribution</module>
         <module>tck-tests</module>
-        <module>perf</module>
         <module>examples</module>
         <module>tests/test-summary</module>
     </modules>

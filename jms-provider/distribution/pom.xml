@@ -30,6 +30,12 @@
             <artifactId>epona-server</artifactId>
             <version>${project.version}</version>
         </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-perf</artifactId>
+            <version>${project.version}</version>
+            <scope>runtime</scope>
+        </dependency>
         <!-- A separate file that bundles its libraries. -->
         <dependency>
             <groupId>io.epona</groupId>

@@ -12,6 +12,12 @@ set options=%EPONA_CLI_JAVA_OPTS%
 if "%~1"=="run" set options=%EPONA_JAVA_OPTS%
 
 set "lib=%~dp0..\lib"
+if "%~1"=="perf" goto perf
 for %%j in ("%lib%\epona-server-*.jar") do set "jar=%%~fj"
 "%java%" "@%lib%\jvm.options" %options% -jar "%jar%" %*
+exit /b %ERRORLEVEL%
+
+:perf
+rem The harness ignores a first argument "perf", since shift does not change the list of all arguments.
+"%java%" -XX:+ExitOnOutOfMemoryError %options% "-Depona.perf.jars=%lib%/*" "-Depona.perf.options=@%lib%\jvm.options" -cp "%lib%\*" io.epona.perf.cli.PerfCli %*
 exit /b %ERRORLEVEL%

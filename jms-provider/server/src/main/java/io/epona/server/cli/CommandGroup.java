@@ -54,7 +54,8 @@ final class CommandGroup {
                         .add("status", StatusCommand.class)
                         .add("doctor", DoctorCommand.class)
                         .add("connections", ConnectionsCommand.class)
-                        .add("consumers", ConsumersCommand.class),
+                        .add("consumers", ConsumersCommand.class)
+                        .add("perf", PerfCommand.class),
                 new CommandGroup("Manage destinations and messages")
                         .add("destinations", DestinationsCommand.class)
                         .add("messages", MessagesCommand.class)
