@@ -26,6 +26,7 @@ final class RunningBrokerOptions {
     /** A word of its own, so that a permission can match it. Some other providers allow no dot in a name. */
     private static final String EPONA_PREFIX = "perf.";
 
+    /** Null for a peer, which has no options of its own. */
     @Spec(Spec.Target.MIXEE)
     private CommandSpec command;
 
@@ -86,7 +87,7 @@ final class RunningBrokerOptions {
                     PerfExitCode.USAGE,
                     "--user, --password-file and --destination-prefix need --url or --factory",
                     null);
-        } else if (command != null && !LoginOptions.variable(URL_VARIABLE).isEmpty()) {
+        } else if (!LoginOptions.variable(URL_VARIABLE).isEmpty()) {
             // A variable that was exported for other commands must not put this load on that broker.
             warn("the harness starts its own broker; add --url to measure that of " + URL_VARIABLE);
         }
@@ -122,11 +123,11 @@ final class RunningBrokerOptions {
     }
 
     private void warn(String text) {
-        PrintWriter err = command == null
-                ? new PrintWriter(System.err)
-                : command.root().commandLine().getErr();
-        err.println("perf: " + Secrets.hide(text));
-        err.flush();
+        if (command != null) {
+            PrintWriter err = command.root().commandLine().getErr();
+            err.println("perf: " + Secrets.hide(text));
+            err.flush();
+        }
     }
 
     private List<Path> files() throws IOException {

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
@@ -28,6 +29,13 @@ public final class InMemoryDriver implements BenchmarkDriver {
         script = url.split(":");
     }
 
+    private static void pause(long ms) {
+        long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(ms);
+        while (endNs - System.nanoTime() > 0) {
+            LockSupport.parkNanos(endNs - System.nanoTime());
+        }
+    }
+
     @Override
     public void checkReady() {}
 
@@ -35,9 +43,9 @@ public final class InMemoryDriver implements BenchmarkDriver {
     public BenchmarkDriverProducer openProducer(MeasurementContext context, Consumer<Exception> onFailure) {
         return new BenchmarkDriverProducer() {
             @Override
-            public void send(long sequence, byte[] body, int length) throws InterruptedException {
+            public void send(long sequence, byte[] body, int length) {
                 if (script[0].equals("pause") && sequence == Long.parseLong(script[1])) {
-                    Thread.sleep(Long.parseLong(script[2]));
+                    pause(Long.parseLong(script[2]));
                 }
                 byte[] copy = Arrays.copyOf(body, length);
                 if (corrupts && sequence == VICTIM) {
@@ -47,8 +55,7 @@ public final class InMemoryDriver implements BenchmarkDriver {
             }
 
             @Override
-            public void send(long sequence, byte[] body, int length, SendCompletion completion)
-                    throws InterruptedException {
+            public void send(long sequence, byte[] body, int length, SendCompletion completion) {
                 send(sequence, body, length);
                 completion.onConfirmed();
             }
