@@ -260,7 +260,8 @@ public final class SendPipeline {
             transaction.add(run.destination(), targets, batch.get(i).stored());
         }
         if (backpressure.hasStarved()) {
-            backpressure.onAccepted(credit, queuesOf(run.destination(), targets, batch.get(run.count() - 1)), run.length());
+            backpressure.onAccepted(
+                    credit, queuesOf(run.destination(), targets, batch.get(run.count() - 1)), run.length());
         }
         returnCredit(SendMode.TRANSACTED, run.length());
     }

@@ -567,14 +567,6 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         }
     }
 
-    /** Offers a ready message of this queue again to the selectors that have passed it. */
-    public void reoffer(MessageQueue queue, int index) {
-        if (state(index) == QueueEntryState.READY) {
-            queue.dispatcher().onReturned(this, index);
-            queue.wake();
-        }
-    }
-
     /** Blocks the group of an in-flight message until the XA branch that consumed the message completes. */
     public void holdGroup(int index) {
         lane.hold(this, index);

@@ -10,6 +10,7 @@ import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.ExternalBody;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.SelectorRetry;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -192,7 +193,7 @@ public final class DamagedMessageQuarantine {
         boolean isRelocated = !ranges.contains(position) && reader.intact(chunk, index) != null;
         if (isRelocated || chunk.isInFlight(index)) {
             // A selector that could not read the message has taken it for one that does not match.
-            chunk.reoffer(queue, index);
+            SelectorRetry.reoffer(chunk, index);
             return true;
         }
         if (!effects.reserve().admit(DiskUse.MESSAGES, 1, chunk.length(index))) {
@@ -201,7 +202,7 @@ public final class DamagedMessageQuarantine {
         StoredMessage unharmed = reader.intact(chunk, index);
         if (unharmed != null && relocator.find(chunk.number(index), unharmed, position)) {
             relocator.relocateFound(chunk.number(index), unharmed, !reader.isPersistent());
-            chunk.reoffer(queue, index);
+            SelectorRetry.reoffer(chunk, index);
             return true;
         }
         ExternalBody body = reader.salvageBody(chunk, index);
