@@ -287,7 +287,9 @@ public final class IdleDestinationSweeper implements DestinationListener {
         }
         Topic topic = destinations.topicByNumber(number);
         // Its messages stay in wildcard subscriptions without it, and lose nothing but the effect of its properties.
-        boolean isDispensable = isHeapShort() && hasRoomForDeletions() && destinations.properties(topic.name(), true).isEmpty();
+        boolean isDispensable = isHeapShort()
+                && hasRoomForDeletions()
+                && destinations.properties(topic.name(), true).isEmpty();
         boolean isUnused =
                 topic.ownSubscriptions().isEmpty() && (isDispensable || !topic.mayHaveQueuedMessages(backlogs));
         return isUnused ? topic.activity() : -1;
@@ -331,10 +333,16 @@ public final class IdleDestinationSweeper implements DestinationListener {
                                 name.isTopic() ? PermissionScope.topic(text) : PermissionScope.queue(text))) {
             return true;
         }
+        // Rather than all sends being rejected, a subscriber cannot subscribe to this one topic until its next message.
+        boolean isHeapNearlyFull = heap.estimate() > heap.limit() - heap.limit() / 4;
+        if (name.isTopic() && isHeapNearlyFull && access.users().mayAllSendersCreate(PermissionScope.topic(text))) {
+            return true;
+        }
         if (!hasWarned && (!name.isTopic() || configuredMs(name) > 0)) {
             hasWarned = true;
             LOGGER.warn(
-                    "idle destination is kept, because a role may use it but not create it: destination={}",
+                    "idle destination is kept, because a role may use it but not create it: destination={}"
+                            + " remedy=\"give create to all roles with send or receive on it\"",
                     name.uri());
         }
         return false;

@@ -246,7 +246,11 @@ public final class PermissionRules {
      * that permission on all topics.
      */
     boolean allowsUsersToCreate(PermissionScope destination) {
-        Set<Permission> uses = EnumSet.of(Permission.SEND, Permission.RECEIVE);
+        return allowsToCreate(destination, EnumSet.of(Permission.SEND, Permission.RECEIVE));
+    }
+
+    /** As {@link #allowsUsersToCreate}, for those who have one of these permissions. */
+    boolean allowsToCreate(PermissionScope destination, Set<Permission> uses) {
         Set<String> users = new HashSet<>();
         Set<String> creators = new HashSet<>();
         boolean mayBeDenied = false;

@@ -344,6 +344,11 @@ public final class Users {
         return permissionRules == null || permissionRules.allowsUsersToCreate(destination);
     }
 
+    /** Whether everybody who may send to a destination may also create it. */
+    public boolean mayAllSendersCreate(PermissionScope destination) {
+        return permissionRules == null || permissionRules.allowsToCreate(destination, Set.of(Permission.SEND));
+    }
+
     /**
      * Describes the first deny rule whose pattern is probably mistaken, and so protects nothing; empty if there is
      * none.

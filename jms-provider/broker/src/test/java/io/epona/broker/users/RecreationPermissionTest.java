@@ -1,10 +1,14 @@
 package io.epona.broker.users;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,5 +41,14 @@ class RecreationPermissionTest {
         PermissionRules read = PermissionRules.read(Files.writeString(directory.resolve("rights"), text));
 
         assertEquals(expected, read.allowsUsersToCreate(PermissionScope.topic("prices.eu")));
+    }
+
+    @Test
+    void shouldTellSendersFromReceivers(@TempDir Path directory) throws IOException {
+        String text = "allow a send,create topic://a\nallow b send topic://b\nallow * receive topic://#\n";
+        PermissionRules read = PermissionRules.read(Files.writeString(directory.resolve("rights"), text));
+
+        assertTrue(read.allowsToCreate(PermissionScope.topic("a"), Set.of(Permission.SEND)));
+        assertFalse(read.allowsToCreate(PermissionScope.topic("b"), Set.of(Permission.SEND)));
     }
 }
