@@ -39,6 +39,9 @@ public final class BacklogIndex implements QueueEntryObserver {
     /** The index of so few messages takes no more than the destination itself. */
     private static final int NEGLIGIBLE_COUNT = ObjectSizeEstimates.DESTINATION / ROW_BYTES;
 
+    /** A pass ends once it has met this many new topics, so that the heap budget can stop it. */
+    private static final int NEW_BACKLOGS_PER_PASS = 32;
+
     private static final long NONE = 0;
 
     private final BacklogIndexRegistry registry;
@@ -67,6 +70,12 @@ public final class BacklogIndex implements QueueEntryObserver {
 
     private final QueueEntryVisitor scanner = this::scan;
     private final QueueObserverView.Fetcher fetcher = this::fetch;
+    /** Null once it has been reached. Until then, nothing is scanned. */
+    private SortThreshold threshold;
+
+    /** How many backlogs the last pass has created. */
+    private int newBacklogCount;
+
     /** Upper bounds of what has not been scanned. */
     private long unscannedCount;
 
@@ -107,8 +116,14 @@ public final class BacklogIndex implements QueueEntryObserver {
      *
      * @param rules null for a wildcard subscription, whose topics have their own
      * @param isKeyed whether any message may be replaced by a newer last value
+     * @param threshold the size of the queue from which its messages are scanned
      */
-    BacklogIndex(BacklogIndexRegistry registry, MessageQueue queue, BacklogEvictionRules rules, boolean isKeyed) {
+    BacklogIndex(
+            BacklogIndexRegistry registry,
+            MessageQueue queue,
+            BacklogEvictionRules rules,
+            boolean isKeyed,
+            SortThreshold threshold) {
         // Carry over the state that cannot be rebuilt from the queue.
         BacklogIndex former = of(queue);
         this.arrivals = former == null ? new Long2LongHashMap(NONE) : former.arrivals;
@@ -118,6 +133,7 @@ public final class BacklogIndex implements QueueEntryObserver {
         this.registry = registry;
         this.queue = queue;
         this.isKeyed = isKeyed;
+        this.threshold = hasReplaced() || threshold.isReachedBy(queue) ? null : threshold;
         QueueName name = queue.fullName();
         this.whole = rules == null
                 ? null
@@ -125,7 +141,7 @@ public final class BacklogIndex implements QueueEntryObserver {
         this.view = new QueueObserverView(queue, this);
         unscannedCount = queue.messageCount();
         unscannedBytes = queue.byteCount();
-        if (unscannedCount > 0) {
+        if (unscannedCount > 0 && this.threshold == null) {
             isRebuilding = true;
             isBehind = true;
             markPending();
@@ -156,6 +172,17 @@ public final class BacklogIndex implements QueueEntryObserver {
         return isAwaitingHeap;
     }
 
+    /** The most heap that the next pass may take for new topics. A pass that dispatch waits for is never held back. */
+    public long maxGrowthBytes() {
+        boolean mayWait = whole == null && threshold == null && !blocksDispatch();
+        return mayWait ? Math.min(NEW_BACKLOGS_PER_PASS, unscannedCount) * DestinationBacklog.EMPTY_BYTES : 0;
+    }
+
+    /** The heap that the last pass has taken for new topics. */
+    public long grownBytes() {
+        return (long) newBacklogCount * DestinationBacklog.EMPTY_BYTES;
+    }
+
     /** Lets the rebuild begin. */
     public void onHeapCharged() {
         isAwaitingHeap = false;
@@ -163,7 +190,8 @@ public final class BacklogIndex implements QueueEntryObserver {
 
     /** Counts the index against the heap budget, including keys that unscanned messages may add. */
     public void count(HeapBudget.Tally tally) {
-        long rowCount = (isAwaitingHeap ? 0 : queue.messageCount()) + byNumber.size() + arrivals.size();
+        long rowCount =
+                (isAwaitingHeap || threshold != null ? 0 : queue.messageCount()) + byNumber.size() + arrivals.size();
         tally.add(ObjectSizeEstimates.DESTINATION
                 + ROW_BYTES * rowCount
                 + (isKeyed ? ObjectSizeEstimates.LAST_VALUE_KEY * unscannedCount : 0));
@@ -339,7 +367,8 @@ public final class BacklogIndex implements QueueEntryObserver {
         }
     }
 
-    private void shrink() {
+    /** Frees what removed messages have left behind. Each pass does so too. */
+    public void shrink() {
         if (!withStaleKeys.isEmpty()) {
             withStaleKeys.forEach(backlog -> backlog.lastValues().shrink(view, backlog.messageCount()));
             withStaleKeys.clear();
@@ -375,9 +404,15 @@ public final class BacklogIndex implements QueueEntryObserver {
      * @return how many entries were scanned
      */
     public int catchUp(int limit, QueueEntryVisitor onReplaced) {
+        newBacklogCount = 0;
+        if (threshold != null) {
+            checkThreshold();
+            return 0;
+        }
         isAwaitingRead = !releaseDue();
         int count = isAwaitingRead ? 0 : view.scan(limit, fetcher, scanner);
-        isAwaitingRead |= view.isAwaitingRead();
+        boolean isCutShort = count == limit || hasGrownEnough();
+        isAwaitingRead |= view.isAwaitingRead() && !hasGrownEnough();
         if (isAwaitingRead) {
             registry.source().park(() -> registry.awaitCatchUp(this));
         }
@@ -391,8 +426,8 @@ public final class BacklogIndex implements QueueEntryObserver {
             }
         }
         shrink();
-        isBehind = count == limit || isAwaitingRead;
-        if (count == limit) {
+        isBehind = isCutShort || isAwaitingRead;
+        if (isCutShort) {
             registry.awaitCatchUp(this);
         } else if (!isAwaitingRead) {
             unscannedCount = 0;
@@ -403,8 +438,26 @@ public final class BacklogIndex implements QueueEntryObserver {
         return count;
     }
 
+    private void checkThreshold() {
+        unscannedCount = queue.messageCount();
+        unscannedBytes = queue.byteCount();
+        isPending = false;
+        if (threshold.isReachedBy(queue)) {
+            threshold = null;
+            isRebuilding = true;
+            isBehind = true;
+            isAwaitingHeap = uncoveredBytes(queue) > 0;
+            markPending();
+        }
+    }
+
+    private boolean hasGrownEnough() {
+        return !isKeyed && newBacklogCount >= NEW_BACKLOGS_PER_PASS;
+    }
+
     private boolean fetch(QueueEntryChunk chunk, int index) {
-        return !isKeyed && whole != null || registry.source().fetch(chunk, index);
+        return !isKeyed && whole != null
+                || !hasGrownEnough() && registry.source().fetch(chunk, index);
     }
 
     /** Returns false if a fetch has failed. */
@@ -454,6 +507,7 @@ public final class BacklogIndex implements QueueEntryObserver {
             dropStaleBacklogs();
             backlog = new DestinationBacklog(this, QueueName.ofTopic(topic), registry.rules(topic, true));
             byTopic.put(topic, backlog);
+            newBacklogCount++;
         }
         return backlog;
     }

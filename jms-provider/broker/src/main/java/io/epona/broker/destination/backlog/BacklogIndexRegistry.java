@@ -95,9 +95,13 @@ public final class BacklogIndexRegistry {
         BacklogEvictionRules rules = null;
         boolean isKeyed;
         boolean isNeeded;
+        SortThreshold threshold = SortThreshold.NONE;
         if (isWildcard(name)) {
             isKeyed = policies.hasKeyedTopic(name.destination());
             isNeeded = isKeyed || policies.mayHaveLimits(name.destination());
+            if (!isKeyed && !policies.hasLimitedTopic(name.destination())) {
+                threshold = SortThreshold.below(policies.ruleLimits(name.destination()));
+            }
         } else {
             // For the other limits the queue's own counters are enough.
             rules = rules(name.destination(), name.isTopic());
@@ -106,7 +110,7 @@ public final class BacklogIndexRegistry {
         }
         BacklogIndex former = BacklogIndex.of(queue);
         if (isNeeded || former != null && former.hasReplaced()) {
-            new BacklogIndex(this, queue, rules, isKeyed);
+            new BacklogIndex(this, queue, rules, isKeyed, threshold);
         } else {
             QueueObserverView.release(queue);
         }

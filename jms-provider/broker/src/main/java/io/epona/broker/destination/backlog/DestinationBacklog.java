@@ -12,6 +12,9 @@ import io.epona.broker.settings.DestinationLimits;
  * messages. Event loop only.
  */
 public final class DestinationBacklog {
+    /** The heap size of one without messages. */
+    static final int EMPTY_BYTES = ObjectSizeEstimates.DESTINATION / 2;
+
     /** This many stale heap entries are always tolerated. */
     private static final int SPARE_ENTRIES = 64;
 
@@ -184,7 +187,7 @@ public final class DestinationBacklog {
 
     /** The backlog's charge against the heap budget, excluding its messages. */
     long heapBytes() {
-        return ObjectSizeEstimates.DESTINATION / 2
+        return EMPTY_BYTES
                 + (lastValues == null ? 0 : (long) ObjectSizeEstimates.LAST_VALUE_KEY * lastValues.keyCount());
     }
 }

@@ -38,7 +38,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     private static final int NEW_ENTRY_LIMIT = 50_000;
 
     private final Queue<BacklogIndex> pending;
-    /** Indexes of paged backlogs for which the heap budget has no room until consumers have drained enough. */
+    /** Indexes for which the heap budget has no room until consumers have drained enough. */
     private final List<BacklogIndex> postponed = new ArrayList<>();
 
     private final DeliveryScheduler deliveries;
@@ -75,16 +75,30 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
 
         for (int i = 0; i < count; i++) {
             BacklogIndex index = pending.remove();
-            if (index.isCurrent() && index.isAwaitingHeap() && !tryCharge(index)) {
+            if (index.isCurrent() && !mayScan(index)) {
                 postpone(index);
             } else if (index.isCurrent()) {
                 int added = (int) Math.min(NEW_ENTRY_LIMIT, index.takeAddedCount());
                 // One extra, so that the scan detects its end.
                 int scanned = catchUp(index, added + left + 1);
+                if (index.grownBytes() > 0) {
+                    heap.tryCharge(HeapBudget.Use.DRAINING, index.grownBytes());
+                }
                 left = Math.max(0, left - Math.max(0, scanned - added));
             }
         }
         return count > 0;
+    }
+
+    private boolean mayScan(BacklogIndex index) {
+        if (index.isAwaitingHeap() && !tryCharge(index)) {
+            return false;
+        } else if (index.maxGrowthBytes() == 0 || heap.hasRoomFor(HeapBudget.Use.DRAINING, index.maxGrowthBytes())) {
+            return true;
+        }
+        // Consumers may have left backlogs empty, and no other work frees them.
+        index.shrink();
+        return false;
     }
 
     private boolean tryCharge(BacklogIndex index) {
@@ -101,7 +115,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
                 "limits evict nothing until the backlog is smaller, its index does not fit the heap budget: queue={}"
                         + " neededBytes={} budget={} setting=limits.heap",
                 index.queue().name(),
-                BacklogIndex.uncoveredBytes(index.queue()),
+                Math.max(BacklogIndex.uncoveredBytes(index.queue()), index.maxGrowthBytes()),
                 heap.limit());
     }
 
@@ -109,7 +123,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
         // The clock may be set back.
         if (!postponed.isEmpty() && Math.abs(clock.time() - retriedMs) >= RETRY_MS) {
             retriedMs = clock.time();
-            postponed.removeIf(index -> !index.isCurrent() || tryCharge(index) && pending.add(index));
+            postponed.removeIf(index -> !index.isCurrent() || mayScan(index) && pending.add(index));
         }
     }
 

@@ -32,8 +32,8 @@ public final class DestinationPolicyResolver {
     private final DestinationSettings settings;
     private final DestinationRuleIndex rules;
 
-    /** The patterns of the rules that have limits. */
-    private final List<NamePattern> limitedPatterns;
+    /** The rules that have limits. */
+    private final List<DestinationSettings.Rule> limitedRules;
 
     /** The topics, other than wildcards, that have properties and limits. */
     private final NameTable<String> limitedTopics = new NameTable<>();
@@ -84,10 +84,8 @@ public final class DestinationPolicyResolver {
     public DestinationPolicyResolver(DestinationSettings settings) {
         this.settings = settings;
         rules = new DestinationRuleIndex(settings);
-        limitedPatterns = settings.rules().stream()
-                .filter(rule -> rule.limits().isAny())
-                .map(DestinationSettings.Rule::pattern)
-                .toList();
+        limitedRules =
+                settings.rules().stream().filter(rule -> rule.limits().isAny()).toList();
         traceCount = (int) settings.rules().stream()
                 .filter(rule -> rule.tracking().trace() != Tracking.DEFAULT.trace())
                 .count();
@@ -145,8 +143,20 @@ public final class DestinationPolicyResolver {
 
     /** Whether any topic that matches a pattern may have limits, including topics that do not exist yet. */
     public boolean mayHaveLimits(String pattern) {
-        return limitedTopics.matching(pattern).findAny().isPresent()
-                || limitedPatterns.stream().anyMatch(limited -> limited.overlaps(pattern));
+        return hasLimitedTopic(pattern) || !ruleLimits(pattern).isEmpty();
+    }
+
+    /** Whether any topic that matches a pattern has limits and properties. */
+    public boolean hasLimitedTopic(String pattern) {
+        return limitedTopics.matching(pattern).findAny().isPresent();
+    }
+
+    /** The limits of the rules that may apply to topics that match a pattern. */
+    public List<DestinationLimits> ruleLimits(String pattern) {
+        return limitedRules.stream()
+                .filter(rule -> rule.pattern().overlaps(pattern))
+                .map(DestinationSettings.Rule::limits)
+                .toList();
     }
 
     /** How long the journal retains a destination's consumed messages. */
@@ -277,7 +287,7 @@ public final class DestinationPolicyResolver {
 
     /** Whether any destination may block or reject sends. */
     public boolean mayReject() {
-        return !limitedPatterns.isEmpty() || !overrides.isEmpty();
+        return !limitedRules.isEmpty() || !overrides.isEmpty();
     }
 
     /** Whether an administrator has paused delivery for a queue, or for a subscription's topic. */
