@@ -37,7 +37,7 @@ public final class ObjectSizeEstimates {
     private static final int NAME_CHARACTER = 4;
     private static final int PROPERTIES = 384;
     private static final int PROPERTY = 160;
-    private static final int SELECTOR = 512;
+    private static final int SELECTOR = 768;
     private static final int SELECTOR_CHARACTER = 24;
     private static final int PATTERN_WORD = 240;
 
