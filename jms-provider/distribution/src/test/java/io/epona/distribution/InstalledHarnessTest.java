@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.demo.ConditionPoller;
 import io.epona.harness.Ports;
-import io.epona.testing.Extended;
+import io.epona.testing.Full;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The harness of the archive measures a broker from {@code epona init}, as a user with narrow permissions. */
-@Extended
+@Full
 class InstalledHarnessTest {
     private static final String PASSWORD = "c0rrect horse&battery";
     private static final String SHORT = " --warmup 0 --duration 0.2";
