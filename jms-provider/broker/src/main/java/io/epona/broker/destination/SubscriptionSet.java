@@ -12,7 +12,7 @@ import java.util.Map;
 final class SubscriptionSet {
     private final List<MessageQueue> queues = new ArrayList<>(0);
 
-    /** Has no entry for a subscription that takes all messages. */
+    /** Has no entry for a subscription that matches all messages. */
     private final Map<MessageQueue, SubscriptionFilter> filters = new HashMap<>();
 
     /** The index of all subscriptions. Null until several have filters. */

@@ -1,6 +1,6 @@
 package io.epona.broker.message.queue;
 
-/** Has selectors examine a message again. */
+/** Makes selectors evaluate a message again. */
 public final class SelectorRetry {
     private SelectorRetry() {}
 
