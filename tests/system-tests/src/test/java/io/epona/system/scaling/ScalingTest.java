@@ -2,15 +2,19 @@ package io.epona.system.scaling;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.demo.ConditionPoller;
 import io.epona.testing.Extended;
-import jakarta.jms.JMSException;
 import java.io.Closeable;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +28,9 @@ class ScalingTest {
     private static final int N = 150;
     private static final int FACTOR = 10;
 
-    /** The least work of so many runs counts, since timers and the heap census add theirs to a few. */
     private static final int RUNS = 9;
+    private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(30);
+    private static final long TIMEOUT_MS = 60_000;
 
     /** How much an operation's work may grow. */
     private enum Growth {
@@ -88,7 +93,11 @@ class ScalingTest {
         return new Operation(name, Growth.LINEAR, step);
     }
 
-    private record Work(Growth growth, long count) {}
+    /**
+     * Timers and the heap census add their work to a few runs, and timing decides how many duty cycles a run takes. So
+     * the least work at 10 N is compared with the typical work at N.
+     */
+    private record Work(Growth growth, long least, long median) {}
 
     @Test
     void shouldWorkInProportionToTheJob() throws Exception {
@@ -98,9 +107,9 @@ class ScalingTest {
         List<String> tooCostly = new ArrayList<>();
         few.forEach((name, work) -> {
             String row =
-                    name + ": few=" + work.count() + " many=" + many.get(name).count();
+                    name + ": few=" + work.median() + " many=" + many.get(name).least();
             System.out.println(row);
-            if (work.count() == 0 || many.get(name).count() > work.growth().limit * work.count()) {
+            if (work.least() == 0 || many.get(name).least() > work.growth().limit * work.median()) {
                 tooCostly.add(row);
             }
         });
@@ -120,26 +129,37 @@ class ScalingTest {
             for (Population population : Population.values()) {
                 // The search for a cycle compares a target that is a pattern with each route.
                 Growth growth = population == Population.ROUTES ? Growth.LINEAR : Growth.CONSTANT;
-                works.put("add to " + population, new Work(growth, least(client, size - RUNS, population::grow)));
+                works.put("add to " + population, measure(growth, client, size - RUNS, population::grow));
             }
             for (Operation operation : OPERATIONS) {
-                works.put(operation.name(), new Work(operation.growth(), least(client, 0, operation.step())));
+                works.put(operation.name(), measure(operation.growth(), client, 0, operation.step()));
             }
         }
         long before = WorkCounter.total();
         start(size).close();
-        works.put("start and stop", new Work(Growth.LINEAR, WorkCounter.total() - before));
+        long restart = WorkCounter.total() - before;
+        works.put("start and stop", new Work(Growth.LINEAR, restart, restart));
         return works;
     }
 
-    private static long least(ScalingClient client, int firstIndex, Population.Step step) throws JMSException {
-        long least = Long.MAX_VALUE;
-        for (int i = firstIndex; i < firstIndex + RUNS; i++) {
+    private static Work measure(Growth growth, ScalingClient client, int firstIndex, Population.Step step)
+            throws Exception {
+        long[] counts = new long[RUNS];
+        for (int run = 0; run < RUNS; run++) {
+            // Background work, such as compaction, would otherwise be counted in every run.
+            assertTrue(run % 3 != 0 || ConditionPoller.await(ScalingTest::isQuiet, TIMEOUT_MS));
             long before = WorkCounter.total();
-            step.run(client, i);
-            least = Math.min(least, WorkCounter.total() - before);
+            step.run(client, firstIndex + run);
+            counts[run] = WorkCounter.total() - before;
         }
-        return least;
+        Arrays.sort(counts);
+        return new Work(growth, counts[0], counts[RUNS / 2]);
+    }
+
+    private static boolean isQuiet() {
+        long before = WorkCounter.total();
+        LockSupport.parkNanos(QUIET_NS);
+        return WorkCounter.total() == before;
     }
 
     private Closeable start(int size) throws ReflectiveOperationException {
