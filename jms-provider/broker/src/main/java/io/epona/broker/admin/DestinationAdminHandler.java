@@ -255,10 +255,9 @@ public final class DestinationAdminHandler {
             throws RequestRejectedException {
         if (!wanted.lastValueKey().isEmpty()
                 && destinations.properties(name, isTopic).lastValueKey().isEmpty()) {
-            long messageCount = destinations.queuesOf(name, !isTopic).stream()
-                    .mapToLong(MessageQueue::messageCount)
-                    .sum();
-            request.authorizer().checkRoomFor(ObjectSizeEstimates.LAST_VALUE_KEY * messageCount);
+            long bytes = BacklogIndexRegistry.newLastValueBytes(
+                    destinations.queuesOf(name, !isTopic), destinations.topics().size());
+            request.authorizer().checkRoomFor(bytes);
         }
     }
 

@@ -30,6 +30,7 @@ import io.epona.broker.core.inbound.LargeSendReceiver;
 import io.epona.broker.core.inbound.XaRequestDecoder;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
+import io.epona.broker.destination.backlog.LastValueGrowth;
 import io.epona.broker.destination.delivery.ArrivingKeyHold;
 import io.epona.broker.destination.delivery.BacklogIndexUpdater;
 import io.epona.broker.destination.delivery.DeadLetterMover;
@@ -520,8 +521,14 @@ final class CoreComponents {
     }
 
     private ConnectionRegistry connectionRegistry(ProducerThrottle throttle) {
-        Supplier<TransactionSendBuffer> transactions = () ->
-                new TransactionSendBuffer(settings, state.memory(), router, state.large(), largeCommitter, throttle);
+        Supplier<TransactionSendBuffer> transactions = () -> new TransactionSendBuffer(
+                settings,
+                state.memory(),
+                router,
+                state.large(),
+                largeCommitter,
+                throttle,
+                new LastValueGrowth(state.destinations().sendDestinations().backlogs()));
         BrokerSessionFactory sessions = new BrokerSessionFactory(
                 effects,
                 router,

@@ -4,6 +4,7 @@ import io.epona.broker.destination.DestinationSendGate;
 import io.epona.broker.destination.ImportTargets;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.destination.backlog.LastValueGrowth;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.runtime.CoreSettings;
@@ -38,6 +39,7 @@ public final class TransactionSendBuffer {
     private final LargeTransactionStore largeStore;
     private final LargeTransactionCommitter largeCommitter;
     private final ProducerThrottle throttle;
+    private final LastValueGrowth lastValues;
 
     /** Whether sends that do not fit in memory are spilled to the journal. */
     private final boolean canSpill;
@@ -81,12 +83,14 @@ public final class TransactionSendBuffer {
             SentMessageRouter router,
             LargeTransactionStore largeStore,
             LargeTransactionCommitter largeCommitter,
-            ProducerThrottle throttle) {
+            ProducerThrottle throttle,
+            LastValueGrowth lastValues) {
         this.memory = memory;
         this.router = router;
         this.largeStore = largeStore;
         this.largeCommitter = largeCommitter;
         this.throttle = throttle;
+        this.lastValues = lastValues;
         this.canSpill = settings.isDurable();
         this.memoryLimit = settings.limits().transactionMemory(canSpill);
     }
@@ -115,6 +119,9 @@ public final class TransactionSendBuffer {
         int queueCount = queueCount(destination, message);
         fanOutBytes += (long) ObjectSizeEstimates.ENTRY * Math.max(0, queueCount - 1);
         exclusionBytes += (long) Long.BYTES * Math.max(0, destination.durableSubscriptionCount() - queueCount);
+        if (failure == null && lastValues.select(destination.nameText(), !destination.isQueue())) {
+            lastValues.add(message, destination.selected(message, null, new ArrayList<>()));
+        }
         // A checkpoint repeats the in-memory sends of a prepared branch, and has no room for a very long one.
         boolean isTooLong = message.length() > Protocol.MAX_MESSAGE_LENGTH;
         if (failure == null && large == null && (length > memoryLimit || memory.isFull() || isTooLong)) {
@@ -142,8 +149,8 @@ public final class TransactionSendBuffer {
     }
 
     /**
-     * Charges the heap budget for the copies in subscriptions that the commit adds all at once. The transaction fails
-     * if they do not fit.
+     * Charges the heap budget for the copies in subscriptions and the last values, which the commit adds all at once.
+     * The transaction fails if they do not fit.
      */
     public void chargeFanOut(boolean isConsuming) {
         long bytes = commitBytes();
@@ -159,7 +166,7 @@ public final class TransactionSendBuffer {
     }
 
     private long commitBytes() {
-        return fanOutBytes + (large == null ? 0 : exclusionBytes);
+        return fanOutBytes + lastValues.bytes() + (large == null ? 0 : exclusionBytes);
     }
 
     private void checkMemory() {
@@ -375,6 +382,7 @@ public final class TransactionSendBuffer {
         lastSource = null;
         fanOutBytes = 0;
         exclusionBytes = 0;
+        lastValues.clear();
         sendCount = 0;
         nonPersistentCount = 0;
         sendingAfter = Long.MAX_VALUE;

@@ -23,6 +23,14 @@ enum Population {
     ROUTES((client, i) -> client.admin.setTopicProperties(
             "feed." + i + ".#", true, Map.of("route.r", "copy queue://audit." + i + ".#"))),
     LIMITED_TOPICS((client, i) -> client.admin.setTopicProperties("capped." + i, true, Map.of("maxMessages", "10"))),
+    /** Every tenth has an offline subscription, which matches all of them but selects one message. */
+    LAST_VALUES((client, i) -> {
+        if (i % 10 == 0) {
+            client.subscribe("quotes.#", "quotes" + i, "symbol = 's" + i + "'");
+        }
+        client.admin.setTopicProperties("quotes." + i, true, Map.of("lastValueKey", "symbol", "maxAgeMs", "3600000"));
+        client.send(client.topic("quotes." + i), "symbol", "s" + i);
+    }),
     /** Only their numbers remain. */
     DELETED_TOPICS((client, i) -> {
         client.admin.createTopic("prices.deleted" + i);

@@ -127,8 +127,10 @@ class ScalingTest {
                 }
             }
             for (Population population : Population.values()) {
-                // The search for a cycle compares a target that is a pattern with each route.
-                Growth growth = population == Population.ROUTES ? Growth.LINEAR : Growth.CONSTANT;
+                // The search for a cycle compares a target that is a pattern with each route, and a topic's
+                // limits apply to each subscription that matches it.
+                boolean isLinear = population == Population.ROUTES || population == Population.LAST_VALUES;
+                Growth growth = isLinear ? Growth.LINEAR : Growth.CONSTANT;
                 works.put("add to " + population, measure(growth, client, size - RUNS, population::grow));
             }
             for (Operation operation : OPERATIONS) {

@@ -31,10 +31,10 @@ import java.util.Set;
  */
 public final class BacklogIndex implements QueueEntryObserver {
     /** This many empty backlogs of a wildcard subscription are always tolerated. */
-    private static final int SPARE_BACKLOGS = 64;
+    private static final int SPARE_BACKLOGS = 2;
 
     /** Estimated size of one message's entry in a heap or table. */
-    private static final int ROW_BYTES = 32;
+    static final int ROW_BYTES = 32;
 
     /** The index of so few messages takes no more than the destination itself. */
     private static final int NEGLIGIBLE_COUNT = ObjectSizeEstimates.DESTINATION / ROW_BYTES;
@@ -50,8 +50,8 @@ public final class BacklogIndex implements QueueEntryObserver {
     private final boolean isKeyed;
     /** The only backlog; null in a wildcard subscription. */
     private final DestinationBacklog whole;
-    /** A wildcard subscription's backlogs by topic. Those of topics without rules stay empty. */
-    private final Map<String, DestinationBacklog> byTopic = new HashMap<>();
+    /** A wildcard subscription's backlogs, for the topics with rules of which it has messages. */
+    private Map<String, DestinationBacklog> byTopic = new HashMap<>();
     /** A wildcard subscription's backlogs by message number, for topics with rules. */
     private final Long2ObjectHashMap<DestinationBacklog> byNumber = new Long2ObjectHashMap<>();
 
@@ -188,13 +188,14 @@ public final class BacklogIndex implements QueueEntryObserver {
         isAwaitingHeap = false;
     }
 
-    /** Counts the index against the heap budget, including keys that unscanned messages may add. */
+    /** Counts the index against the heap budget, including the keys and topics that new messages may add. */
     public void count(HeapBudget.Tally tally) {
         long rowCount =
                 (isAwaitingHeap || threshold != null ? 0 : queue.messageCount()) + byNumber.size() + arrivals.size();
+        long newTopicBytes = whole == null ? DestinationBacklog.EMPTY_BYTES * addedCount : 0;
         tally.add(ObjectSizeEstimates.DESTINATION
                 + ROW_BYTES * rowCount
-                + (isKeyed ? ObjectSizeEstimates.LAST_VALUE_KEY * unscannedCount : 0));
+                + (isKeyed ? ObjectSizeEstimates.LAST_VALUE_KEY * unscannedCount + newTopicBytes : 0));
         (whole == null ? byTopic.values() : List.of(whole)).forEach(backlog -> tally.add(backlog.heapBytes()));
     }
 
@@ -214,6 +215,11 @@ public final class BacklogIndex implements QueueEntryObserver {
     /** Whether there is work for {@link #catchUp}, or a replaced message to remove. */
     public boolean isPending() {
         return isPending;
+    }
+
+    /** Whether any message may be replaced by a newer last value. Such an index cannot wait for heap. */
+    boolean isKeyed() {
+        return isKeyed;
     }
 
     /** Whether messages that predate this index have yet to be scanned. */
@@ -361,19 +367,17 @@ public final class BacklogIndex implements QueueEntryObserver {
         return byTopic.size() > 2 * byNumber.size() + SPARE_BACKLOGS;
     }
 
-    private void dropStaleBacklogs() {
-        if (hasStaleBacklogs()) {
-            byTopic.values().removeIf(each -> each.messageCount() == 0);
-        }
-    }
-
     /** Frees what removed messages have left behind. Each pass does so too. */
     public void shrink() {
         if (!withStaleKeys.isEmpty()) {
             withStaleKeys.forEach(backlog -> backlog.lastValues().shrink(view, backlog.messageCount()));
             withStaleKeys.clear();
         }
-        dropStaleBacklogs();
+        if (hasStaleBacklogs()) {
+            byTopic.values().removeIf(each -> each.messageCount() == 0);
+            // A map never shrinks its table.
+            byTopic = new HashMap<>(byTopic);
+        }
     }
 
     /** Whether a message waits for its first delivery, as opposed to a redelivery. */
@@ -485,7 +489,7 @@ public final class BacklogIndex implements QueueEntryObserver {
         noteIfReturned(chunk, index);
         EncodedMessage message = isKeyed || whole == null ? registry.source().read(chunk, index) : null;
         DestinationBacklog backlog = whole == null ? backlogOfTopic(message.text(MessagePart.DESTINATION)) : whole;
-        if (whole == null && !backlog.rules().isAny()) {
+        if (backlog == null) {
             return;
         } else if (whole == null) {
             byNumber.put(chunk.number(index), backlog);
@@ -501,11 +505,12 @@ public final class BacklogIndex implements QueueEntryObserver {
         }
     }
 
+    /** Null for a topic without rules. */
     private DestinationBacklog backlogOfTopic(String topic) {
         DestinationBacklog backlog = byTopic.get(topic);
-        if (backlog == null) {
-            dropStaleBacklogs();
-            backlog = new DestinationBacklog(this, QueueName.ofTopic(topic), registry.rules(topic, true));
+        BacklogEvictionRules rules = backlog == null ? registry.rules(topic, true) : BacklogEvictionRules.NONE;
+        if (rules.isAny()) {
+            backlog = new DestinationBacklog(this, QueueName.ofTopic(topic), rules);
             byTopic.put(topic, backlog);
             newBacklogCount++;
         }

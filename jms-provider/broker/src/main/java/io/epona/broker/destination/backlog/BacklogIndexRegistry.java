@@ -5,6 +5,7 @@ import io.epona.broker.message.MessageAges;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueObserverView;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.NamePattern;
 import io.epona.protocol.Protocol;
@@ -38,6 +39,26 @@ public final class BacklogIndexRegistry {
                         && (isWildcard(queue.fullName()) ? rules.isAny() : rules.isOrdered()))
                 .mapToLong(BacklogIndex::uncoveredBytes)
                 .sum();
+    }
+
+    /**
+     * The most heap that the indexes of these queues take if one of their destinations gets a last-value key. A
+     * wildcard subscription then sorts all its messages by topic at once.
+     */
+    public static long newLastValueBytes(List<MessageQueue> queues, int topicCount) {
+        long bytes = 0;
+        for (MessageQueue queue : queues) {
+            BacklogIndex index = BacklogIndex.of(queue);
+            bytes += ObjectSizeEstimates.LAST_VALUE_KEY * queue.messageCount();
+            if (isWildcard(queue.fullName()) && index != null && !index.isKeyed()) {
+                bytes += DestinationBacklog.EMPTY_BYTES * Math.min(queue.messageCount(), topicCount);
+            }
+        }
+        return bytes;
+    }
+
+    boolean hasLastValues() {
+        return policies.hasLastValues();
     }
 
     private static boolean isWildcard(QueueName name) {

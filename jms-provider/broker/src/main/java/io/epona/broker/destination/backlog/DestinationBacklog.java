@@ -68,6 +68,10 @@ public final class DestinationBacklog {
         return lastValues;
     }
 
+    boolean hasKey(String key) {
+        return lastValues != null && lastValues.hasKey(key);
+    }
+
     long messageCount() {
         return messageCount;
     }

@@ -18,7 +18,7 @@ final class LastValueTable {
     static final long NONE = 0;
 
     /** This many keys without a message are always tolerated. */
-    private static final int SPARE_KEYS = 64;
+    private static final int SPARE_KEYS = 8;
 
     private static final int MAX_KEY_LENGTH = 64;
 
@@ -51,6 +51,10 @@ final class LastValueTable {
         String key = property.valueOf(message);
         Newest newest = key == null ? null : byKey.get(bounded(key));
         return newest == null ? NONE : newest.number();
+    }
+
+    boolean hasKey(String key) {
+        return byKey.containsKey(bounded(key));
     }
 
     /** Whether most keys belong to messages that have been removed. */

@@ -71,6 +71,9 @@ public final class DestinationPolicyResolver {
     /** How many rules and destinations have consumer limits. */
     private int consumerLimitCount;
 
+    /** How many destinations have a last-value key. */
+    private int keyedCount;
+
     private long propertyBytes;
 
     private Consumer<QueueName> onChange = name -> {};
@@ -134,6 +137,11 @@ public final class DestinationPolicyResolver {
     /** The limits that a destination would have with these properties. */
     public DestinationLimits limits(String name, DestinationProperties properties) {
         return properties.over(rules.of(name).limits(name));
+    }
+
+    /** Whether any destination has a last-value key. */
+    public boolean hasLastValues() {
+        return keyedCount > 0;
     }
 
     /** Whether any topic that matches a pattern has a last-value key. */
@@ -313,6 +321,8 @@ public final class DestinationPolicyResolver {
                 - count(properties(name, isTopic).over(ConsumerLimits.NONE));
         deliveryPausedCount -= properties(name, isTopic).isPausedForReceivers() ? 1 : 0;
         deliveryPausedCount += properties.isPausedForReceivers() ? 1 : 0;
+        keyedCount -= properties(name, isTopic).lastValueKey().isEmpty() ? 0 : 1;
+        keyedCount += properties.lastValueKey().isEmpty() ? 0 : 1;
         propertyBytes += bytesOf(properties) - bytesOf(properties(name, isTopic));
         if (properties.isEmpty()) {
             overrides.remove(key(name, isTopic));

@@ -1,0 +1,128 @@
+package io.epona.system.scaling;
+
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.settings.Budgets;
+import io.epona.demo.ConditionPoller;
+import io.epona.protocol.Durability;
+import io.epona.server.monitor.BrokerStatusSnapshot;
+import io.epona.system.jms.JmsTest;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.MessageConsumer;
+import jakarta.jms.MessageProducer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Many topics with last values, which have offline wildcard subscriptions. */
+class LastValueTopicsTest extends JmsTest {
+    private static final int BUDGET = 4 * 1024 * 1024;
+    private static final int TOPICS = 200;
+    private static final int SUBSCRIPTIONS = 100;
+
+    @Override
+    protected BrokerBuilder store(BrokerBuilder builder) {
+        return super.store(builder)
+                .durability(Durability.OS)
+                .budgets(Budgets.ofProcess().withHeap(BUDGET));
+    }
+
+    private ScalingClient populate() throws JMSException {
+        ScalingClient client = new ScalingClient(uri());
+        for (int i = 0; i < TOPICS; i++) {
+            client.admin.setTopicProperties("prices." + i, true, Map.of("lastValueKey", "symbol"));
+        }
+        for (int i = 0; i < SUBSCRIPTIONS; i++) {
+            client.subscribe("prices.#", "desk" + i, null);
+        }
+        return client;
+    }
+
+    private static void commit(ScalingClient client, int count, IntFunction<String> topic, IntFunction<String> symbol)
+            throws JMSException {
+        try (MessageProducer producer = client.session.createProducer(null)) {
+            for (int i = 0; i < count; i++) {
+                Message message = client.session.createMessage();
+                message.setStringProperty("symbol", symbol.apply(i));
+                message.setIntProperty("index", i);
+                producer.send(client.topic(topic.apply(i)), message);
+            }
+        }
+        client.session.commit();
+    }
+
+    private static long usedBytes(ScalingClient client) {
+        return (Long) assertDoesNotThrow(() -> BrokerStatusSnapshot.status(client.admin))
+                .get("heapBudgetUsedBytes");
+    }
+
+    private static List<Integer> drain(ScalingClient client, int subscription, int count) throws JMSException {
+        List<Integer> indexes = new ArrayList<>();
+        try (MessageConsumer consumer =
+                client.session.createSharedDurableConsumer(client.topic("prices.#"), "desk" + subscription)) {
+            while (indexes.size() < count) {
+                indexes.add(consumer.receive(TIMEOUT_MS).getIntProperty("index"));
+            }
+            client.session.commit();
+        }
+        return indexes;
+    }
+
+    @Test
+    void shouldRejectACommitWhoseTopicsOrKeysDoNotFit() throws Exception {
+        try (ScalingClient client = populate()) {
+            JMSException topics =
+                    assertThrows(JMSException.class, () -> commit(client, TOPICS / 2, i -> "prices." + i, i -> "A"));
+            JMSException keys =
+                    assertThrows(JMSException.class, () -> commit(client, 200, i -> "prices.0", i -> "S" + i));
+
+            assertTrue(topics.getMessage().contains("heap budget is exhausted"), topics::getMessage);
+            assertTrue(keys.getMessage().contains("heap budget is exhausted"), keys::getMessage);
+            commit(client, 1, i -> "prices.0", i -> "A");
+            assertEquals(List.of(0), drain(client, 0, 1));
+        }
+    }
+
+    @Test
+    void shouldChargeARepeatedKeyOnce() throws Exception {
+        try (ScalingClient client = populate()) {
+            commit(client, 200, i -> "prices.0", i -> "S" + i % 2);
+
+            assertEquals(List.of(198, 199), drain(client, 0, 2));
+        }
+    }
+
+    @Test
+    void shouldNotChargeKeysThatTheSubscriptionsHave() throws Exception {
+        try (ScalingClient client = populate()) {
+            commit(client, 90, i -> "prices.0", i -> "S" + i);
+            assertTrue(ConditionPoller.await(() -> usedBytes(client) < BUDGET * 4L / 5, TIMEOUT_MS));
+
+            commit(client, 90, i -> "prices.0", i -> "S" + (89 - i));
+
+            assertEquals(IntStream.range(0, 90).boxed().toList(), drain(client, 0, 90));
+        }
+    }
+
+    @Test
+    void shouldKeepNothingForAPairOfTopicAndSubscriptionOnceItsMessagesAreConsumed() throws Exception {
+        try (ScalingClient client = populate()) {
+            long before = usedBytes(client);
+            commit(client, 30, i -> "prices." + i, i -> "A");
+
+            for (int i = 0; i < SUBSCRIPTIONS; i++) {
+                drain(client, i, 30);
+            }
+
+            assertTrue(ConditionPoller.await(() -> usedBytes(client) < before + 4096L * SUBSCRIPTIONS, TIMEOUT_MS));
+        }
+    }
+}
