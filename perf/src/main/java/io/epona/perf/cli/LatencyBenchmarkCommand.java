@@ -2,7 +2,9 @@ package io.epona.perf.cli;
 
 import static io.epona.perf.cli.PerfCommandException.require;
 
+import io.epona.perf.machine.CpuMeter;
 import io.epona.perf.machine.HardwareLimitsBenchmark;
+import io.epona.perf.machine.MachineCpuTime;
 import io.epona.perf.machine.MachineDescription;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.PresetRegistry;
@@ -10,6 +12,7 @@ import io.epona.perf.provider.ProviderException;
 import io.epona.perf.provider.ProviderPreset;
 import io.epona.perf.report.ProgressPrinter;
 import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.WarmUpResult;
 import io.epona.perf.table.LatencyCurves;
 import io.epona.perf.workload.BenchmarkWorkload;
 import java.io.IOException;
@@ -20,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -33,7 +37,9 @@ import picocli.CommandLine.Spec;
         description = "Measures and plots the latency of persistent 1 KiB messages at a fixed rate, up to p99.99,"
                 + " beside a bare round trip with an fsync. The exit code is that of the first run that was not good.")
 final class LatencyBenchmarkCommand implements Callable<Integer> {
-    private static final double SETTLE_S = 1;
+    /** Each round has new connections, for which the JIT compilers replace some code. */
+    private static final double MAX_SETTLE_S = 10;
+
     private static final long FLOOR_WARMUP_MS = 3_000;
 
     @Spec
@@ -165,8 +171,9 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
             return WorkloadOptions.parse(options + " --warmup " + warmupS);
         }
         // A measurement with a message limit does not begin at full speed, which would disturb a warm broker.
-        long unreachedLimit = Math.round(2 * (SETTLE_S + durationS) * ratePerS);
-        return WorkloadOptions.parse(options + " --warmup " + SETTLE_S + " --messages " + unreachedLimit);
+        double settleS = Math.min(MAX_SETTLE_S, warmupS);
+        long unreachedLimit = Math.round(2 * (settleS + durationS) * ratePerS);
+        return WorkloadOptions.parse(options + " --warmup " + settleS + " --messages " + unreachedLimit);
     }
 
     private void measureFloor(long durationMs) throws IOException {
@@ -174,7 +181,14 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
         spec.commandLine().getErr().flush();
         new HardwareLimitsBenchmark(data, Math.min(durationMs, FLOOR_WARMUP_MS), ratePerS).scheduledDurableLoopback();
         for (int round = 1; round <= rounds; round++) {
-            curves.addFloor(new HardwareLimitsBenchmark(data, durationMs, ratePerS).scheduledDurableLoopback());
+            CpuMeter cpu = new CpuMeter(List.of());
+            long ownNs = cpu.clientNs();
+            MachineCpuTime start = MachineCpuTime.read();
+            Histogram latencies = new HardwareLimitsBenchmark(data, durationMs, ratePerS).scheduledDurableLoopback();
+            MachineCpuTime end = MachineCpuTime.read();
+            double stealShare = (end.stealPerCpuNs() - start.stealPerCpuNs()) / (durationMs * 1e6);
+            double foreignShare = end.foreignShareSince(start, cpu.clientNs() - ownNs);
+            curves.addFloor(round, latencies, new WarmUpResult(0, false, stealShare, foreignShare));
         }
     }
 

@@ -5,6 +5,7 @@ import io.epona.perf.result.LatencySummary;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -45,11 +46,22 @@ public record Metric(String name, boolean isRate, ToDoubleFunction<BenchmarkResu
 
     private static Stream<Metric> latencies(String name, Function<BenchmarkResult, LatencySummary> of) {
         return Stream.of(
-                new Metric(name + " p50, ms", false, r -> of.apply(r).p50Ns() / NS_PER_MS),
-                new Metric(name + " p90, ms", false, r -> of.apply(r).p90Ns() / NS_PER_MS),
-                new Metric(name + " p99, ms", false, r -> of.apply(r).p99Ns() / NS_PER_MS),
-                new Metric(name + " p99.9, ms", false, r -> of.apply(r).p999Ns() / NS_PER_MS),
+                percentile(name, "50", of, LatencySummary::p50Ns),
+                percentile(name, "90", of, LatencySummary::p90Ns),
+                percentile(name, "99", of, LatencySummary::p99Ns),
+                percentile(name, "99.9", of, LatencySummary::p999Ns),
                 new Metric(name + " max, ms", false, r -> of.apply(r).maxNs() / NS_PER_MS));
+    }
+
+    private static Metric percentile(
+            String name,
+            String percentile,
+            Function<BenchmarkResult, LatencySummary> of,
+            ToLongFunction<LatencySummary> valueNs) {
+        return new Metric(name + " p" + percentile + ", ms", false, result -> {
+            LatencySummary summary = of.apply(result);
+            return summary.hasPercentile(Double.parseDouble(percentile)) ? valueNs.applyAsLong(summary) / NS_PER_MS : 0;
+        });
     }
 
     /** Formats this metric of a result for a table. */
@@ -59,11 +71,15 @@ public record Metric(String name, boolean isRate, ToDoubleFunction<BenchmarkResu
 
     /** Formats a value of this metric for a table. */
     public String text(double figure) {
-        return isRate ? NumberFormat.rate(figure) : NumberFormat.significant(figure);
+        if (isRate) {
+            return NumberFormat.rate(figure);
+        }
+        return figure == 0 ? "-" : NumberFormat.significant(figure);
     }
 
-    /** The ratio to the baseline's value; not finite if the baseline has none. */
+    /** The ratio to the baseline's value; not finite if either has no latency or CPU time. */
     public double ratio(BenchmarkResult result, BenchmarkResult baseline) {
-        return value.applyAsDouble(result) / value.applyAsDouble(baseline);
+        double figure = value.applyAsDouble(result);
+        return figure == 0 && !isRate ? Double.NaN : figure / value.applyAsDouble(baseline);
     }
 }

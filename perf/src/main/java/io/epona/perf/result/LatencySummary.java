@@ -29,7 +29,16 @@ public record LatencySummary(
 
     /** The highest percentile for which a histogram has enough latencies; at most 0 if it has too few for any. */
     public static double highestPercentile(Histogram histogram) {
-        return 100.0 * (histogram.getTotalCount() - MIN_ABOVE) / Math.max(1, histogram.getTotalCount());
+        return highestPercentile(histogram.getTotalCount());
+    }
+
+    private static double highestPercentile(long count) {
+        return 100.0 * (count - MIN_ABOVE) / Math.max(1, count);
+    }
+
+    /** Whether there are enough latencies for a percentile. */
+    public boolean hasPercentile(double percentile) {
+        return highestPercentile(count) >= percentile;
     }
 
     /** The summary of a histogram. */

@@ -5,6 +5,7 @@ import io.epona.perf.report.NumberFormat;
 import io.epona.perf.report.TextReport;
 import io.epona.perf.report.TextTable;
 import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.WarmUpResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,8 +33,11 @@ public final class LatencyCurves {
         this.conditions = List.copyOf(conditions);
     }
 
-    /** Adds a round without a broker. */
-    public void addFloor(Histogram latencies) {
+    /** Adds a round without a broker, with a remark if the machine was overloaded. */
+    public void addFloor(int round, Histogram latencies, WarmUpResult conditions) {
+        if (conditions.isOverloaded()) {
+            remarks.add("floor round " + round + ": " + TextReport.overload(conditions));
+        }
         pool(rows, "floor", latencies);
         pool(curves, "floor", latencies);
     }

@@ -11,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import javax.xml.parsers.DocumentBuilderFactory;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 class ResultComparisonTest {
@@ -33,6 +34,18 @@ class ResultComparisonTest {
     @Test
     void shouldOmitFiguresThatNoResultHas() {
         assertFalse(ResultComparison.table(List.of(baseline, other)).text().contains("drained"));
+    }
+
+    @Test
+    void shouldOmitAPercentileWithTooFewLatencies() {
+        Histogram latencies = new Histogram(3);
+        latencies.recordValueWithCount(1_000_000, 9_999);
+        BenchmarkResult few = SampleResults.of("few", baseline.throughput(), latencies);
+
+        String table = ResultComparison.table(List.of(baseline, few)).text();
+
+        assertTrue(line(table, "send p99, ms").endsWith("1.00 (0.250)"), table);
+        assertTrue(line(table, "send p99.9, ms").endsWith(" - (-)"), table);
     }
 
     @Test

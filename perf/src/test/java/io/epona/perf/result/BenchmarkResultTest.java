@@ -25,7 +25,7 @@ class BenchmarkResultTest {
         result.writeTo(file);
 
         assertEquals(result, BenchmarkResult.read(file));
-        assertEquals(2, BenchmarkResult.read(file).sends().histogram().getTotalCount());
+        assertEquals(20_000, BenchmarkResult.read(file).sends().histogram().getTotalCount());
     }
 
     @Test

@@ -8,7 +8,7 @@ import org.HdrHistogram.Histogram;
 public final class SampleResults {
     private SampleResults() {}
 
-    /** A good result with two latencies, of which the greater is the maximum. */
+    /** A good result with ten thousand messages for each of these latencies. */
     public static BenchmarkResult of(String label, double perS, long... latenciesNs) {
         return of(label, new Throughput(0, perS, perS, 0, 10), latenciesNs);
     }
@@ -17,8 +17,13 @@ public final class SampleResults {
     public static BenchmarkResult of(String label, Throughput throughput, long... latenciesNs) {
         Histogram histogram = new Histogram(3);
         for (long ns : latenciesNs) {
-            histogram.recordValue(ns);
+            histogram.recordValueWithCount(ns, 10_000);
         }
+        return of(label, throughput, histogram);
+    }
+
+    /** A result with these rates and latencies. */
+    public static BenchmarkResult of(String label, Throughput throughput, Histogram histogram) {
         LatencySummary summary = LatencySummary.of(histogram);
         return new BenchmarkResult(
                 label,
