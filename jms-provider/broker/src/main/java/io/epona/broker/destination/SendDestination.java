@@ -1,5 +1,6 @@
 package io.epona.broker.destination;
 
+import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -31,6 +32,8 @@ public final class SendDestination {
     private DuplicateDetection duplicateDetection = DuplicateDetection.DEFAULT;
     /** Null unless it has limits, or its senders are paused. */
     private DestinationSendGate sendGate;
+    /** Null unless it is a topic with limits or last values. */
+    private BacklogIndexRegistry backlogs;
 
     private List<ExpandedRoute> routes = List.of();
     /** The version of the route table from which {@link #routes} were expanded. */
@@ -62,6 +65,13 @@ public final class SendDestination {
         if (sendGate != null) {
             sendGate.onPublished();
         }
+        if (backlogs != null) {
+            backlogs.onPublished(text);
+        }
+    }
+
+    void setBacklogs(BacklogIndexRegistry newBacklogs) {
+        backlogs = newBacklogs;
     }
 
     /** Called when its messages with numbers in an inclusive range enter queues. */

@@ -128,6 +128,8 @@ public final class SendDestinationRegistry {
         destination.setRetained(policies.retention(destination.nameText(), !destination.isQueue())
                 .isAny());
         destination.setDuplicateDetection(policies.duplicateDetection(destination.nameText(), !destination.isQueue()));
+        boolean hasRules = limits.isAny() || !properties.lastValueKey().isEmpty();
+        destination.setBacklogs(hasRules && !destination.isQueue() ? backlogs() : null);
         DestinationSendGate former = destination.sendGate();
         boolean isFree = !limits.isAny() && !properties.isPausedForSenders();
         destination.setSendGate(isFree ? null : new DestinationSendGate(this, destination, limits, properties));

@@ -40,6 +40,7 @@ public final class TransactionSendBuffer {
     private final LargeTransactionCommitter largeCommitter;
     private final ProducerThrottle throttle;
     private final LastValueGrowth lastValues;
+    private final LateFanOut lateFanOut;
 
     /** Whether sends that do not fit in memory are spilled to the journal. */
     private final boolean canSpill;
@@ -91,6 +92,7 @@ public final class TransactionSendBuffer {
         this.largeCommitter = largeCommitter;
         this.throttle = throttle;
         this.lastValues = lastValues;
+        this.lateFanOut = new LateFanOut(lastValues);
         this.canSpill = settings.isDurable();
         this.memoryLimit = settings.limits().transactionMemory(canSpill);
     }
@@ -119,7 +121,9 @@ public final class TransactionSendBuffer {
         int queueCount = queueCount(destination, message);
         fanOutBytes += (long) ObjectSizeEstimates.ENTRY * Math.max(0, queueCount - 1);
         exclusionBytes += (long) Long.BYTES * Math.max(0, destination.durableSubscriptionCount() - queueCount);
-        if (failure == null && lastValues.select(destination.nameText(), !destination.isQueue())) {
+        boolean isIndexed = lastValues.select(destination.nameText(), !destination.isQueue());
+        lateFanOut.onSend(destination, isIndexed);
+        if (failure == null && isIndexed) {
             lastValues.add(message, destination.selected(message, null, new ArrayList<>()));
         }
         // A checkpoint repeats the in-memory sends of a prepared branch, and has no room for a very long one.
@@ -159,14 +163,16 @@ public final class TransactionSendBuffer {
             try {
                 throttle.heap().charge(use, bytes);
             } catch (RequestRejectedException e) {
-                boolean isPermanent = bytes > throttle.heap().limitWithReserve(use);
+                // A retry has an exact estimate in place of the bound for late subscriptions.
+                boolean isPermanent =
+                        bytes - lateFanOut.bytes() > throttle.heap().limitWithReserve(use);
                 fail(e.code(), isPermanent ? ErrorCode.PERMANENT + e.getMessage() : e.getMessage());
             }
         }
     }
 
     private long commitBytes() {
-        return fanOutBytes + lastValues.bytes() + (large == null ? 0 : exclusionBytes);
+        return fanOutBytes + lastValues.bytes() + lateFanOut.bytes() + (large == null ? 0 : exclusionBytes);
     }
 
     private void checkMemory() {
@@ -383,6 +389,7 @@ public final class TransactionSendBuffer {
         fanOutBytes = 0;
         exclusionBytes = 0;
         lastValues.clear();
+        lateFanOut.clear();
         sendCount = 0;
         nonPersistentCount = 0;
         sendingAfter = Long.MAX_VALUE;

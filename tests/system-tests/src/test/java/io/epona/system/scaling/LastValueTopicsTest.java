@@ -8,10 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.settings.Budgets;
 import io.epona.demo.ConditionPoller;
+import io.epona.jms.EponaConnectionFactory;
 import io.epona.protocol.Durability;
 import io.epona.server.monitor.BrokerStatusSnapshot;
 import io.epona.system.jms.JmsTest;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSProducer;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -28,25 +32,41 @@ class LastValueTopicsTest extends JmsTest {
     private static final int TOPICS = 200;
     private static final int SUBSCRIPTIONS = 100;
 
+    private int budget = BUDGET;
+
     @Override
     protected BrokerBuilder store(BrokerBuilder builder) {
         return super.store(builder)
                 .durability(Durability.OS)
-                .budgets(Budgets.ofProcess().withHeap(BUDGET));
+                .budgets(Budgets.ofProcess().withHeap(budget));
     }
 
     private ScalingClient populate() throws JMSException {
         ScalingClient client = new ScalingClient(uri());
-        for (int i = 0; i < TOPICS; i++) {
-            client.admin.setTopicProperties("prices." + i, true, Map.of("lastValueKey", "symbol"));
-        }
-        for (int i = 0; i < SUBSCRIPTIONS; i++) {
-            client.subscribe("prices.#", "desk" + i, null);
-        }
+        setKeys(client);
+        subscribe(client);
         return client;
     }
 
+    private static void setKeys(ScalingClient client) throws JMSException {
+        for (int i = 0; i < TOPICS; i++) {
+            client.admin.setTopicProperties("prices." + i, true, Map.of("lastValueKey", "symbol"));
+        }
+    }
+
+    private static void subscribe(ScalingClient client) throws JMSException {
+        for (int i = 0; i < SUBSCRIPTIONS; i++) {
+            client.subscribe("prices.#", "desk" + i, null);
+        }
+    }
+
     private static void commit(ScalingClient client, int count, IntFunction<String> topic, IntFunction<String> symbol)
+            throws JMSException {
+        send(client, count, topic, symbol);
+        client.session.commit();
+    }
+
+    private static void send(ScalingClient client, int count, IntFunction<String> topic, IntFunction<String> symbol)
             throws JMSException {
         try (MessageProducer producer = client.session.createProducer(null)) {
             for (int i = 0; i < count; i++) {
@@ -56,7 +76,6 @@ class LastValueTopicsTest extends JmsTest {
                 producer.send(client.topic(topic.apply(i)), message);
             }
         }
-        client.session.commit();
     }
 
     private static long usedBytes(ScalingClient client) {
@@ -123,6 +142,58 @@ class LastValueTopicsTest extends JmsTest {
             }
 
             assertTrue(ConditionPoller.await(() -> usedBytes(client) < before + 4096L * SUBSCRIPTIONS, TIMEOUT_MS));
+        }
+    }
+
+    @Test
+    void shouldChargeACommitForSubscriptionsThatFollowItsSends() throws Exception {
+        try (ScalingClient client = new ScalingClient(uri())) {
+            setKeys(client);
+            send(client, TOPICS, i -> "prices." + i, i -> "A");
+            subscribe(client);
+
+            JMSException rejection = assertThrows(JMSException.class, client.session::commit);
+
+            assertTrue(rejection.getMessage().contains("heap budget is exhausted"), rejection::getMessage);
+        }
+    }
+
+    @Test
+    void shouldChargeACommitForKeysThatAreSetAfterItsSends() throws Exception {
+        try (ScalingClient client = new ScalingClient(uri())) {
+            subscribe(client);
+            send(client, TOPICS, i -> "prices." + i, i -> "A");
+            // A request of the same session, so that the broker has received the sends.
+            client.subscribe("other", "other", null);
+            setKeys(client);
+
+            JMSException rejection = assertThrows(JMSException.class, client.session::commit);
+
+            assertTrue(rejection.getMessage().contains("heap budget is exhausted"), rejection::getMessage);
+        }
+    }
+
+    @Test
+    void shouldChargeARepeatedKeyOnceAmongManyKeysAndSubscriptions() throws Exception {
+        budget = 12 * BUDGET;
+        restartBroker();
+        try (ScalingClient client = populate()) {
+            commit(client, 2_400, i -> "prices.0", i -> "S" + i % 800);
+
+            assertEquals(IntStream.range(1_600, 2_400).boxed().toList(), drain(client, 0, 800));
+        }
+    }
+
+    @Test
+    void shouldKeepABurstOfNonPersistentMessagesToATopicWithoutRules() throws Exception {
+        try (ScalingClient client = populate();
+                JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
+            JMSProducer producer = context.createProducer().setDeliveryMode(DeliveryMode.NON_PERSISTENT);
+            for (int i = 0; i < 90; i++) {
+                producer.setProperty("index", i).send(client.topic("prices.plain"), "");
+            }
+
+            assertEquals(IntStream.range(0, 90).boxed().toList(), drain(client, 0, 90));
         }
     }
 }

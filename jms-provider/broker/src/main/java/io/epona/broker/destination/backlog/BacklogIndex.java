@@ -192,11 +192,22 @@ public final class BacklogIndex implements QueueEntryObserver {
     public void count(HeapBudget.Tally tally) {
         long rowCount =
                 (isAwaitingHeap || threshold != null ? 0 : queue.messageCount()) + byNumber.size() + arrivals.size();
-        long newTopicBytes = whole == null ? DestinationBacklog.EMPTY_BYTES * addedCount : 0;
         tally.add(ObjectSizeEstimates.DESTINATION
                 + ROW_BYTES * rowCount
-                + (isKeyed ? ObjectSizeEstimates.LAST_VALUE_KEY * unscannedCount + newTopicBytes : 0));
+                + (isKeyed ? ObjectSizeEstimates.LAST_VALUE_KEY * unscannedCount + newTopicBytes() : 0));
         (whole == null ? byTopic.values() : List.of(whole)).forEach(backlog -> tally.add(backlog.heapBytes()));
+    }
+
+    /** Only a topic that has rules gets a backlog, and only one. */
+    private long newTopicBytes() {
+        if (whole != null || addedCount == 0) {
+            return 0;
+        }
+        long topicCount = registry.publishedTopics().stream()
+                .filter(topic -> !byTopic.containsKey(topic))
+                .limit(addedCount)
+                .count();
+        return DestinationBacklog.EMPTY_BYTES * topicCount;
     }
 
     public MessageQueue queue() {

@@ -10,8 +10,10 @@ import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.settings.NamePattern;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
@@ -23,6 +25,8 @@ public final class BacklogIndexRegistry {
     private final MessageAges ages;
     private final Queue<BacklogIndex> toCatchUp = new ArrayDeque<>();
     private final Queue<DestinationBacklog> toTrim = new ArrayDeque<>();
+    /** The topics with rules that have had messages since the last pass over the indexes. */
+    private Set<String> publishedTopics = new HashSet<>();
     /** Null during recovery and on a follower, where messages are removed only by replaying the journal. */
     private BacklogIndex.BacklogMessageSource source;
 
@@ -55,6 +59,24 @@ public final class BacklogIndexRegistry {
             }
         }
         return bytes;
+    }
+
+    /** Called before messages are added to the subscriptions of a topic with limits or last values. */
+    public void onPublished(String topic) {
+        if (source != null && hasLastValues()) {
+            publishedTopics.add(topic);
+        }
+    }
+
+    /** Called when the indexes have scanned their new messages. */
+    public void onScanned() {
+        if (!publishedTopics.isEmpty()) {
+            publishedTopics = new HashSet<>();
+        }
+    }
+
+    Set<String> publishedTopics() {
+        return publishedTopics;
     }
 
     boolean hasLastValues() {

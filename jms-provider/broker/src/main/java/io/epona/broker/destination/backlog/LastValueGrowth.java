@@ -21,6 +21,9 @@ public final class LastValueGrowth {
     /** Hashes of the keys and topics that have been counted for each queue; null while there is none. */
     private LongHashSet counted;
 
+    /** Hashes of each destination and key with all the queues that accepted it; null while there is none. */
+    private LongHashSet sent;
+
     private String destination = "";
     private boolean isForTopic;
     private BacklogEvictionRules rules = BacklogEvictionRules.NONE;
@@ -48,12 +51,24 @@ public final class LastValueGrowth {
     /** Counts a message to the selected destination, which these queues accept. */
     public void add(StoredMessage message, List<MessageQueue> queues) {
         String key = keyReader == null ? null : keyOf(message);
+        boolean isRepeat = queues.size() > 1 && isRepeat(key, queues);
         for (int i = 0; i < queues.size(); i++) {
             BacklogIndex index = BacklogIndex.of(queues.get(i));
             if (index != null && index.isKeyed()) {
-                add(index, key);
+                bytes += BacklogIndex.ROW_BYTES;
+                if (!isRepeat) {
+                    add(index, key);
+                }
             }
         }
+    }
+
+    /** Takes one hash for all queues, so that many subscriptions do not use up what can be remembered. */
+    private boolean isRepeat(String key, List<MessageQueue> queues) {
+        long hash = ((long) (31 * queues.hashCode() + destination.hashCode()) << Integer.SIZE)
+                + (key == null ? 0 : 1 + Integer.toUnsignedLong(key.hashCode()));
+        sent = sent == null ? new LongHashSet() : sent;
+        return sent.size() < MAX_REMEMBERED ? !sent.add(hash) : sent.contains(hash);
     }
 
     private String keyOf(StoredMessage message) {
@@ -65,7 +80,6 @@ public final class LastValueGrowth {
     private void add(BacklogIndex index, String key) {
         DestinationBacklog backlog = index.backlog(destination);
         long backlogHash = (long) (31 * System.identityHashCode(index) + destination.hashCode()) << Integer.SIZE;
-        bytes += BacklogIndex.ROW_BYTES;
         if (backlog == null && isFirst(backlogHash)) {
             bytes += DestinationBacklog.EMPTY_BYTES;
         }
@@ -80,6 +94,14 @@ public final class LastValueGrowth {
         return counted.size() < MAX_REMEMBERED ? counted.add(hash) : !counted.contains(hash);
     }
 
+    /** The most heap that so many messages to a topic take in the index of one subscription, by its present rules. */
+    public long maxBytesPerQueue(String topic, long messageCount) {
+        BacklogEvictionRules present =
+                registry.hasLastValues() ? registry.rules(topic, true) : BacklogEvictionRules.NONE;
+        long messageBytes = BacklogIndex.ROW_BYTES + (present.isKeyed() ? ObjectSizeEstimates.LAST_VALUE_KEY : 0);
+        return present.isAny() ? DestinationBacklog.EMPTY_BYTES + messageBytes * messageCount : 0;
+    }
+
     /** The estimate for the messages that were added since it was cleared. */
     public long bytes() {
         return bytes;
@@ -87,6 +109,7 @@ public final class LastValueGrowth {
 
     public void clear() {
         counted = null;
+        sent = null;
         destination = "";
         bytes = 0;
     }

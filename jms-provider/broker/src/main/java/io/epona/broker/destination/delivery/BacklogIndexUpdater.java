@@ -37,6 +37,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
      */
     private static final int NEW_ENTRY_LIMIT = 50_000;
 
+    private final BacklogIndexRegistry backlogs;
     private final Queue<BacklogIndex> pending;
     /** Indexes for which the heap budget has no room until consumers have drained enough. */
     private final List<BacklogIndex> postponed = new ArrayList<>();
@@ -59,6 +60,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
             JournalEffectWriter effects,
             HeapBudget heap,
             EpochClock clock) {
+        this.backlogs = backlogs;
         this.pending = backlogs.toCatchUp();
         this.deliveries = deliveries;
         this.numbers = numbers;
@@ -87,6 +89,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
                 left = Math.max(0, left - Math.max(0, scanned - added));
             }
         }
+        backlogs.onScanned();
         return count > 0;
     }
 
