@@ -158,6 +158,7 @@ final class RaftLogArchive {
                     RaftLogStartupRepair.archive(settings.directory()), log, start, freedLaterEnd, segmentLength);
             try (purged) {
                 archive.purgeSegments(log, newStart);
+                purged.confirm();
             }
             LOGGER.info("Raft log purged: start={} end={} snapshot={}", start, newStart, snapshot);
             start = newStart;

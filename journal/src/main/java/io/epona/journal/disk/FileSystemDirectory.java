@@ -71,6 +71,14 @@ public final class FileSystemDirectory implements StorageDirectory {
     }
 
     @Override
+    public void deleteGradually(String name) throws IOException {
+        try (GradualDeletion deletion = new GradualDeletion(directory.resolve(name))) {
+            delete(name);
+            deletion.confirm();
+        }
+    }
+
+    @Override
     public void sync() throws IOException {
         operations.sync(directory);
     }

@@ -24,6 +24,11 @@ public interface StorageDirectory {
     /** Deletes a file that exists. */
     void delete(String name) throws IOException;
 
+    /** Like {@link #delete}, without holding up the volume's fsyncs. An open reader may see the file shrink. */
+    default void deleteGradually(String name) throws IOException {
+        delete(name);
+    }
+
     /** Makes all creations, renames and deletions so far durable. */
     void sync() throws IOException;
 

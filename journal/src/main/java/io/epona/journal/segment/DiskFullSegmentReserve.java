@@ -136,6 +136,10 @@ public final class DiskFullSegmentReserve {
      * @return the nanoseconds until the next step, or {@link #NOTHING_TO_DO}
      */
     public long step(boolean isDiskBusy) {
+        if (filling != null && !isWholeFileLeft && pool.count() >= COUNT) {
+            // Recycling has completed the reserve meanwhile.
+            discard();
+        }
         measure();
         if (filling == null) {
             long waitNs = untilNeeded();
@@ -247,7 +251,7 @@ public final class DiskFullSegmentReserve {
         isWholeFileLeft = false;
         try {
             if (directory.list().contains(PREPARED_FILE)) {
-                directory.delete(PREPARED_FILE);
+                directory.deleteGradually(PREPARED_FILE);
             }
         } catch (IOException e) {
             LOGGER.warn("prepared segment cannot be deleted: directory={} file={}", directory, PREPARED_FILE, e);

@@ -208,7 +208,7 @@ public final class JournalSegmentRecycler {
             if (spareName != null) {
                 directory.rename(SegmentHeader.fileName(segment.base), spareName);
             } else {
-                directory.delete(SegmentHeader.fileName(segment.base));
+                directory.deleteGradually(SegmentHeader.fileName(segment.base));
             }
             isRenamed = true;
         }
@@ -240,7 +240,7 @@ public final class JournalSegmentRecycler {
         pool.add(new SpareSegmentPool.Spare(spareName, segment.base));
         SpareSegmentPool.Spare surplus = pool.takeSurplus(Math.max(spareSegments, DiskFullSegmentReserve.COUNT));
         if (surplus != null) {
-            directory.delete(surplus.name());
+            directory.deleteGradually(surplus.name());
         }
     }
 

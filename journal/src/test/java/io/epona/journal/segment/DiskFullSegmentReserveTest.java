@@ -53,4 +53,27 @@ class DiskFullSegmentReserveTest {
 
         assertEquals(0, reserve.step(false));
     }
+
+    @Test
+    void shouldStopFillingASpareThatRecyclingHasMadeUnnecessary() {
+        int length = 4 * BackgroundIoLimiter.MAX_REQUEST_LENGTH;
+        DiskFullSegmentReserve large = new DiskFullSegmentReserve(
+                disk,
+                new BackgroundIoLimiter(() -> false),
+                length,
+                pool,
+                new JournalCapacity(disk, length),
+                new WriteFailureClassifier(disk, System::nanoTime),
+                () -> 0,
+                false,
+                JournalThreading.THREADED);
+        large.step(false);
+        assertTrue(disk.list().contains(DiskFullSegmentReserve.PREPARED_FILE));
+
+        pool.add(new SpareSegmentPool.Spare(pool.nextName(), 0));
+        pool.add(new SpareSegmentPool.Spare(pool.nextName(), length));
+
+        assertEquals(DiskFullSegmentReserve.NOTHING_TO_DO, large.step(false));
+        assertFalse(disk.list().contains(DiskFullSegmentReserve.PREPARED_FILE));
+    }
 }

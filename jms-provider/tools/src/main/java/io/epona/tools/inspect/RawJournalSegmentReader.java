@@ -102,6 +102,9 @@ public final class RawJournalSegmentReader implements Closeable {
             return null;
         }
         int index = require(offset, JournalRecordFormat.HEADER_LENGTH);
+        if (index < 0) {
+            return null;
+        }
         fields.wrap(window);
         int bodyLength = JournalRecordFormat.bodyLength(fields, index);
         boolean isRecord = JournalRecordFormat.type(fields, index) != 0;
@@ -113,7 +116,7 @@ public final class RawJournalSegmentReader implements Closeable {
             return null;
         }
         index = require(offset, recordLength);
-        return window.slice(index, recordLength).order(ByteOrder.LITTLE_ENDIAN);
+        return index < 0 ? null : window.slice(index, recordLength).order(ByteOrder.LITTLE_ENDIAN);
     }
 
     /**
@@ -157,7 +160,7 @@ public final class RawJournalSegmentReader implements Closeable {
         return end;
     }
 
-    /** @return the index in the window at which the range starts */
+    /** @return the index in the window at which the range starts; -1 if a running broker has truncated the file */
     private int require(long offset, int count) throws IOException {
         if (offset < windowOffset || offset + count > windowOffset + window.limit()) {
             if (count > window.capacity()) {
@@ -166,7 +169,7 @@ public final class RawJournalSegmentReader implements Closeable {
             fill(window.clear(), offset);
             windowOffset = offset;
         }
-        return (int) (offset - windowOffset);
+        return offset + count > windowOffset + window.limit() ? -1 : (int) (offset - windowOffset);
     }
 
     private void fill(ByteBuffer target, long offset) throws IOException {
