@@ -8,7 +8,7 @@ import io.epona.journal.Journal;
  * the cluster for as long as the disk takes to write it. Confined to the thread that applies committed batches.
  */
 final class IncrementalJournalSync {
-    private static final int INCREMENT = 1024 * 1024;
+    private static final int INCREMENT = 256 * 1024;
 
     private final Journal journal;
     private long requestedPosition;
