@@ -215,6 +215,10 @@ public final class DuplicateSendDetector implements JournaledState {
      * @return whether none are left to forget
      */
     public boolean forgetAbandoned(long nowNs, JournalEffectWriter effects, int limit) {
+        if (newlyAbandoned.isEmpty() && abandonedNs.isEmpty()) {
+            // Each duty cycle comes here, and would allocate the iterators.
+            return true;
+        }
         for (Iterator<Long> each = newlyAbandoned.iterator(); each.hasNext(); each.remove()) {
             abandonedNs.put(each.next(), nowNs);
         }
