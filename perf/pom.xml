@@ -26,7 +26,7 @@
             <groupId>io.epona</groupId>
             <artifactId>epona-harness</artifactId>
         </dependency>
-        <!-- Only to read password files and environment variables as Epona's other commands do. -->
+        <!-- Only to read password files and environment variables, and to word file errors, as Epona's other commands do. -->
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-protocol</artifactId>

@@ -6,9 +6,11 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.epona.logging.FileErrors;
 import io.epona.testing.Extended;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +32,7 @@ class PerfArchitectureTest {
                 .onlyDependOnClassesThat(resideInAPackage("io.epona.perf..")
                         .or(resideInAPackage("io.epona.harness.."))
                         .or(resideInAPackage("io.epona.protocol.text"))
+                        .or(JavaClass.Predicates.equivalentTo(FileErrors.class))
                         .or(resideInAPackage("jakarta.jms.."))
                         .or(resideInAPackage("java.."))
                         .or(resideInAPackage("javax.naming.."))

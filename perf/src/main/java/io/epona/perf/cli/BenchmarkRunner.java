@@ -64,7 +64,10 @@ final class BenchmarkRunner {
         int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
         BenchmarkProgressListener all = tick -> {
             usage.onTick(tick);
-            watchers.forEach(listener -> listener.onTick(tick));
+            for (BenchmarkProgressListener watcher : watchers) {
+                BenchmarkProgressListener.giveWay();
+                watcher.onTick(tick);
+            }
         };
         RawMeasurements outcome = workload.cutIntervalS() == 0
                 ? runLoad(target.driver(workload), workload, number, all)
@@ -121,14 +124,17 @@ final class BenchmarkRunner {
         }
     }
 
-    /** Samples the broker's CPU and memory usage during the measurement. */
+    /** Samples the broker's CPU and memory usage at both ends of the measurement. */
     private final class BrokerUsage implements BenchmarkProgressListener {
         private ProcessResourceUsage first;
         private ProcessResourceUsage last;
 
         @Override
         public void onTick(Tick tick) {
-            if (tick.stage() != Stage.DRAINING && target.broker().isPresent()) {
+            // The readings in between would only take CPU time from the measured threads.
+            boolean isDue =
+                    first == null ? tick.stage() != Stage.DRAINING : tick.stage() != Stage.MEASURING && first == last;
+            if (isDue && target.broker().isPresent()) {
                 try {
                     last = target.broker().get().usage();
                     first = first == null || tick.stage() == Stage.WARM_UP ? last : first;

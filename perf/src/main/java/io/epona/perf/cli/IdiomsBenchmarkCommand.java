@@ -199,6 +199,9 @@ final class IdiomsBenchmarkCommand implements Callable<Integer> {
         }
         for (IdiomRow row : rows) {
             List<IdiomResult> results = benchmark.measure(row, ns(warmupS), ns(durationS), rounds);
+            if (targets.stream().anyMatch(BenchmarkTarget::isInterrupted)) {
+                throw new InterruptedException("the measurement was interrupted");
+            }
             print(spec.commandLine().getErr(), report.add(row, results));
             // After each row, so that an interrupted benchmark leaves what it has measured.
             output.write("epona-perf-idioms/1", spec, report.figures(), provider, target.data());

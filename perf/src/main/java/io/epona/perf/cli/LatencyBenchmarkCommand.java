@@ -12,6 +12,7 @@ import io.epona.perf.provider.ProviderException;
 import io.epona.perf.provider.ProviderPreset;
 import io.epona.perf.report.ProgressPrinter;
 import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.DeliveryCheckResult;
 import io.epona.perf.result.WarmUpResult;
 import io.epona.perf.table.LatencyCurves;
 import io.epona.perf.workload.BenchmarkWorkload;
@@ -118,8 +119,14 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
         Files.createDirectories(data);
         if (running.isGiven()) {
             try (BenchmarkTarget target = running.connect(presets.get(0))) {
-                // A wrong address or password ends the command before the floor has taken its minutes.
+                // A wrong address, password or permission ends the command before the floor has taken its minutes.
                 target.driver(workload(1)).checkReady();
+                DeliveryCheckResult trial = new BenchmarkRunner(target, data, List.of())
+                        .run(WorkloadOptions.parse("--messages 1 --warmup 0"), target.name(), List.of())
+                        .deliveryCheck();
+                if (!trial.isGood()) {
+                    throw new PerfCommandException(PerfExitCode.NOT_VERIFIED, trial.text(), null);
+                }
                 measureFloor(durationMs);
                 measure(target);
             }

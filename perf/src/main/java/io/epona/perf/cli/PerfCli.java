@@ -1,5 +1,6 @@
 package io.epona.perf.cli;
 
+import io.epona.logging.FileErrors;
 import io.epona.perf.result.Secrets;
 import java.io.PrintWriter;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Entry point of the benchmark harness. {@code epona perf --help} describes its commands. */
 @Command(
@@ -79,17 +81,25 @@ public final class PerfCli implements Runnable {
         return line.setUsageHelpAutoWidth(true)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setAbbreviatedOptionsAllowed(true)
+                .setExecutionStrategy(ResultFiles::checkAndRun)
                 .setParameterExceptionHandler((e, arguments) -> {
                     CommandLine command = e.getCommandLine();
                     String name = command.getCommandSpec().qualifiedName();
-                    command.getErr().println(name + ": " + Secrets.hide(e.getMessage()) + " (see " + name + " --help)");
+                    command.getErr().println(name + ": " + describe(e, arguments) + " (see " + name + " --help)");
                     return PerfExitCode.USAGE;
                 })
                 .setExecutionExceptionHandler((e, command, parsed) -> {
-                    command.getErr()
-                            .println("perf: " + Secrets.hide(e.getMessage() == null ? e.toString() : e.getMessage()));
+                    command.getErr().println("perf: " + Secrets.hide(FileErrors.describe(e)));
                     return e instanceof PerfCommandException known ? known.exitCode() : PerfExitCode.FAILED;
                 });
+    }
+
+    private static String describe(ParameterException mistake, String[] arguments) {
+        // The parser would quote the password as an unknown argument.
+        return mistake instanceof UnmatchedArgumentException
+                        && Arrays.asList(arguments).contains("--password")
+                ? "a password is not an argument; use --password-file or EPONA_PASSWORD"
+                : Secrets.hide(mistake.getMessage());
     }
 
     private static String listCommands(Help help) {

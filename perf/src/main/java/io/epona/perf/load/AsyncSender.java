@@ -36,6 +36,7 @@ final class AsyncSender implements SendStrategy {
             permits.acquire();
             takenPermits = 1 + permits.drainPermits();
         }
+        throwFailure();
         takenPermits--;
         sent.next();
         try {
@@ -45,7 +46,6 @@ final class AsyncSender implements SendStrategy {
             permits.release();
             throw e;
         }
-        throwFailure();
     }
 
     @Override
@@ -86,6 +86,7 @@ final class AsyncSender implements SendStrategy {
         @Override
         public void onFailed(Exception e) {
             sent.settle((int) sequence, SendOutcome.UNKNOWN);
+            latencies.abandoned(intendedNs, System.nanoTime(), 1, 0);
             failure.compareAndSet(null, e);
             permits.release();
         }

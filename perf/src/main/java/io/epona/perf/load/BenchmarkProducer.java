@@ -91,7 +91,14 @@ final class BenchmarkProducer {
                 }
                 overdueCount++;
             }
-            sender.send(sequence, intendedNs);
+            try {
+                sender.send(sequence, intendedNs);
+            } catch (Exception e) {
+                if (workload.producerSettings().isOpenLoop()) {
+                    abandon(intendedNs, Math.min(endNs, System.nanoTime()), share - sequence);
+                }
+                throw e;
+            }
         }
         sender.finish();
     }

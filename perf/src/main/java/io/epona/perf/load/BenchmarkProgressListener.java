@@ -34,4 +34,12 @@ public interface BenchmarkProgressListener {
             long inFlight,
             Histogram sends,
             Histogram deliveries) {}
+
+    /**
+     * Called between the steps of a tick, which takes some milliseconds in all. A measured thread that was woken on
+     * this CPU would wait for its end, and one such wait in each second would decide the p99.9.
+     */
+    static void giveWay() {
+        Thread.yield();
+    }
 }

@@ -32,7 +32,7 @@ final class LatencyRecorder {
         deliveries.recorders[kind(intendedNs)].recordValue(latency(intendedNs, nowNs));
     }
 
-    /** Records messages that were due, but are never sent, with the time that they have waited. */
+    /** Records messages that were due, but are never confirmed, with the time that they have waited. */
     void abandoned(long intendedNs, long nowNs, long sendCount, long deliveryCount) {
         sends.recorders[kind(intendedNs)].recordValueWithCount(latency(intendedNs, nowNs), sendCount);
         if (deliveryCount > 0) {
@@ -100,10 +100,12 @@ final class LatencyRecorder {
         private Histogram take(Stage stage) {
             int kind = stage == Stage.WARM_UP ? OTHERS : COUNTED;
             recycled[kind] = recorders[kind].getIntervalHistogram(recycled[kind]);
+            BenchmarkProgressListener.giveWay();
             taken.reset();
             taken.add(recycled[kind]);
             taken.setStartTimeStamp(recycled[kind].getStartTimeStamp());
             taken.setEndTimeStamp(recycled[kind].getEndTimeStamp());
+            BenchmarkProgressListener.giveWay();
             totals[kind].add(taken);
             return taken;
         }

@@ -229,7 +229,7 @@ public final class LoadMeasurement {
         boolean isMeasuring = false;
         while (true) {
             long nowNs = System.nanoTime();
-            if (isMeasuring && end == null) {
+            if (isMeasuring && end == null && steal.isDue(nowNs)) {
                 steal.check(nowNs);
             }
             if (isMeasuring && nowNs - timeline.measuredNs() < 0) {
@@ -259,6 +259,9 @@ public final class LoadMeasurement {
             if (left.await(Math.max(1, waitNs), TimeUnit.NANOSECONDS)) {
                 break;
             }
+        }
+        if (isMeasuring && end == null) {
+            steal.check(timeline.endNs());
         }
         if (end == null) {
             end = readBoundary();

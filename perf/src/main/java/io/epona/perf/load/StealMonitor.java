@@ -43,6 +43,11 @@ final class StealMonitor {
         stolenAtStartNs = stolenNs.getAsLong();
     }
 
+    /** Whether a {@link #check} is worth the half millisecond of CPU time that it takes from the measured threads. */
+    boolean isDue(long nowNs) {
+        return mayRestart && nowNs - firstStartNs < RETRY_LIMIT_NS || nowNs - timeline.endNs() >= 0;
+    }
+
     /** Called during the measured interval, and at its end. */
     void check(long nowNs) {
         long durationNs = timeline.endNs() - timeline.measuredNs();

@@ -22,6 +22,8 @@ final class FsyncProbeFile implements AutoCloseable {
     private FsyncProbeFile(Path directory, int blockLength, boolean isSparse) throws IOException {
         this.isSparse = isSparse;
         file = Files.createTempFile(directory, "perf-sync", ".tmp");
+        // For Ctrl-C. An open file without a name would not be fsynced in the same way on every file system.
+        file.toFile().deleteOnExit();
         channel = FileChannel.open(file, StandardOpenOption.WRITE);
         block = ByteBuffer.allocateDirect(blockLength);
     }

@@ -83,6 +83,7 @@ public final class HardwareLimitsBenchmark {
     /** Bytes per second when writing a file in 1 MiB blocks, including one fsync at the end. */
     public double sequentialBytesPerS() throws IOException {
         Path file = Files.createTempFile(directory, "perf-write", ".tmp");
+        file.toFile().deleteOnExit();
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             ByteBuffer block = ByteBuffer.allocateDirect(BLOCK_LENGTH);
             long startNs = System.nanoTime();

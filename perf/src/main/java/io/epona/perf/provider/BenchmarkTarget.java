@@ -31,6 +31,7 @@ public final class BenchmarkTarget implements AutoCloseable {
 
     private Consumer<String> warnings;
     private boolean hasEnded;
+    private volatile boolean isInterrupted;
 
     private BenchmarkTarget(
             String name,
@@ -90,7 +91,7 @@ public final class BenchmarkTarget implements AutoCloseable {
                 description.put("addedFsyncUs", fsyncDelayUs);
             }
             target = new BenchmarkTarget(preset.name(), broker.factory(), preset, description, broker, directory);
-            Runtime.getRuntime().addShutdownHook(new Thread(target::close, "perf-broker-end"));
+            Runtime.getRuntime().addShutdownHook(new Thread(target::interrupt, "perf-broker-end"));
             return target;
         } finally {
             if (target == null) {
@@ -130,10 +131,20 @@ public final class BenchmarkTarget implements AutoCloseable {
     public synchronized void borrowDestinations(String prefix, Consumer<String> leftovers) {
         borrowed = new BorrowedDestinations(prefix);
         warnings = leftovers;
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> returnDestinations(true), "perf-destinations-end"));
+        Runtime.getRuntime().addShutdownHook(new Thread(this::interrupt, "perf-destinations-end"));
     }
 
-    private synchronized void returnDestinations(boolean isInterrupted) {
+    private void interrupt() {
+        isInterrupted = true;
+        close();
+    }
+
+    /** Whether this JVM is shutting down, which closes the clients and so makes a measurement fail. */
+    public boolean isInterrupted() {
+        return isInterrupted;
+    }
+
+    private synchronized void returnDestinations() {
         if (borrowed != null && !hasEnded) {
             hasEnded = true;
             borrowed.remove(factory, isInterrupted, warnings);
@@ -278,7 +289,7 @@ public final class BenchmarkTarget implements AutoCloseable {
 
     @Override
     public synchronized void close() {
-        returnDestinations(false);
+        returnDestinations();
         try {
             if (network != null) {
                 network.close();

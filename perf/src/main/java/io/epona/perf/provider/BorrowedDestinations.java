@@ -96,8 +96,8 @@ final class BorrowedDestinations {
                 topics.remove(topic);
             }
         } catch (ProviderException e) {
-            warnings.accept("cannot delete the destinations, which needs the permission administer: prefix=" + prefix
-                    + " count=" + (queues.size() + topics.size()) + " problem=" + e.getMessage());
+            warnings.accept("cannot delete the destinations: prefix=" + prefix + " count="
+                    + (queues.size() + topics.size()) + " problem=" + e.getMessage());
         }
     }
 

@@ -246,7 +246,13 @@ public record ConnectionFactorySpec(
                 return;
             }
         }
-        factory.getClass().getMethod("setProperty", String.class, String.class).invoke(factory, name, value);
+        try {
+            factory.getClass()
+                    .getMethod("setProperty", String.class, String.class)
+                    .invoke(factory, name, value);
+        } catch (NoSuchMethodException e) {
+            throw new NoSuchMethodException("neither a setter for the property nor setProperty: name=" + name);
+        }
     }
 
     private static Object converted(String value, Class<?> type) {

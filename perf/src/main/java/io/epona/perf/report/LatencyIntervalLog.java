@@ -32,6 +32,7 @@ public final class LatencyIntervalLog implements BenchmarkProgressListener, Auto
 
     private void write(Histogram histogram, String tag) {
         if (histogram.getTotalCount() > 0) {
+            BenchmarkProgressListener.giveWay();
             histogram.setTag(tag);
             writer.outputIntervalHistogram(histogram);
         }

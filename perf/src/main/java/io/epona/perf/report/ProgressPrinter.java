@@ -40,6 +40,7 @@ public final class ProgressPrinter implements BenchmarkProgressListener {
     }
 
     private static String latency(Histogram histogram) {
+        BenchmarkProgressListener.giveWay();
         return histogram.getTotalCount() == 0
                 ? "-"
                 : "p50 " + NumberFormat.ms(histogram.getValueAtPercentile(MEDIAN)) + " p99 "

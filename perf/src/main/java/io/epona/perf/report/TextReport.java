@@ -42,6 +42,10 @@ public final class TextReport {
                     .append(NumberFormat.rate(throughput.targetPerS()))
                     .append("/s; the provider could not keep up, so the latencies are not representative\n");
         }
+        if (result.sends().count() == 0 && result.deliveryCheck().isGood()) {
+            text.append(
+                    "NOTHING MEASURED: no message was sent after the warm-up; lower --warmup, or raise --messages\n");
+        }
         if (result.warmUp().isOverloaded()) {
             text.append(overload(result.warmUp())).append('\n');
         }

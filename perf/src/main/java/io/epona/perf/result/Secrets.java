@@ -10,12 +10,17 @@ public final class Secrets {
     /** Stands for a secret. */
     public static final String HIDDEN = "(not shown)";
 
-    private static final String NAME = "(?i)(?:password|passwd|pwd|credentials|secret|token|jaas)[\\w.-]*(?<!file)";
+    private static final String NAME = "(?i)(?:passw|passcode|passphrase|pwd|credential|secret|token|jaas"
+            + "|(?:api|access|private)[._-]?key)[\\w.-]*(?<!file)";
     private static final Pattern SECRET_NAME = Pattern.compile(NAME + "$");
-    private static final Pattern USER_IN_URL = Pattern.compile("(://[^/:@\\s]*:)[^/\\s]*(?=@)");
+    /** A password may contain a slash. But after a port and a question mark, an at sign belongs to an option. */
+    private static final Pattern USER_IN_URL =
+            Pattern.compile("(://[^/:@\\s\\[]*:)(?:(?!\\d+(?:[,/)][^?\\s]*)?\\?)\\S*|[^/\\s]*)(?=@)");
+
     private static final Pattern OPTION_OF_URL = Pattern.compile("([?&;][\\w.-]*" + NAME + "=)[^&]*");
     /** The value of a property may contain any character. */
-    private static final Pattern PROPERTY = Pattern.compile("((?:^|[\\s=])[\\w.-]*" + NAME + "=).*", Pattern.DOTALL);
+    private static final Pattern PROPERTY =
+            Pattern.compile("((?:^|[\\s='])[\\w.-]*" + NAME + "(?:=|:(?=\\S))).*", Pattern.DOTALL);
 
     private Secrets() {}
 

@@ -15,7 +15,8 @@ import java.util.function.Consumer;
 
 /**
  * A driver without a broker. With the URL {@code corrupt}, it changes the last byte of one message per queue. With
- * {@code pause:SEQUENCE:MS}, it pauses in the send with that sequence number.
+ * {@code pause:SEQUENCE:MS}, it pauses in the send with that sequence number, and with a further
+ * {@code :fail}, that send then fails.
  */
 public final class InMemoryDriver implements BenchmarkDriver {
     private static final int VICTIM = 7;
@@ -46,6 +47,9 @@ public final class InMemoryDriver implements BenchmarkDriver {
             public void send(long sequence, byte[] body, int length) {
                 if (script[0].equals("pause") && sequence == Long.parseLong(script[1])) {
                     pause(Long.parseLong(script[2]));
+                    if (script.length > 3) {
+                        throw new IllegalStateException("send timed out");
+                    }
                 }
                 byte[] copy = Arrays.copyOf(body, length);
                 if (corrupts && sequence == VICTIM) {

@@ -435,4 +435,30 @@ class PerfCliTest {
         assertTrue(out.toString().contains("artemis-best"), out.toString());
         assertTrue(out.toString().contains("9-heap"), out.toString());
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "file/result.json"})
+    void shouldRejectAnUnwritableResultBeforeItMeasures(String name) throws Exception {
+        Files.createFile(directory.resolve("file"));
+
+        assertEquals(1, perfOnBroker("idioms", "--json", directory.resolve(name).toString()));
+
+        assertTrue(err.toString().startsWith("perf: cannot write: file=" + directory.resolve(name)), err::toString);
+    }
+
+    @Test
+    void shouldNotQuoteAPasswordThatIsGivenAsAnArgument() {
+        assertEquals(2, perf("run", "--password", "s3cret"));
+
+        assertTrue(err.toString().contains("--password-file") && !err.toString().contains("s3cret"), err::toString);
+    }
+
+    @Test
+    void shouldSayThatTheWarmUpHasTakenAllMessages() {
+        String json = directory.resolve("run.json").toString();
+
+        perf("run", "--url", broker.uri(), "--messages", "3", "--warmup", "60", "--json", json);
+
+        assertTrue(out.toString().contains("NOTHING MEASURED"), out + " " + err);
+    }
 }

@@ -81,4 +81,16 @@ class ScriptedPauseTest {
             assertTrue(text.contains("round 1: MISSED RATE"), text);
         }
     }
+
+    @Test
+    void shouldMeasureTheMessagesThatWaitedForAFailedSend() throws IOException {
+        Path json = directory.resolve("run.json");
+
+        int code = perf("run --url pause:400:300:fail --rate 1000 --warmup 0 --duration 0.5 --json " + json);
+
+        assertEquals(PerfExitCode.NOT_VERIFIED, code, output::toString);
+        LatencySummary sends = BenchmarkResult.read(json).sends();
+        assertEquals(500, sends.count());
+        assertTrue(sends.maxNs() >= 299 * MS, output::toString);
+    }
 }

@@ -16,6 +16,11 @@ class SecretsTest {
                 "tcp://host:1?user=a&password=s3&b=c",
                 "tcp://host:1?keyStorePassword=s3;b=c",
                 "amqp://bob:s3@host:1",
+                "amqp://bob:s3/s3@host:1",
+                "amqp://bob:1/s3@host:1",
+                "apiKey=s3",
+                "passcode=s3",
+                "should be in KEY=VALUE format but was password:s3",
                 "--client-option=tlsKeyPassword=s3",
                 "cannot connect: url=tcp://host:1?password=s3"
             })
