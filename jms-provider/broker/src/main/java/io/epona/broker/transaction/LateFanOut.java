@@ -16,11 +16,12 @@ final class LateFanOut {
     /** Null while nothing has been sent to a topic. */
     private Map<SendDestination, Sends> byTopic;
 
-    /** The least that the estimates of a topic's sends have assumed. */
+    /** What the estimates of a topic's sends have covered. */
     private static final class Sends {
         private long count;
-        private int queueCount = Integer.MAX_VALUE;
-        private boolean wasIndexed = true;
+        private long entryCount;
+        private long indexedEntryCount;
+        private int indexCount = Integer.MAX_VALUE;
     }
 
     LateFanOut(LastValueGrowth lastValues) {
@@ -33,8 +34,11 @@ final class LateFanOut {
             byTopic = byTopic == null ? new HashMap<>() : byTopic;
             Sends sends = byTopic.computeIfAbsent(destination, topic -> new Sends());
             sends.count++;
-            sends.queueCount = Math.min(sends.queueCount, destination.maxFanOut());
-            sends.wasIndexed &= isIndexed;
+            // A message's first entry is charged with its send.
+            sends.entryCount += Math.max(1, destination.maxFanOut());
+            int indexCount = isIndexed ? destination.maxFanOut() : 0;
+            sends.indexedEntryCount += indexCount;
+            sends.indexCount = Math.min(sends.indexCount, indexCount);
         }
     }
 
@@ -49,11 +53,14 @@ final class LateFanOut {
     }
 
     private long bytes(SendDestination topic, Sends sends) {
-        // A message's first entry was charged with its send.
-        long newEntries = sends.count * Math.max(0, topic.maxFanOut() - Math.max(1, sends.queueCount));
-        long newIndexes = Math.max(0, topic.maxFanOut() - (sends.wasIndexed ? sends.queueCount : 0));
-        return ObjectSizeEstimates.ENTRY * newEntries
-                + (newIndexes == 0 ? 0 : newIndexes * lastValues.maxBytesPerQueue(topic.nameText(), sends.count));
+        long entryCount = sends.count * topic.maxFanOut();
+        long bytes = ObjectSizeEstimates.ENTRY * Math.max(0, entryCount - sends.entryCount);
+        int newIndexCount = topic.maxFanOut() - sends.indexCount;
+        if (newIndexCount > 0) {
+            long newRowCount = Math.max(0, entryCount - sends.indexedEntryCount);
+            bytes += lastValues.maxBytes(topic.nameText(), newIndexCount, newRowCount);
+        }
+        return bytes;
     }
 
     void clear() {

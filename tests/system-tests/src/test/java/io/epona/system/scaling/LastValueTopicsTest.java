@@ -159,6 +159,19 @@ class LastValueTopicsTest extends JmsTest {
     }
 
     @Test
+    void shouldNotChargeTheSendsThatFollowNewSubscriptionsTwice() throws Exception {
+        try (ScalingClient client = new ScalingClient(uri())) {
+            setKeys(client);
+            send(client, 1, i -> "prices.0", i -> "A");
+            subscribe(client);
+
+            commit(client, 200, i -> "prices.0", i -> "A");
+
+            assertEquals(List.of(199), drain(client, 0, 1));
+        }
+    }
+
+    @Test
     void shouldChargeACommitForKeysThatAreSetAfterItsSends() throws Exception {
         try (ScalingClient client = new ScalingClient(uri())) {
             subscribe(client);

@@ -63,7 +63,7 @@ public final class BacklogIndexRegistry {
 
     /** Called before messages are added to the subscriptions of a topic with limits or last values. */
     public void onPublished(String topic) {
-        if (source != null && hasLastValues()) {
+        if (source != null && hasLastValues(true)) {
             publishedTopics.add(topic);
         }
     }
@@ -79,8 +79,8 @@ public final class BacklogIndexRegistry {
         return publishedTopics;
     }
 
-    boolean hasLastValues() {
-        return policies.hasLastValues();
+    boolean hasLastValues(boolean isTopic) {
+        return policies.hasLastValues(isTopic);
     }
 
     private static boolean isWildcard(QueueName name) {

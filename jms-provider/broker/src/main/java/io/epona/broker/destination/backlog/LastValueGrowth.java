@@ -36,7 +36,7 @@ public final class LastValueGrowth {
 
     /** Selects the destination of the next messages. Returns false if they need not be {@linkplain #add added}. */
     public boolean select(String name, boolean isTopic) {
-        if (!registry.hasLastValues()) {
+        if (!registry.hasLastValues(isTopic)) {
             return false;
         } else if (!name.equals(destination) || isTopic != isForTopic) {
             destination = name;
@@ -94,12 +94,12 @@ public final class LastValueGrowth {
         return counted.size() < MAX_REMEMBERED ? counted.add(hash) : !counted.contains(hash);
     }
 
-    /** The most heap that so many messages to a topic take in the index of one subscription, by its present rules. */
-    public long maxBytesPerQueue(String topic, long messageCount) {
+    /** The most heap that a topic's messages take in all as so many rows of so many indexes, by its present rules. */
+    public long maxBytes(String topic, int indexCount, long rowCount) {
         BacklogEvictionRules present =
-                registry.hasLastValues() ? registry.rules(topic, true) : BacklogEvictionRules.NONE;
+                registry.hasLastValues(true) ? registry.rules(topic, true) : BacklogEvictionRules.NONE;
         long messageBytes = BacklogIndex.ROW_BYTES + (present.isKeyed() ? ObjectSizeEstimates.LAST_VALUE_KEY : 0);
-        return present.isAny() ? DestinationBacklog.EMPTY_BYTES + messageBytes * messageCount : 0;
+        return present.isAny() ? (long) DestinationBacklog.EMPTY_BYTES * indexCount + messageBytes * rowCount : 0;
     }
 
     /** The estimate for the messages that were added since it was cleared. */

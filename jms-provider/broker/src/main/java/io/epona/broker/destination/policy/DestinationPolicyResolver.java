@@ -71,8 +71,8 @@ public final class DestinationPolicyResolver {
     /** How many rules and destinations have consumer limits. */
     private int consumerLimitCount;
 
-    /** How many destinations have a last-value key. */
-    private int keyedCount;
+    /** How many queues have a last-value key. */
+    private int keyedQueueCount;
 
     private long propertyBytes;
 
@@ -139,9 +139,9 @@ public final class DestinationPolicyResolver {
         return properties.over(rules.of(name).limits(name));
     }
 
-    /** Whether any destination has a last-value key. */
-    public boolean hasLastValues() {
-        return keyedCount > 0;
+    /** Whether any topic, or any queue, has a last-value key. */
+    public boolean hasLastValues(boolean isTopic) {
+        return isTopic ? !keyedTopics.values().isEmpty() : keyedQueueCount > 0;
     }
 
     /** Whether any topic that matches a pattern has a last-value key. */
@@ -321,8 +321,8 @@ public final class DestinationPolicyResolver {
                 - count(properties(name, isTopic).over(ConsumerLimits.NONE));
         deliveryPausedCount -= properties(name, isTopic).isPausedForReceivers() ? 1 : 0;
         deliveryPausedCount += properties.isPausedForReceivers() ? 1 : 0;
-        keyedCount -= properties(name, isTopic).lastValueKey().isEmpty() ? 0 : 1;
-        keyedCount += properties.lastValueKey().isEmpty() ? 0 : 1;
+        keyedQueueCount -= isTopic || properties(name, false).lastValueKey().isEmpty() ? 0 : 1;
+        keyedQueueCount += isTopic || properties.lastValueKey().isEmpty() ? 0 : 1;
         propertyBytes += bytesOf(properties) - bytesOf(properties(name, isTopic));
         if (properties.isEmpty()) {
             overrides.remove(key(name, isTopic));
