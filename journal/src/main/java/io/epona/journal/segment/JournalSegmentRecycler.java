@@ -122,6 +122,10 @@ public final class JournalSegmentRecycler {
             if (!tryDrop()) {
                 return DiskFullSegmentReserve.RETRY_NS;
             }
+            if (!isUrgent && spareName == null && isWaiting()) {
+                // A deletion takes many steps, and the writer may be waiting for this thread to prepare a segment.
+                return 0;
+            }
         }
         if (isWaiting()) {
             return awaitSync(isUrgent);
@@ -207,6 +211,8 @@ public final class JournalSegmentRecycler {
             spareName = isKept(segment) ? pool.nextName() : null;
             if (spareName != null) {
                 directory.rename(SegmentHeader.fileName(segment.base), spareName);
+            } else if (isShortOfRoom) {
+                directory.delete(SegmentHeader.fileName(segment.base));
             } else {
                 directory.deleteGradually(SegmentHeader.fileName(segment.base));
             }
