@@ -88,9 +88,14 @@ public final class OfflineMessageReader implements Closeable {
         if (runs.containsKey(position)) {
             return runs.get(position).get(number);
         }
+        Map.Entry<Long, JournalSegment> segment = segments.floorEntry(position);
+        if (segment == null) {
+            // A running broker has deleted the segment while it was being scanned.
+            return null;
+        }
         ByteBuffer record;
         try {
-            RawJournalSegmentReader file = file(segments.floorEntry(position).getValue());
+            RawJournalSegmentReader file = file(segment.getValue());
             record = file.record(file.header().journalId(), position);
             if (record == null) {
                 return salvage(file.unverifiedRecord(position), number);
