@@ -4,6 +4,7 @@ import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.LatencySummary;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -14,10 +15,17 @@ import java.util.stream.Stream;
  * @param name the display name, including the unit
  * @param isRate whether higher is better
  * @param value reads the figure, in the unit of its name; 0 if the result has none
+ * @param isThin whether the figure is a percentile of too few latencies, which tables omit
  */
-public record Metric(String name, boolean isRate, ToDoubleFunction<BenchmarkResult> value) {
+public record Metric(
+        String name, boolean isRate, ToDoubleFunction<BenchmarkResult> value, Predicate<BenchmarkResult> isThin) {
     private static final double NS_PER_MS = 1e6;
     private static final double NS_PER_US = 1e3;
+
+    /** A metric that is no percentile. */
+    public Metric(String name, boolean isRate, ToDoubleFunction<BenchmarkResult> value) {
+        this(name, isRate, value, result -> false);
+    }
 
     /** All metrics that a comparison shows. */
     public static List<Metric> all() {
@@ -58,15 +66,16 @@ public record Metric(String name, boolean isRate, ToDoubleFunction<BenchmarkResu
             String percentile,
             Function<BenchmarkResult, LatencySummary> of,
             ToLongFunction<LatencySummary> valueNs) {
-        return new Metric(name + " p" + percentile + ", ms", false, result -> {
-            LatencySummary summary = of.apply(result);
-            return summary.hasPercentile(Double.parseDouble(percentile)) ? valueNs.applyAsLong(summary) / NS_PER_MS : 0;
-        });
+        return new Metric(
+                name + " p" + percentile + ", ms",
+                false,
+                result -> valueNs.applyAsLong(of.apply(result)) / NS_PER_MS,
+                result -> !of.apply(result).hasPercentile(Double.parseDouble(percentile)));
     }
 
     /** Formats this metric of a result for a table. */
     public String text(BenchmarkResult result) {
-        return text(value.applyAsDouble(result));
+        return text(shown(result));
     }
 
     /** Formats a value of this metric for a table. */
@@ -79,7 +88,11 @@ public record Metric(String name, boolean isRate, ToDoubleFunction<BenchmarkResu
 
     /** The ratio to the baseline's value; not finite if either has no latency or CPU time. */
     public double ratio(BenchmarkResult result, BenchmarkResult baseline) {
-        double figure = value.applyAsDouble(result);
-        return figure == 0 && !isRate ? Double.NaN : figure / value.applyAsDouble(baseline);
+        double figure = shown(result);
+        return figure == 0 && !isRate ? Double.NaN : figure / shown(baseline);
+    }
+
+    private double shown(BenchmarkResult result) {
+        return isThin.test(result) ? 0 : value.applyAsDouble(result);
     }
 }

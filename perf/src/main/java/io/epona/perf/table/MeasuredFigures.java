@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -17,8 +18,10 @@ import java.util.Map;
  *
  * @param caveat why the figures must not be quoted; empty if they may
  * @param conditions how the figures were obtained
+ * @param thin the percentiles of too few latencies, which tables omit
  */
-record MeasuredFigures(Map<String, Double> figures, String caveat, MeasurementConditions conditions) {
+record MeasuredFigures(
+        Map<String, Double> figures, String caveat, MeasurementConditions conditions, List<String> thin) {
     /**
      * The conditions of a measurement, as text for the table; each is empty if it is not known.
      *
@@ -45,6 +48,10 @@ record MeasuredFigures(Map<String, Double> figures, String caveat, MeasurementCo
         }
     }
 
+    MeasuredFigures(Map<String, Double> figures, String caveat, MeasurementConditions conditions) {
+        this(figures, caveat, conditions, List.of());
+    }
+
     /** For figures whose conditions are not known. */
     MeasuredFigures(Map<String, Double> figures, String caveat) {
         this(figures, caveat, new MeasurementConditions("", "", ""));
@@ -69,7 +76,11 @@ record MeasuredFigures(Map<String, Double> figures, String caveat, MeasurementCo
         for (Metric metric : Metric.all()) {
             figures.put(metric.name(), metric.value().applyAsDouble(result));
         }
-        return new MeasuredFigures(figures, result.caveat(), MeasurementConditions.of(result));
+        List<String> thin = Metric.all().stream()
+                .filter(metric -> metric.isThin().test(result))
+                .map(Metric::name)
+                .toList();
+        return new MeasuredFigures(figures, result.caveat(), MeasurementConditions.of(result), thin);
     }
 
     /**
@@ -87,7 +98,7 @@ record MeasuredFigures(Map<String, Double> figures, String caveat, MeasurementCo
             }
         });
         // The other processes were the measurements that ran while this one was suspended.
-        return new MeasuredFigures(kept, caveat.equals(BenchmarkResult.OVERLOADED) ? "" : caveat, conditions);
+        return new MeasuredFigures(kept, caveat.equals(BenchmarkResult.OVERLOADED) ? "" : caveat, conditions, thin);
     }
 
     Map<String, Object> toMap() {
@@ -97,6 +108,7 @@ record MeasuredFigures(Map<String, Double> figures, String caveat, MeasurementCo
         map.put("provider", conditions.provider);
         map.put("durability", conditions.durability);
         map.put("warmUp", conditions.warmUp);
+        map.put("thin", thin);
         return map;
     }
 
@@ -105,7 +117,8 @@ record MeasuredFigures(Map<String, Double> figures, String caveat, MeasurementCo
         return new MeasuredFigures(
                 numbers(fields.object("figures")),
                 fields.text("mark"),
-                new MeasurementConditions(fields.text("provider"), fields.text("durability"), fields.text("warmUp")));
+                new MeasurementConditions(fields.text("provider"), fields.text("durability"), fields.text("warmUp")),
+                fields.has("thin") ? fields.texts("thin") : List.of());
     }
 
     private static MeasuredFigures ofFootprint(JsonFieldReader fields) {

@@ -13,12 +13,12 @@ import java.util.stream.DoubleStream;
  * @param count the number of measurements
  */
 public record MedianAndRange(double median, double min, double max, int count) {
-    /** The spread of a figure over the samples that have it. A latency of 0 stands for too few messages. */
+    /** The spread of a figure over the samples that have it. */
     static MedianAndRange of(List<MeasuredFigures> samples, String figure) {
         return of(samples.stream()
-                .filter(figures -> figures.figures().containsKey(figure))
-                .mapToDouble(figures -> figures.figures().get(figure))
-                .filter(value -> value != 0 || !figure.endsWith(", ms")));
+                .filter(figures ->
+                        figures.figures().containsKey(figure) && !figures.thin().contains(figure))
+                .mapToDouble(figures -> figures.figures().get(figure)));
     }
 
     /** The spread of the values. Without any, its figures are NaN. */
