@@ -139,11 +139,16 @@ class SegmentDropsTest {
     }
 
     @Test
-    void shouldLimitPendingDrops() throws IOException {
+    void shouldLimitPendingDropsWithOneDeletionInEachStep() throws IOException {
         for (int i = 3; i < 20; i++) {
             drop(i, System.nanoTime());
         }
 
+        // The first step also recycles a segment.
+        for (int left = 18; left >= 3; left--) {
+            assertEquals(0, recycler.step(END, false));
+            assertEquals(left, segmentCount());
+        }
         recycler.step(END, false);
 
         assertEquals(3, segmentCount());
