@@ -16,11 +16,16 @@ public final class DeserializationFilter {
     /** Hashing nested sets takes time exponential in their depth. */
     private static final int DEPTH_LIMIT = 20;
 
+    /**
+     * Reading one of these only checks and stores its fields. That excludes {@code URL} and {@code InetAddress}, which
+     * ask a name server, and {@code PriorityQueue}, with which known attacks call a comparator.
+     */
     private static final Set<String> STANDARD_CLASSES = Set.of(
             "java.lang.Boolean",
             "java.lang.Byte",
             "java.lang.Character",
             "java.lang.Double",
+            "java.lang.Enum", // as a superclass; each enum must be allowed itself
             "java.lang.Float",
             "java.lang.Integer",
             "java.lang.Long",
@@ -31,11 +36,19 @@ public final class DeserializationFilter {
             "java.lang.String$CaseInsensitiveComparator",
             "java.math.BigDecimal",
             "java.math.BigInteger",
+            "java.math.MathContext",
+            "java.math.RoundingMode",
+            "java.net.URI",
+            "java.sql.Date",
+            "java.sql.Time",
+            "java.sql.Timestamp",
+            "java.time.DayOfWeek",
             "java.time.Duration",
             "java.time.Instant",
             "java.time.LocalDate",
             "java.time.LocalDateTime",
             "java.time.LocalTime",
+            "java.time.Month",
             "java.time.MonthDay",
             "java.time.OffsetDateTime",
             "java.time.OffsetTime",
@@ -43,15 +56,18 @@ public final class DeserializationFilter {
             "java.time.Ser",
             "java.time.Year",
             "java.time.YearMonth",
+            "java.time.ZoneId",
             "java.time.ZoneOffset",
             "java.time.ZoneRegion",
             "java.time.ZonedDateTime",
+            "java.time.temporal.ChronoUnit",
             "java.util.AbstractMap$SimpleEntry",
             "java.util.AbstractMap$SimpleImmutableEntry",
             "java.util.ArrayDeque",
             "java.util.ArrayList",
             "java.util.Arrays$ArrayList",
             "java.util.BitSet",
+            "java.util.Calendar",
             "java.util.CollSer",
             "java.util.Collections$EmptyList",
             "java.util.Collections$EmptyMap",
@@ -65,7 +81,12 @@ public final class DeserializationFilter {
             "java.util.Collections$UnmodifiableMap",
             "java.util.Collections$UnmodifiableRandomAccessList",
             "java.util.Collections$UnmodifiableSet",
+            "java.util.Currency",
             "java.util.Date",
+            "java.util.EnumMap",
+            "java.util.EnumSet",
+            "java.util.EnumSet$SerializationProxy",
+            "java.util.GregorianCalendar",
             "java.util.HashMap",
             "java.util.HashSet",
             "java.util.Hashtable",
@@ -76,15 +97,27 @@ public final class DeserializationFilter {
             "java.util.ImmutableCollections$MapN",
             "java.util.ImmutableCollections$Set12",
             "java.util.ImmutableCollections$SetN",
+            "java.util.JumboEnumSet",
             "java.util.LinkedHashMap",
             "java.util.LinkedHashSet",
             "java.util.LinkedList",
+            "java.util.Locale",
             "java.util.Map$Entry",
             "java.util.Properties",
+            "java.util.RegularEnumSet",
+            "java.util.SimpleTimeZone",
+            "java.util.TimeZone",
             "java.util.TreeMap",
             "java.util.TreeSet",
             "java.util.UUID",
-            "java.util.Vector");
+            "java.util.Vector",
+            "java.util.concurrent.TimeUnit",
+            "java.util.concurrent.atomic.AtomicBoolean",
+            "java.util.concurrent.atomic.AtomicInteger",
+            "java.util.concurrent.atomic.AtomicLong",
+            "sun.util.BuddhistCalendar",
+            "sun.util.calendar.ZoneInfo");
+
     private static final DeserializationFilter STANDARD =
             new DeserializationFilter(ClassNamePatterns.of(STANDARD_CLASSES));
 
@@ -95,8 +128,8 @@ public final class DeserializationFilter {
     }
 
     /**
-     * Allows boxed types, text, big numbers, the common collections and maps, dates and times, UUIDs, and arrays of all
-     * these.
+     * Allows boxed types, text, big numbers, the common collections and maps, dates, times and calendars, locales,
+     * currencies, UUIDs, URIs, and arrays of all these.
      */
     public static DeserializationFilter standard() {
         return STANDARD;

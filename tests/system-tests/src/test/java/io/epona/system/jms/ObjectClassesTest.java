@@ -14,14 +14,39 @@ import jakarta.jms.MessageFormatRuntimeException;
 import jakarta.jms.ObjectMessage;
 import jakarta.jms.Queue;
 import java.io.Serializable;
+import java.math.MathContext;
+import java.net.URI;
+import java.sql.Time;
+import java.sql.Timestamp;
+import java.time.DayOfWeek;
+import java.time.Month;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.Currency;
+import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SimpleTimeZone;
+import java.util.TimeZone;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Which objects a receiver accepts. */
 class ObjectClassesTest extends JmsTest {
     /** A class that is not allowed by default. */
     record Order(String id) implements Serializable {}
+
+    /** An enum that is not allowed by default. The constant with a body has a class of its own. */
+    enum Status {
+        OPEN,
+        SHIPPED {}
+    }
 
     private static final String PROPERTY = "io.epona.jms.objectClasses";
 
@@ -68,6 +93,60 @@ class ObjectClassesTest extends JmsTest {
             assertEquals(new Order("by property"), consumer.receiveBody(Order.class, TIMEOUT_MS));
         } finally {
             System.clearProperty(PROPERTY);
+        }
+    }
+
+    private Object receive(String options) throws Exception {
+        try (JMSContext context =
+                new EponaConnectionFactory(uri() + (uri().contains("?") ? "&" : "?") + options).createContext()) {
+            return context.createConsumer(context.createQueue("objects"))
+                    .receive(TIMEOUT_MS)
+                    .getBody(Serializable.class);
+        }
+    }
+
+    @Test
+    void shouldAcceptThePlainValueTypesOfTheJdk() throws Exception {
+        ArrayList<Object> values = new ArrayList<>(List.of(
+                new Timestamp(1),
+                new java.sql.Date(2),
+                new Time(3),
+                Calendar.getInstance(TimeZone.getTimeZone("Europe/Paris"), Locale.FRANCE),
+                Calendar.getInstance(Locale.forLanguageTag("th-TH")),
+                new SimpleTimeZone(0, "Z"),
+                Locale.GERMANY,
+                Currency.getInstance("EUR"),
+                URI.create("urn:order:1"),
+                MathContext.DECIMAL64,
+                EnumSet.of(DayOfWeek.MONDAY),
+                Month.MAY,
+                ChronoUnit.DAYS,
+                TimeUnit.SECONDS));
+        send(values);
+        send(new ArrayList<>(List.of(new AtomicBoolean(true), new AtomicInteger(1), new AtomicLong(2))));
+
+        assertEquals(values, receive("prefetchMessages=0"));
+        assertEquals("[true, 1, 2]", receive("prefetchMessages=0").toString());
+    }
+
+    @Test
+    void shouldAcceptTheEnumsOfAnAllowedPackage() throws Exception {
+        ArrayList<Object> values = new ArrayList<>(
+                List.of(Status.SHIPPED, EnumSet.allOf(Status.class), new EnumMap<>(Map.of(Status.OPEN, 1))));
+        send(values);
+
+        assertEquals(values, receive("objectClasses=io.epona.system.jms.*"));
+    }
+
+    @Test
+    void shouldRejectAnEnumOfAnotherPackageAndAUrl() throws Exception {
+        for (Serializable value : List.of(
+                Status.OPEN,
+                EnumSet.noneOf(Status.class),
+                URI.create("file:/orders").toURL())) {
+            send(value);
+
+            assertThrows(MessageFormatException.class, () -> receive("objectClasses=com.acme.**"));
         }
     }
 
