@@ -88,6 +88,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.MAX_MESSAGE_SIZE,
             ConfigKey.SCRUB_RATE,
             ConfigKey.SORT_DELAY_MS,
+            ConfigKey.INHERIT,
             ConfigKey.VERIFY_SENDER,
             ConfigKey.SHARD_REQUIRED,
             ConfigKey.HTTP_CLIENT_CERTIFICATES,

@@ -543,7 +543,13 @@ public enum ConfigKey {
             ConfigValueRule.number(0, 31_536_000_000L, "ms"),
             "how long a standby keeps the log that the primary has dropped, to [restore a point in time](../operations/site-drills.md#restoring-a-point-in-time)"),
     /** Creation on first use. */
-    AUTO_CREATE("destinations.autoCreate", "true", ConfigValueRule.flag(), "create queues and topics on first use");
+    AUTO_CREATE("destinations.autoCreate", "true", ConfigValueRule.flag(), "create queues and topics on first use"),
+    /** Inheritance between destination patterns. */
+    INHERIT(
+            "destinations.inherit",
+            "false",
+            ConfigValueRule.flag(),
+            "a pattern inherits its missing keys from broader ones");
 
     private final String key;
     private final String defaultText;

@@ -27,6 +27,7 @@ public final class ServerConfiguration {
     private static final String DESTINATIONS = "destinations.";
     private static final String DEFAULT = "default";
     private static final String COMMAND_LINE = "command line";
+    private static final int MAX_INHERITANCE_WARNINGS = 10;
 
     private final Map<ConfigKey, Value> values = new EnumMap<>(ConfigKey.class);
     /** Destination settings by pattern, in the order in which they are matched. */
@@ -75,6 +76,7 @@ public final class ServerConfiguration {
             configuration.addEntry(entry, true);
         }
         configuration.applyBaseDirectory();
+        configuration.applyInheritance();
         configuration.warnOfHiddenRules();
         configuration.warnings.addAll(environment.checkUnknown());
         return configuration;
@@ -143,6 +145,41 @@ public final class ServerConfiguration {
         }
         rules.put(pattern, new TreeMap<>());
         rules.putAll(later);
+    }
+
+    /** Unless the configuration has decided either way, warns of the values that inheritance would change. */
+    private void applyInheritance() {
+        RuleInheritance<Value> inheritance = new RuleInheritance<>(new LinkedHashMap<>(rules));
+        if (flag(ConfigKey.INHERIT)) {
+            rules.clear();
+            rules.putAll(inheritance.completedRules());
+        } else if (isDefault(ConfigKey.INHERIT)) {
+            List<String> earlier = new ArrayList<>();
+            for (String pattern : rules.keySet()) {
+                // A hidden rule does not apply, and has its own warning.
+                if (hiddenRules.size() < MAX_INHERITANCE_WARNINGS
+                        && earlier.stream()
+                                .noneMatch(other -> NamePattern.of(other).covers(pattern))) {
+                    warnOfLostKeys(pattern, inheritance.inheritedBy(pattern));
+                }
+                if (NamePattern.isPattern(pattern)) {
+                    earlier.add(pattern);
+                }
+            }
+        }
+    }
+
+    private void warnOfLostKeys(String pattern, Map<DestinationConfigKey, Value> inherited) {
+        List<String> keys = inherited.keySet().stream()
+                .filter(key ->
+                        !inherited.get(key).text().equals(key.definition().defaultText()))
+                .map(DestinationConfigKey::key)
+                .toList();
+        if (!keys.isEmpty()) {
+            hiddenRules.add(
+                    "rule does not inherit the keys of broader patterns; repeat them, or set destinations.inherit"
+                            + " to true or false: pattern=" + pattern + " keys=" + String.join(",", keys));
+        }
     }
 
     /** Reports each setting whose pattern is covered by an earlier one, unless that has the same value. */
@@ -223,7 +260,7 @@ public final class ServerConfiguration {
         return Stream.concat(warnings.stream(), hiddenRules.stream()).toList();
     }
 
-    /** Returns those of the {@link #warnings} that are about a rule which an earlier one hides. */
+    /** Returns those of the {@link #warnings} that are about keys which an earlier rule hides. */
     public List<String> hiddenRules() {
         return List.copyOf(hiddenRules);
     }

@@ -37,9 +37,12 @@ final class SetupTemplates {
             users=users.txt
             rights=rights.txt
 
+            # The pattern # matches every destination. A narrower one, as in
+            # destinations.app.orders.maxDeliveries=5, inherits the keys that it does not set.
+            destinations.inherit=true
+
             # A message that fails is retried after 1, 2, 4 and up to 60 seconds. After ten deliveries, it
-            # moves to the queue DLQ.NAME. The pattern # matches every destination. Only the first matching
-            # pattern applies, so put narrower ones above these lines.
+            # moves to the queue DLQ.NAME.
             destinations.#.redeliveryDelayMs=1s
             destinations.#.maxRedeliveryDelayMs=60s
             destinations.#.maxDeliveries=10
