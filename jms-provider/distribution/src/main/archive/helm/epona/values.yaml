@@ -70,6 +70,10 @@ logLevel: info
 # Further environment variables, as in a container's env.
 extraEnv: []
 
+# Further volumes of the pods, and their mounts in the broker's container, such as for the truststore of an LDAP server.
+extraVolumes: []
+extraVolumeMounts: []
+
 # JVM options. The rest of the memory limit is for direct memory, replication buffers and the page cache.
 javaOptions: -XX:MaxRAMPercentage=40
 

@@ -195,6 +195,9 @@ spec:
               mountPath: /etc/epona/site
               readOnly: true
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - name: tmp
           emptyDir: {}
@@ -225,6 +228,9 @@ spec:
           secret:
             secretName: {{ . | quote }}
             defaultMode: 288
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

@@ -265,6 +265,19 @@ class HelmChartTest {
     }
 
     @Test
+    void shouldMountExtraVolumes() throws Exception {
+        String values = ",enabled=true,extraVolumes[0].name=ldap,extraVolumes[0].secret.secretName=company-ca"
+                + ",extraVolumeMounts[0].name=ldap,extraVolumeMounts[0].mountPath=/etc/epona/ldap";
+
+        RenderedChart chart = RenderedChart.of(directory, REQUIRED + values);
+
+        assertEquals("company-ca", chart.pod().at("volumes").named("ldap").text("secret", "secretName"));
+        assertEquals(
+                "/etc/epona/ldap",
+                chart.container().at("volumeMounts").named("ldap").text("mountPath"));
+    }
+
+    @Test
     void shouldPassTheLogLevelAndExtraVariables() throws Exception {
         String values = ",logLevel=debug,extraEnv[0].name=TZ,extraEnv[0].value=Asia/Tokyo,storage.size=1.5Ti";
 
