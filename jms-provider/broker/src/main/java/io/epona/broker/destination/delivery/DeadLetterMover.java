@@ -174,11 +174,26 @@ public final class DeadLetterMover {
         long logEnd = statistics.trace().logEnd();
         DeadLetterOutcome outcome =
                 target.isEmpty() ? DeadLetterOutcome.TO_BE_DROPPED : tryMove(queue, chunk, index, target, cause, nowMs);
+        if (outcome == DeadLetterOutcome.TO_BE_DROPPED && cause == DeadLetterCause.EXPIRED) {
+            logFirstExpiry(queue);
+        }
         if (outcome == DeadLetterOutcome.MOVED || outcome == DeadLetterOutcome.TO_BE_DROPPED) {
             statistics.trace().onLeft(queue, number, cause.label(), logEnd);
             statistics.onDeadLettered(queue, cause);
         }
         return outcome;
+    }
+
+    /** Temporary queues and non-durable subscriptions are left out, because they come and go with their clients. */
+    private void logFirstExpiry(MessageQueue queue) {
+        if (queue.isDurable() && statistics.of(queue).expired() == 0) {
+            LOGGER.info(
+                    "expired message dropped, because no expiryQueue is set; further ones are only counted: destination={}{}",
+                    queue.fullName().uri(),
+                    queue.fullName().isTopic()
+                            ? " subscription=" + queue.fullName().text()
+                            : "");
+        }
     }
 
     private DeadLetterOutcome tryMove(

@@ -8,11 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.epona.broker.BrokerBuilder;
+import io.epona.broker.destination.delivery.DeadLetterMover;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.settings.DestinationSettings;
+import io.epona.logging.AsyncLogger;
 import io.epona.system.jms.JmsTest;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -20,7 +27,9 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Messages that expire. */
 class ExpiryTest extends JmsTest {
@@ -59,6 +68,36 @@ class ExpiryTest extends JmsTest {
             assertEquals(0, expired.getJMSExpiration());
             assertEquals("x", expired.getStringProperty("text"));
             assertEquals(sent.getJMSMessageID(), expired.getJMSMessageID());
+        }
+    }
+
+    @Test
+    void shouldLogOnlyTheFirstDroppedMessageOfAQueue() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(DeadLetterMover.class);
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        logger.setLevel(Level.INFO);
+        try (Connection connection = connect();
+                Session session = connection.createSession()) {
+            MessageProducer producer = session.createProducer(null);
+            for (String name : List.of("logged.orders", "logged.orders", "kept.orders")) {
+                producer.send(session.createQueue(name), session.createMessage(), DeliveryMode.PERSISTENT, 4, TTL_MS);
+            }
+            assertNotNull(session.createConsumer(session.createQueue("EXPIRED.kept.orders"))
+                    .receive(TIMEOUT_MS));
+            assertNull(
+                    session.createConsumer(session.createQueue("logged.orders")).receiveNoWait());
+            AsyncLogger.flush();
+
+            assertEquals(
+                    List.of("queue://logged.orders"),
+                    lines.list.stream()
+                            .map(line -> line.getFormattedMessage().replaceFirst(".*destination=", ""))
+                            .toList());
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(lines);
         }
     }
 
