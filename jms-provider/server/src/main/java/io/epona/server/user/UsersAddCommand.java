@@ -100,6 +100,13 @@ final class UsersAddCommand implements Callable<Integer> {
                             + " accident, restore it now, because a running broker locks all other users out: file="
                             + file.path());
         }
+        if (file.isUnconfigured()) {
+            spec.commandLine()
+                    .getErr()
+                    .println("warning: a broker uses this file only if its setting users names it; to change"
+                            + " the users of a configured broker, add --config: file="
+                            + file.path().toAbsolutePath());
+        }
         return CliExitCode.OK;
     }
 

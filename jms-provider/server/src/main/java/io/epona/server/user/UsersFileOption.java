@@ -28,6 +28,8 @@ final class UsersFileOption {
             description = "Broker configuration file that supplies the default of --file.")
     private Path configFile;
 
+    private boolean isUnconfigured;
+
     /** Reads the configuration as the broker does; {@code configFile} may be null. */
     static ServerConfiguration configuration(Path configFile) throws CommandFailedException {
         try {
@@ -47,9 +49,16 @@ final class UsersFileOption {
 
     Path path() throws CommandFailedException {
         if (file == null) {
-            file = usersFile(configuration(configFile));
+            ServerConfiguration configuration = configuration(configFile);
+            isUnconfigured = !configuration.has(ConfigKey.USERS);
+            file = usersFile(configuration);
         }
         return file;
+    }
+
+    /** Whether {@link #path} has returned the default, which neither an option nor a setting names. */
+    boolean isUnconfigured() {
+        return isUnconfigured;
     }
 
     List<User> read() throws CommandFailedException, IOException {

@@ -81,6 +81,21 @@ class UsersSystemTest {
     }
 
     @Test
+    void shouldWarnIfTheConfigurationNamesNoUsersFile() throws Exception {
+        Path config = Files.writeString(directory.resolve("epona.properties"), "users=" + file.replace('\\', '/'));
+        String[] add = {"users", "add", "bob", "--password-file", right, "--config", config.toString()};
+        assertEquals(List.of(), CliResult.run("", add).err());
+        Files.writeString(config, "");
+
+        try (CliProcess process =
+                CliProcess.startJvm(List.of("-Duser.dir=" + directory), EponaCli.class.getName(), add)) {
+            assertEquals(0, process.exitCode());
+            assertTrue(
+                    process.err().toString().contains("only if its setting users names it"), process.err()::toString);
+        }
+    }
+
+    @Test
     void shouldKeepRolesWhenThePasswordChanges() throws Exception {
         users("add", "ops", "--roles", "admin", "--password-file", right);
         String before = text();
