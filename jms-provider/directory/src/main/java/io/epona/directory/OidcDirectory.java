@@ -54,12 +54,14 @@ public final class OidcDirectory implements UserDirectory {
     private static final long DOWNLOAD_INTERVAL_MS = 2_000;
 
     private final DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+    private final String audience;
     private final String userClaim;
     private final String groupsClaim;
     private final boolean acceptsIdTokens;
     private final AtomicBoolean hasReportedAbsentGroups = new AtomicBoolean();
 
     private OidcDirectory(Builder builder) {
+        audience = builder.audience;
         userClaim = builder.userClaim;
         groupsClaim = builder.groupsClaim;
         acceptsIdTokens = builder.acceptsIdTokens;
@@ -74,9 +76,7 @@ public final class OidcDirectory implements UserDirectory {
         processor.setJWSTypeVerifier(new DefaultJOSEObjectTypeVerifier<>(
                 JOSEObjectType.JWT, new JOSEObjectType("at+jwt"), new JOSEObjectType("application/at+jwt"), null));
         processor.setJWTClaimsSetVerifier(new DefaultJWTClaimsVerifier<>(
-                builder.audience,
-                new JWTClaimsSet.Builder().issuer(builder.issuer).build(),
-                Set.of()));
+                new JWTClaimsSet.Builder().issuer(builder.issuer).build(), Set.of()));
     }
 
     /**
@@ -94,7 +94,11 @@ public final class OidcDirectory implements UserDirectory {
         SignedJWT signed = parse(token);
         JWTClaimsSet verified = verify(signed);
         TokenClaims claims = new TokenClaims(verified.getClaims());
-        if (verified.getExpirationTime() == null) {
+        if (!verified.getAudience().contains(audience)) {
+            throw new LoginRefusedException(
+                    "token is not for oidc.audience; in Keycloak, give the client an audience mapper: expected="
+                            + audience + " found=" + verified.getAudience());
+        } else if (verified.getExpirationTime() == null) {
             throw new LoginRefusedException("token has no expiry");
         }
         checkPurpose(signed.getHeader().getType(), claims);
@@ -159,7 +163,6 @@ public final class OidcDirectory implements UserDirectory {
 
         private Builder(String issuer, String audience) {
             this.issuer = issuer;
-            // The library would take null for any audience.
             this.audience = Objects.requireNonNull(audience, "audience");
         }
 

@@ -5,6 +5,7 @@ import static io.epona.server.directory.DirectoryBroker.assertSendsAndReceives;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -153,6 +154,10 @@ class OidcLoginTest {
                 assertThrows(LoginRefusedException.class, () -> directory.authenticate("", token), flaw));
         assertEquals(
                 "alice", directory.authenticate("", String.join(".", valid)).name());
+        String hint = assertThrows(
+                        LoginRefusedException.class, () -> directory.authenticate("", tokens.get("other audience")))
+                .getMessage();
+        assertTrue(hint.endsWith("audience mapper: expected=epona found=[another]"), hint);
     }
 
     @Test
