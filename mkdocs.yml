@@ -34,6 +34,7 @@ nav:
   - Application guides:
       - Frameworks and clients:
           - guide/client.md
+          - guide/jms-api.md
           - guide/embedded.md
           - guide/spring-boot.md
           - guide/quarkus.md
