@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
+import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.cluster.LocalCluster.Spot;
 import io.epona.cluster.files.NodeDataDirectories;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -157,11 +159,12 @@ class ResyncTest {
         cluster.start(leader, first);
         cluster.send("forgotten", "forgotten, too");
         awaitJournal(leader);
+        long term = awaitTerm(leader, first);
         cluster.stop(leader, first);
         NodeDataDirectories.delete(cluster.data(first));
         Files.move(directory.resolve("backup"), cluster.data(first));
         Files.delete(cluster.data(first).resolve("cluster/node"));
-        cluster.start(first, second);
+        startFromTerm(term, first, second);
         cluster.send("later");
 
         cluster.start(leader);
@@ -180,17 +183,47 @@ class ResyncTest {
         cluster.stop(second);
         cluster.send("forgotten");
         awaitJournal(leader);
+        long term = awaitTerm(leader, first);
         cluster.stop(leader, first);
         NodeDataDirectories.delete(cluster.data(first));
         Files.move(directory.resolve("backup"), cluster.data(first));
         Files.delete(cluster.data(first).resolve("cluster/node"));
-        cluster.start(first, second);
+        startFromTerm(term, first, second);
         cluster.send("later");
 
         cluster.start(leader);
 
         assertDiverged(leader, List.of("the-first", "forgotten"));
         assertEquals(List.of("the-first", "later"), stopAndBrowseAlone(leader));
+    }
+
+    /**
+     * Restarts the nodes until they have reached a term. If the stopped node had needed an additional election, it
+     * would otherwise have the most recent log, and win the next one.
+     */
+    private void startFromTerm(long term, int... nodes) {
+        cluster.start(nodes);
+        while (awaitTerm(nodes) < term) {
+            cluster.stop(nodes);
+            cluster.start(nodes);
+        }
+    }
+
+    /** Waits until one of the nodes is the leader, and returns its term. */
+    private long awaitTerm(int... nodes) {
+        AtomicLong term = new AtomicLong(-1);
+        cluster.await(
+                () -> {
+                    for (int node : nodes) {
+                        ClusterView.Member member = cluster.view(node).members().get(node);
+                        if (member.role() == ClusterView.Role.LEADER) {
+                            term.set(member.term());
+                        }
+                    }
+                    return term.get() >= 0;
+                },
+                "leader");
+        return term.get();
     }
 
     /** A batch is confirmed before it is in the journal. */
