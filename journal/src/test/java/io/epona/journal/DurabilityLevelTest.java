@@ -24,6 +24,17 @@ class DurabilityLevelTest {
         await(() -> test.journal().durablePosition() == position, "durable position");
     }
 
+    /**
+     * Returns whether the owner's thread has written the records. The journal leaves them to its writer if that thread
+     * is still finishing a batch, or if recent writes were slow.
+     */
+    private static boolean flushInline(TestJournal test, DurabilityLevel level) {
+        long position = test.journal().appendPosition();
+        boolean isInline = test.journal().flushInline(level);
+        await(() -> test.journal().durablePosition() == position, "durable position");
+        return isInline;
+    }
+
     @Test
     void shouldNotSyncUnlessRequired() throws Exception {
         try (TestJournal test = open()) {
@@ -31,8 +42,12 @@ class DurabilityLevelTest {
             disk.failNextForce(new java.io.IOException("nobody should force"));
             test.appendGroup(100);
             flush(test, DurabilityLevel.OS);
-            test.appendGroup(100);
-            assertTrue(test.journal().flushInline(DurabilityLevel.OS));
+            await(
+                    () -> {
+                        test.appendGroup(1);
+                        return flushInline(test, DurabilityLevel.OS);
+                    },
+                    "a write on the owner's thread");
 
             assertEquals(synced, test.journal().syncedPosition());
             assertNull(test.heardFailure);
@@ -62,9 +77,13 @@ class DurabilityLevelTest {
             long end = test.journal().appendPosition();
             await(() -> test.journal().syncedPosition() == end, "synced position");
 
-            test.appendGroup(100);
-            flush(test, DurabilityLevel.OS);
-            assertTrue(test.journal().flushInline(DurabilityLevel.FSYNC));
+            await(
+                    () -> {
+                        test.appendGroup(1);
+                        flush(test, DurabilityLevel.OS);
+                        return flushInline(test, DurabilityLevel.FSYNC);
+                    },
+                    "an fsync on the owner's thread");
             assertEquals(test.journal().appendPosition(), test.journal().syncedPosition());
             assertEquals(test.appended, TestJournal.recover(powerLoss()));
         }
