@@ -1,13 +1,12 @@
 package io.epona.jms.admin;
 
-import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.link.AdminRequest;
 import io.epona.jms.link.AdminRequestSender.BulkStepResult;
 import io.epona.jms.link.AdminRequestSender.QueueCursor;
 import io.epona.jms.link.ShardRouting;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.BulkRequest;
 import io.epona.jms.request.ShardFanOut;
-import io.epona.protocol.ErrorCode;
 import io.epona.protocol.shard.ShardMap;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
@@ -16,8 +15,6 @@ import java.util.function.LongConsumer;
 
 /** Runs an operation on the messages of all shards, as a series of bounded requests. Thread-safe; methods block. */
 final class BulkOperations {
-    private static final int STEP_MESSAGES = 1_000;
-
     private final ShardFanOut fanOut;
 
     BulkOperations(ShardFanOut fanOut) {
@@ -42,27 +39,28 @@ final class BulkOperations {
     }
 
     /** The same, with a plan for each {@linkplain #pass pass}. */
-    MessagesHandled run(ShardRouting routing, Plan plan, long limit, LongConsumer progress) throws JMSException {
-        ShardMap map = fanOut.map();
-        MessagesHandled first = pass(routing, plan, limit, progress);
-        if (!hasChangedSince(map) || first.count() == limit) {
-            return first;
+    MessagesHandled run(ShardRouting routing, Plan plan, long limit, LongConsumer listener) throws JMSException {
+        BulkProgress progress = new BulkProgress(limit, listener);
+        while (true) {
+            ShardMap map = fanOut.map();
+            long leftInFlight = pass(routing, plan, progress);
+            if (!hasChangedSince(map) || progress.isAtLimit()) {
+                return progress.result(leftInFlight);
+            }
         }
-        long left = limit == Long.MAX_VALUE ? limit : limit - first.count();
-        MessagesHandled rest = run(routing, plan, left, done -> progress.accept(first.count() + done));
-        return new MessagesHandled(first.count() + rest.count(), rest.leftInFlight());
     }
 
     /**
      * Like {@link #run}, for an operation after which the messages still match. Another pass finds them again, so only
      * the last counts.
      */
-    MessagesHandled runInPlace(BulkRequest request, long limit, LongConsumer progress) throws JMSException {
+    MessagesHandled runInPlace(BulkRequest request, long limit, LongConsumer listener) throws JMSException {
         while (true) {
             ShardMap map = fanOut.map();
-            MessagesHandled handled = pass(request.routing(), shards -> List.of(request), limit, progress);
-            if (!hasChangedSince(map) || handled.count() == limit) {
-                return handled;
+            BulkProgress progress = new BulkProgress(limit, listener);
+            long leftInFlight = pass(request.routing(), shards -> List.of(request), progress);
+            if (!hasChangedSince(map) || progress.isAtLimit()) {
+                return progress.result(leftInFlight);
             }
         }
     }
@@ -74,53 +72,50 @@ final class BulkOperations {
     /**
      * The sources of a handover come first, so that no message can pass from a shard that is still to come to one that
      * is done. If a move begins meanwhile, that order may be wrong, and the shards need another pass.
+     *
+     * @return how many messages were left because they are in flight
      */
-    private MessagesHandled pass(ShardRouting routing, Plan plan, long limit, LongConsumer progress)
-            throws JMSException {
+    private long pass(ShardRouting routing, Plan plan, BulkProgress progress) throws JMSException {
         ShardMap map = fanOut.map();
         List<AdminSession> shards = fanOut.select(routing).stream()
                 .sorted(Comparator.comparingInt(shard -> map == null ? 0 : map.handoverRank(shard.shard())))
                 .toList();
         List<BulkRequest> requests = plan.prepare(shards);
-        long[] count = {0};
         List<Long> leftInFlight = ShardFanOut.wherePresent(shards, routing, shard -> {
             long skipped = 0;
             for (BulkRequest request : requests) {
-                long before = count[0];
                 // After a change of the map, this shard's messages could overtake those that an earlier one has left.
-                if (before > 0 && before == limit || hasChangedSince(map)) {
+                if (hasChangedSince(map)) {
                     break;
                 }
-                long left = limit == Long.MAX_VALUE ? limit : limit - before;
-                MessagesHandled handled = inSteps(shard, request, plan, left, done -> progress.accept(before + done));
-                count[0] += handled.count();
-                skipped += handled.leftInFlight();
+                skipped += inSteps(shard, request, plan, progress);
             }
             return skipped;
         });
-        return new MessagesHandled(count[0], leftInFlight.stream().reduce(0L, Long::sum));
+        return leftInFlight.stream().reduce(0L, Long::sum);
     }
 
-    private static MessagesHandled inSteps(
-            AdminSession shard, BulkRequest request, Plan plan, long limit, LongConsumer progress) throws JMSException {
-        if (limit < 1) {
-            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "limit must be at least 1: limit=" + limit);
-        }
-        long count = 0;
+    private static long inSteps(AdminSession shard, BulkRequest request, Plan plan, BulkProgress progress)
+            throws JMSException {
         long leftInFlight = 0;
         QueueCursor cursor = QueueCursor.START;
         boolean isComplete = false;
-        while (!isComplete && count < limit) {
-            BulkStepResult result = shard.call(request.step(cursor, (int) Math.min(STEP_MESSAGES, limit - count)));
-            count += result.count();
+        while (!isComplete && !progress.isAtLimit()) {
+            AdminRequest<BulkStepResult> step = request.step(cursor, progress.nextStep());
+            // A repeated step would handle as many messages again.
+            BulkStepResult result = progress.isLimited() ? shard.callAtMostOnce(step) : shard.call(step);
+            if (result == null) {
+                progress.onResponseLost();
+                continue;
+            }
             leftInFlight += result.passedOver();
             cursor = result.cursor();
             isComplete = result.isComplete();
-            progress.accept(count);
+            progress.onHandled(result.count());
             if (!isComplete && result.count() == 0) {
                 plan.onUnfinished(shard);
             }
         }
-        return new MessagesHandled(count, leftInFlight);
+        return leftInFlight;
     }
 }

@@ -4,6 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SessionTransport;
+import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.OutgoingFrame;
 import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
@@ -40,6 +41,15 @@ public final class AdminRequestSender {
     private static final int QUOTED_LENGTH = 100;
     private static final MinVersion START_POSITIONS = new MinVersion(
             Protocol.START_POSITION_VERSION, "broker is too old for subscriptions with a start position");
+
+    private static final ErrorCodeAndText NOT_REPEATED =
+            new ErrorCodeAndText(ErrorCode.ILLEGAL_STATE, "request may have taken effect before a reconnect");
+
+    private enum Mode {
+        REPEATED,
+        OPTIONAL,
+        AT_MOST_ONCE
+    }
 
     private final SessionLock lock;
     private final RequestsAwaitingResponse requests;
@@ -180,7 +190,7 @@ public final class AdminRequestSender {
      * @return the decoded response; null if it has no data
      */
     public <R> R call(AdminRequest<R> request) throws JMSException {
-        return call(request, false);
+        return call(request, Mode.REPEATED);
     }
 
     /**
@@ -188,10 +198,18 @@ public final class AdminRequestSender {
      * rejects the request.
      */
     public <R> R tryCall(AdminRequest<R> request) throws JMSException {
-        return call(request, true);
+        return call(request, Mode.OPTIONAL);
     }
 
-    private <R> R call(AdminRequest<R> request, boolean isOptional) throws JMSException {
+    /**
+     * Like {@link #call(AdminRequest)}, for a request that is not idempotent. Returns null after a reconnect, instead
+     * of repeating a request that the broker may have executed.
+     */
+    public <R> R callAtMostOnce(AdminRequest<R> request) throws JMSException {
+        return call(request, Mode.AT_MOST_ONCE);
+    }
+
+    private <R> R call(AdminRequest<R> request, Mode mode) throws JMSException {
         MinVersion version = request.minVersion();
         int length = measure(request);
         AdminRequest.Encoding encoding = request.encoding();
@@ -202,14 +220,16 @@ public final class AdminRequestSender {
         try {
             version.require(transport.protocolVersion());
             RequestsAwaitingResponse.Request sent = requests.beginAwaited(frame);
-            sent.checkBeforeReplay(() -> version.refusalOfReplay(transport.protocolVersion(), sent.isInDoubt()));
-            if (isOptional) {
+            sent.checkBeforeReplay(() -> mode == Mode.AT_MOST_ONCE && sent.isInDoubt()
+                    ? NOT_REPEATED
+                    : version.refusalOfReplay(transport.protocolVersion(), sent.isInDoubt()));
+            if (mode == Mode.OPTIONAL) {
                 requests.awaitIfReachable(sent, request.description());
             } else {
                 requests.await(sent, request.description());
             }
             Object response = responses.remove(sent.number());
-            if (!isOptional) {
+            if (mode != Mode.OPTIONAL && sent.rejection() != NOT_REPEATED) {
                 sent.throwIfRejected();
             }
             return request.response().cast(response);

@@ -47,6 +47,11 @@ public final class AdminSession {
         return sender.call(request);
     }
 
+    /** See {@link AdminRequestSender#callAtMostOnce}. */
+    public <R> R callAtMostOnce(AdminRequest<R> request) throws JMSException {
+        return sender.callAtMostOnce(request);
+    }
+
     public void list(ListingRequest listing, Consumer<ListingRow> consumer) throws JMSException {
         ListingPage page = call(listing.first(PAGE_ROWS));
         page.rows().forEach(consumer);

@@ -1,0 +1,61 @@
+package io.epona.jms.admin;
+
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.protocol.ErrorCode;
+import jakarta.jms.JMSException;
+import java.util.function.LongConsumer;
+
+/**
+ * Counts the messages of one bulk operation against its limit. A step whose response was lost counts with all the
+ * messages that it may have handled, so the limit holds whatever the broker did. Not thread-safe.
+ */
+final class BulkProgress {
+    private static final int STEP_MESSAGES = 1_000;
+
+    private final long limit;
+    private final LongConsumer listener;
+    private long count;
+    private long inDoubt;
+
+    /** @param limit {@link Long#MAX_VALUE} for none */
+    BulkProgress(long limit, LongConsumer listener) throws JMSException {
+        if (limit < 1) {
+            throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "limit must be at least 1: limit=" + limit);
+        }
+        this.limit = limit;
+        this.listener = listener;
+    }
+
+    boolean isLimited() {
+        return limit != Long.MAX_VALUE;
+    }
+
+    boolean isAtLimit() {
+        return nextStep() == 0;
+    }
+
+    /** How many messages the next step may handle. */
+    int nextStep() {
+        return (int) Math.min(STEP_MESSAGES, limit - count - inDoubt);
+    }
+
+    void onHandled(long messages) {
+        count += messages;
+        listener.accept(count);
+    }
+
+    void onResponseLost() {
+        inDoubt += nextStep();
+    }
+
+    /** @throws JMSException if the operation has stopped at a limit that it may not have reached */
+    MessagesHandled result(long leftInFlight) throws JMSException {
+        if (inDoubt > 0 && isAtLimit()) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    "connection was lost during the operation, which has stopped so as not to exceed its limit; check"
+                            + " the queue before you repeat it: handledAtLeast=" + count + " handledAtMost=" + limit);
+        }
+        return new MessagesHandled(count, leftInFlight);
+    }
+}
