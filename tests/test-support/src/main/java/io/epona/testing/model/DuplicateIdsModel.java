@@ -10,6 +10,9 @@ final class DuplicateIdsModel {
     /** Beyond the limit, the windows are cut until this fraction of it is free. */
     private static final int ROOM_PARTS = 64;
 
+    /** Marks the id of a non-persistent message, which makes only non-persistent repeats duplicates. */
+    private static final String NON_PERSISTENT = "non-persistent ";
+
     private final DestinationTopologyModel topology;
     private final int limit;
 
@@ -26,12 +29,13 @@ final class DuplicateIdsModel {
         if (scoped == null) {
             return true;
         }
-        if (destination.duplicateIds.contains(scoped)) {
+        String stored = message.isPersistent() ? scoped : NON_PERSISTENT + scoped;
+        if (destination.duplicateIds.contains(scoped) || destination.duplicateIds.contains(stored)) {
             return false;
         }
-        destination.duplicateIds.add(scoped);
+        destination.duplicateIds.add(stored);
         if (!message.isPersistent()) {
-            destination.volatileIds.add(scoped);
+            destination.volatileIds.add(stored);
         }
         destination.trimDuplicateIds(policy.number("duplicateWindow"));
         if (total() > limit) {
@@ -58,7 +62,7 @@ final class DuplicateIdsModel {
             ModelDestination destination = topology.find(message.destination());
             String id = scopedId(message);
             String entry = message.destination() + " " + id;
-            if (added.contains(entry) || destination != null && destination.volatileIds.contains(id)) {
+            if (added.contains(entry) || destination != null && destination.volatileIds.contains(NON_PERSISTENT + id)) {
                 return true;
             } else if (id != null && !message.isPersistent()) {
                 added.add(entry);

@@ -197,10 +197,15 @@ public final class DuplicateIdStore implements JournaledState {
         return false;
     }
 
-    /** Whether it depends on the outcome of a source's transaction if a message with this id is a duplicate. */
+    /**
+     * Whether it depends on the outcome of a source's transaction if a message with this id is a duplicate.
+     *
+     * @param id that of a message, or one of the {@link #latest} of a window
+     */
     public boolean isUndecided(int destination, UUID id) {
         for (int source = 0; source < ShardMap.MAX_SHARDS; source++) {
-            if (contains(undecidedWindow(destination, source), id)) {
+            int window = undecidedWindow(destination, source);
+            if (contains(window, id) || contains(window, DuplicateWindow.otherForm(id))) {
                 return !contains(destination, id);
             }
         }

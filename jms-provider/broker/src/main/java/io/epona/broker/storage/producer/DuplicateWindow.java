@@ -19,7 +19,9 @@ import java.util.function.Consumer;
  * the ids that the destination has accepted. Records name ordinals, so recovery may apply them in any order, and twice.
  *
  * <p>A restart loses a non-persistent message, so its repeat must then be accepted. The journal has a placeholder for
- * the id of such a message, so that recovery and followers still arrive at windows of the same length.
+ * the id of such a message, so that recovery and followers still arrive at windows of the same length. For the same
+ * reason, it cannot stand in for a persistent repeat, so the window has its id in a {@linkplain #otherForm form} that
+ * only non-persistent repeats look for.
  */
 final class DuplicateWindow {
     /** The heap that an id takes: its hash, a set entry, and two references. */
@@ -65,13 +67,19 @@ final class DuplicateWindow {
      */
     boolean add(UUID id, boolean isPersistent, int capacity) {
         trim(capacity);
-        if (ids.contains(id)) {
+        UUID stored = isPersistent ? id : otherForm(id);
+        if (ids.contains(id) || ids.contains(stored)) {
             return false;
         }
         int index = (int) (end % BLOCK_SIZE);
-        put(end, id).nonPersistent.set(index, !isPersistent);
+        put(end, stored).nonPersistent.set(index, !isPersistent);
         trim(capacity);
         return true;
+    }
+
+    /** Converts an id to the form that a non-persistent message leaves in a window, and back. */
+    static UUID otherForm(UUID id) {
+        return new UUID(id.getMostSignificantBits(), ~id.getLeastSignificantBits());
     }
 
     /** Forgets all but the latest ids, and returns whether there were more. */

@@ -138,6 +138,24 @@ class DuplicateDetectionTest extends JmsTest {
     }
 
     @Test
+    void shouldKeepAPersistentRepeatOfANonPersistentMessage() throws Exception {
+        try (JMSContext context = context(JMSContext.AUTO_ACKNOWLEDGE)) {
+            context.createProducer()
+                    .setDeliveryMode(DeliveryMode.NON_PERSISTENT)
+                    .setProperty(ID, 1)
+                    .send(QUEUE, "1")
+                    .send(QUEUE, "2");
+            send(context, QUEUE, IntStream.of(1, 1));
+        }
+        assertEquals(2, status("duplicatesDropped"));
+
+        restartBroker();
+        send(IntStream.of(1));
+
+        assertQueued(IntStream.of(1));
+    }
+
+    @Test
     void shouldReadTheIdFromTheDestinationsOwnProperty() throws Exception {
         set("duplicateIdKey", "_AMQ_DUPL_ID");
 
