@@ -54,6 +54,11 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
      */
     void endGroup();
 
+    /** Makes the next record start a new segment, so that the present one can be dropped although it is not full. */
+    default void finishSegment() {
+        // A journal without files has no segments.
+    }
+
     /**
      * Passes the complete groups appended so far to the writer, which makes them durable at this level or higher as
      * soon as the disk is free. Called once at the end of a duty cycle. Never blocks.

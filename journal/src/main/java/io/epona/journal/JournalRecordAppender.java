@@ -183,6 +183,11 @@ final class JournalRecordAppender {
         return completePosition;
     }
 
+    /** The next record starts a new segment. */
+    void finishSegment() {
+        segmentLimit = appendPosition;
+    }
+
     /** The next group starts a batch. */
     void endBatch() {
         batchPosition = completePosition;

@@ -182,6 +182,11 @@ public final class SegmentJournal implements Journal {
     }
 
     @Override
+    public void finishSegment() {
+        appender.finishSegment();
+    }
+
+    @Override
     public void flush(DurabilityLevel level) {
         releaseReads();
         long position = appender.completePosition();

@@ -175,6 +175,9 @@ final class ModelTrial {
     private void flush() {
         DurabilityLevel level = random.nextBoolean() ? DurabilityLevel.FSYNC : DurabilityLevel.OS;
         history.flush(level);
+        if (random.nextInt(100) == 0) {
+            journal.finishSegment();
+        }
         if (random.nextBoolean()) {
             journal.flushInline(level);
         } else {

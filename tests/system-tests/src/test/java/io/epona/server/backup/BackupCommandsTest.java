@@ -345,7 +345,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void shouldKeepThePreviousBackupIfTheBrokersJournalIsDamaged() throws Exception {
+    void shouldBackUpWhatTheBrokerStillHasInMemoryIfItsJournalIsDamaged() throws Exception {
         try (EponaBroker broker = brokerWithOrders()) {
             succeed("backup", backup, "--url", broker.uri());
             CliResult.run("bit rot\n", "send", "queue://orders", "--url", broker.uri());
@@ -355,9 +355,11 @@ class BackupCommandsTest {
                 file.write(ByteBuffer.wrap(new byte[] {'B'}), offset);
             }
 
-            fail("epona journal verify", "backup", backup, "--url", broker.uri());
+            CliResult result = run("backup", backup, "--url", broker.uri());
+            assertEquals(CliExitCode.OK, result.exitCode(), result::toString);
+            assertTrue(result.err().toString().contains("damaged segment"), result::toString);
         }
-        assertTrue(succeed("backup", "--verify", backup).contains(" messages=3 "));
+        assertTrue(succeed("backup", "--verify", backup).contains(" messages=4 "));
     }
 
     @Test

@@ -3,13 +3,16 @@ package io.epona.broker.admin.backup;
 import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.admin.AdminResponseEncoder;
 import io.epona.broker.destination.policy.ShardMembership;
+import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.site.PrimaryCuts;
 import io.epona.broker.storage.effect.JournalEffectWriter;
+import io.epona.broker.storage.effect.PendingCorruptionReports;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.transaction.xa.BackupGuard;
 import io.epona.journal.Journal;
+import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.backup.BackupChunk;
@@ -17,6 +20,7 @@ import io.epona.protocol.backup.BackupRange;
 import io.epona.protocol.backup.BackupSnapshot;
 import java.io.IOException;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -25,14 +29,21 @@ import org.agrona.concurrent.EpochClock;
  * <p>A shard <em>holds</em> all output to other clients from its snapshot until the backup has the snapshots of all
  * shards. Shards affect each other only through clients, so no snapshot then has a consequence of what another one
  * lacks: they form a consistent cut.
+ *
+ * <p>A log with a damaged record cannot be restored, and only the broker's memory knows what that record has changed.
+ * So a read that meets one ends the snapshot, and the next snapshot waits until compaction has dropped the segment.
  */
 public final class BackupRequestHandler {
-    private static final long SYNC_POLL_MS = 5;
+    private static final long POLL_MS = 5;
+
+    /** Ends before the client's default request timeout. A snapshot that still has the damage is given up again. */
+    private static final long DROP_WAIT_NS = TimeUnit.SECONDS.toNanos(20);
 
     private final IndexedJournal indexedJournal;
     private final Journal journal;
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
+    private final PendingCorruptionReports damage;
     private final BackupGuard guard;
     private final boolean isDurable;
     private final BrokerEventLoop loop;
@@ -45,15 +56,15 @@ public final class BackupRequestHandler {
 
     public BackupRequestHandler(
             IndexedJournal indexedJournal,
-            ShardMembership shards,
-            JournalEffectWriter effects,
+            BrokerState state,
             BackupGuard guard,
             Optional<PrimaryCuts> site,
             boolean isDurable,
             BrokerEventLoop loop,
             EpochClock clock) {
-        this.shards = shards;
-        this.effects = effects;
+        this.shards = state.shards();
+        this.effects = state.effects();
+        this.damage = state.corruption();
         this.guard = guard;
         this.indexedJournal = indexedJournal;
         this.journal = indexedJournal.journal();
@@ -69,10 +80,7 @@ public final class BackupRequestHandler {
         return cuts;
     }
 
-    /**
-     * The snapshot ends at the append position, not at the durable one: the live records of a segment that was just
-     * dropped may have their only copies in between.
-     */
+    /** Responds with a new snapshot, once the log is synced up to its end. */
     public void begin(AdminRequest request, boolean isHeld) throws RequestRejectedException {
         request.authorizer().requireBackup();
         if (!isDurable) {
@@ -83,6 +91,23 @@ public final class BackupRequestHandler {
             throw rejection("broker is one of several shards, which must be backed up together; use epona backup of the"
                     + " broker's release: shard=" + shards.shard());
         }
+        beginWhenIntact(request, isHeld, loop.nanoTime() + DROP_WAIT_NS);
+    }
+
+    private void beginWhenIntact(AdminRequest request, boolean isHeld, long deadlineNs)
+            throws RequestRejectedException {
+        if (damage.isDropRequested(journal.oldestPosition()) && loop.nanoTime() - deadlineNs < 0) {
+            loop.schedule(POLL_MS, request.continuation(() -> beginWhenIntact(request, isHeld, deadlineNs)));
+        } else {
+            takeSnapshot(request, isHeld);
+        }
+    }
+
+    /**
+     * The snapshot ends at the append position, not at the durable one: the live records of a segment that was just
+     * dropped may have their only copies in between.
+     */
+    private void takeSnapshot(AdminRequest request, boolean isHeld) throws RequestRejectedException {
         if (isHeld) {
             guard.beforeSnapshot(clock.time());
         }
@@ -102,7 +127,7 @@ public final class BackupRequestHandler {
             request.reject(rejection("journal was not synced in time: waitedMs=" + SnapshotLeases.LEASE_MS));
         } else if (journal.syncedPosition() < lease.end()) {
             journal.requestSync();
-            loop.schedule(SYNC_POLL_MS, () -> respondWhenSynced(request, lease, timeMs));
+            loop.schedule(POLL_MS, () -> respondWhenSynced(request, lease, timeMs));
         } else {
             boolean isClustered = journal.isReplicated();
             long origin = isClustered
@@ -146,24 +171,35 @@ public final class BackupRequestHandler {
         loop.offload(() -> {
             try {
                 files.forgetBefore(oldestPosition);
-                BackupChunk chunk = files.read(records, range, lease.end());
+                Optional<BackupChunk> chunk = files.read(records, range, lease.end());
                 return () -> onRead(request, position, chunk, null);
             } catch (IOException | RuntimeException e) {
-                return () -> onRead(request, position, null, e);
+                return () -> onRead(request, position, Optional.empty(), e);
             }
         });
     }
 
     /** A segment that the journal still has was not recycled while it was read. */
-    private void onRead(AdminRequest request, long position, BackupChunk chunk, Exception failure) {
+    private void onRead(AdminRequest request, long position, Optional<BackupChunk> chunk, Exception failure) {
         pendingReadCount--;
         if (position < journal.oldestPosition()) {
             request.reject(dropped(position));
         } else if (failure != null) {
             request.reject(rejection("broker cannot read its journal: position=" + position + " cause=" + failure));
+        } else if (chunk.isEmpty()) {
+            request.reject(onDamaged(journal.segment(position)));
         } else {
-            request.respond(socket -> AdminResponseEncoder.backupRead(socket, request.number(), chunk));
+            request.respond(socket -> AdminResponseEncoder.backupRead(socket, request.number(), chunk.get()));
         }
+    }
+
+    /** A cluster's node repairs itself by a resync instead, which also keeps the damaged message. */
+    private RequestRejectedException onDamaged(JournalSegment segment) {
+        if (!journal.isReplicated()) {
+            damage.requestDrop(segment.basePosition());
+        }
+        return rejection("broker's journal has a damaged segment, which it is replacing; see epona status: file="
+                + segment.file());
     }
 
     public void end(AdminRequest request, long snapshot) throws RequestRejectedException {

@@ -7,6 +7,7 @@ import io.epona.protocol.backup.BackupRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Reads and hashes the synced part of segment files. Blocks; confined to the broker's thread for blocking work. */
@@ -25,25 +26,27 @@ final class SnapshotFileReader {
         digests.headMap(position).clear();
     }
 
-    BackupChunk read(SegmentRecords records, BackupRange range, long snapshotEnd) throws IOException {
+    /** Returns nothing if the segment has a damaged record. */
+    Optional<BackupChunk> read(SegmentRecords records, BackupRange range, long snapshotEnd) throws IOException {
         JournalSegment segment = records.segment();
         long recordsEnd = Math.min(records.end(), snapshotEnd);
         int length = (int) Math.max(0, Math.min(range.maxLength(), recordsEnd - range.position()));
-        byte[] content;
-        if (range.isDigest()) {
-            content = digest(records, range.position(), length);
-        } else {
-            content = new byte[Math.min(length, BackupRange.MAX_CHUNK_LENGTH)];
-            records.readRaw(range.position(), ByteBuffer.wrap(content));
-            if (content.length > 0 && range.position() + content.length == recordsEnd) {
-                // Only the client would notice damage in the raw bytes, and it cannot start the repair.
-                records.verify();
-            }
-        }
-        return new BackupChunk(recordsEnd, segment.basePosition() + segment.length(), content);
+        Optional<byte[]> content = range.isDigest()
+                ? digest(records, range.position(), length)
+                : copy(records, range.position(), Math.min(length, BackupRange.MAX_CHUNK_LENGTH), recordsEnd);
+        return content.map(bytes -> new BackupChunk(recordsEnd, segment.basePosition() + segment.length(), bytes));
     }
 
-    private byte[] digest(SegmentRecords records, long position, int length) throws IOException {
+    /** Verifies the segment with its last chunk. */
+    private static Optional<byte[]> copy(SegmentRecords records, long position, int length, long recordsEnd)
+            throws IOException {
+        byte[] content = new byte[length];
+        records.readRaw(position, ByteBuffer.wrap(content));
+        boolean isLast = length > 0 && position + length == recordsEnd;
+        return isLast && !records.verify() ? Optional.empty() : Optional.of(content);
+    }
+
+    private Optional<byte[]> digest(SegmentRecords records, long position, int length) throws IOException {
         long base = records.segment().basePosition();
         Digest known = digests.get(base);
         if (known == null || known.position() != position || known.length() != length) {
@@ -53,12 +56,12 @@ final class SnapshotFileReader {
                 records.readRaw(position + done, block.clear().limit(Math.min(block.capacity(), length - done)));
                 digest.update(block.flip());
             }
-            known = new Digest(position, length, digest.digest());
-            // A digest of damaged bytes is not kept, so that the damage is reported by each backup that it fails.
-            if (records.verify()) {
-                digests.put(base, known);
+            if (!records.verify()) {
+                return Optional.empty();
             }
+            known = new Digest(position, length, digest.digest());
+            digests.put(base, known);
         }
-        return known.value();
+        return Optional.of(known.value());
     }
 }

@@ -258,6 +258,7 @@ public final class JournalCompactor {
         if (isSuspended || journal.appendPosition() - journal.durablePosition() > backlogLimit) {
             return false;
         }
+        finishDamagedSegment();
         long limit = unspentLength > 0 ? unspentLength : stepLength();
         unspentLength = 0;
         // A reader may have pinned the segment since its compaction began.
@@ -302,6 +303,21 @@ public final class JournalCompactor {
                 && !isOutOfRoom
                 && !isAwaitingRead
                 && (copier.isOpen() || isNeeded());
+    }
+
+    /** The newest segment cannot be dropped, and an idle broker would never fill it. */
+    private void finishDamagedSegment() {
+        if (reports.isDropRequested(journal.oldestPosition())
+                && journal.oldestEndPosition() == journal.oldestPosition()
+                && !journal.isFull()
+                && hasRoomFor(0)) {
+            journal.finishSegment();
+            writeNumbers();
+        }
+    }
+
+    private void writeNumbers() {
+        effects.numbersGiven(router.numbers().last(), router.numbers().lastCoarse(), destinations.lastNumber());
     }
 
     /**
@@ -362,7 +378,9 @@ public final class JournalCompactor {
                 (isYielding ? BUSY_LENGTH_FACTOR : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
         boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart, isYielding);
         boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition())) && !mustCopy;
-        boolean isDue = isFree || retainedStart - journal.oldestPosition() > lengthLimit;
+        boolean isDue = isFree
+                || retainedStart - journal.oldestPosition() > lengthLimit
+                || reports.isDropRequested(journal.oldestPosition());
         isOnlyForEarlyPass = !isDue && pass.isEarly();
         return isDue || isInPass;
     }
@@ -463,7 +481,7 @@ public final class JournalCompactor {
         if (journal.isReplicated() || site.state().role() != SiteRole.NONE) {
             history.gaps().onLeaderDrops(history.lastDroppedWith(segmentEnd));
         }
-        effects.numbersGiven(router.numbers().last(), router.numbers().lastCoarse(), destinations.lastNumber());
+        writeNumbers();
         logStart.writeAtLeast(new JournalEffectSink(journal), effects.versions().active(), segmentEnd);
         journal.dropBefore(segmentEnd);
         recorded.forEach(part -> part.forgetBefore(segmentEnd));

@@ -17,6 +17,7 @@ public final class PendingCorruptionReports {
     private final Set<Long> positions = new TreeSet<>();
     private final List<Orphan> orphans = new ArrayList<>();
     private Runnable onReport = () -> {};
+    private long unwantedSegment = -1;
     private long damagedRecords;
     private long scrubbedBytes;
     private long lastScrubMs;
@@ -63,6 +64,16 @@ public final class PendingCorruptionReports {
     /** The reported orphans. The quarantine removes those it has processed. */
     public List<Orphan> orphans() {
         return orphans;
+    }
+
+    /** Asks compaction to drop the damaged segment that starts at this position, and so all before it. */
+    public void requestDrop(long segmentBase) {
+        unwantedSegment = Math.max(unwantedSegment, segmentBase);
+    }
+
+    /** Whether a log that starts at this position still has a segment whose drop was requested. */
+    public boolean isDropRequested(long position) {
+        return position <= unwantedSegment;
     }
 
     /** Counts a newly found damaged range of the log. */

@@ -36,7 +36,7 @@ class BackgroundReaderDamageTest extends DamagedJournalTest {
         sendAll(context, context.createQueue("q"));
         damage(DiskDamage.BODY);
 
-        assertEquals(1, backUp());
+        assertEquals(0, backUp());
 
         assertRepaired();
     }
@@ -47,7 +47,7 @@ class BackgroundReaderDamageTest extends DamagedJournalTest {
         assertEquals(0, backUp());
         damage(DiskDamage.BODY);
 
-        assertEquals(1, backUp());
+        assertEquals(0, backUp());
 
         assertRepaired();
     }
