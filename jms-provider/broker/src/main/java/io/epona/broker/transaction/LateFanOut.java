@@ -16,7 +16,7 @@ final class LateFanOut {
     /** Null while nothing has been sent to a topic. */
     private Map<SendDestination, Sends> byTopic;
 
-    /** What has been charged for a topic's sends. */
+    /** The amounts that a topic's sends have been charged. */
     private static final class Sends {
         private long count;
         private long entryCount;
