@@ -11,6 +11,7 @@ import io.epona.protocol.shard.ShardMap;
 import jakarta.jms.JMSException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.LongConsumer;
 
 /** Runs an operation on the messages of all shards, as a series of bounded requests. Thread-safe; methods block. */
@@ -26,7 +27,7 @@ final class BulkOperations {
         /** Rejects a pass over these shards, or prepares it. */
         List<BulkRequest> prepare(List<AdminSession> shards) throws JMSException;
 
-        /** Called after a step that has handled no message, and is not the last. */
+        /** Called after a step that has handled no message and is not the last, or whose response was lost. */
         default void onUnfinished(AdminSession shard) throws JMSException {}
     }
 
@@ -40,7 +41,7 @@ final class BulkOperations {
 
     /** The same, with a plan for each {@linkplain #pass pass}. */
     MessagesHandled run(ShardRouting routing, Plan plan, long limit, LongConsumer listener) throws JMSException {
-        BulkProgress progress = new BulkProgress(limit, listener);
+        BulkProgress progress = new BulkProgress(limit, false, listener);
         while (true) {
             ShardMap map = fanOut.map();
             long leftInFlight = pass(routing, plan, progress);
@@ -57,7 +58,7 @@ final class BulkOperations {
     MessagesHandled runInPlace(BulkRequest request, long limit, LongConsumer listener) throws JMSException {
         while (true) {
             ShardMap map = fanOut.map();
-            BulkProgress progress = new BulkProgress(limit, listener);
+            BulkProgress progress = new BulkProgress(limit, true, listener);
             long leftInFlight = pass(request.routing(), shards -> List.of(request), progress);
             if (!hasChangedSince(map) || progress.isAtLimit()) {
                 return progress.result(leftInFlight);
@@ -100,21 +101,28 @@ final class BulkOperations {
         long leftInFlight = 0;
         QueueCursor cursor = QueueCursor.START;
         boolean isComplete = false;
+        OptionalLong awaitedOnLink = OptionalLong.empty();
         while (!isComplete && !progress.isAtLimit()) {
             AdminRequest<BulkStepResult> step = request.step(cursor, progress.nextStep());
-            // A repeated step would handle as many messages again.
-            BulkStepResult result = progress.isLimited() ? shard.callAtMostOnce(step) : shard.call(step);
+            long link = shard.linkNumber();
+            BulkStepResult result =
+                    progress.isRepeatable() ? shard.call(step) : shard.callAtMostOnce(step, awaitedOnLink);
+            awaitedOnLink = OptionalLong.empty();
             if (result == null) {
                 progress.onResponseLost();
+                plan.onUnfinished(shard);
                 continue;
             }
-            leftInFlight += result.passedOver();
-            cursor = result.cursor();
             isComplete = result.isComplete();
             progress.onHandled(result.count());
             if (!isComplete && result.count() == 0) {
+                // A transfer to another shard may have begun. The next step gets its outcome, unless the broker has
+                // restarted, and would then begin another.
+                awaitedOnLink = OptionalLong.of(link);
                 plan.onUnfinished(shard);
             }
+            leftInFlight += result.passedOver();
+            cursor = result.cursor();
         }
         return leftInFlight;
     }

@@ -13,21 +13,27 @@ final class BulkProgress {
     private static final int STEP_MESSAGES = 1_000;
 
     private final long limit;
+    private final boolean isRepeatable;
     private final LongConsumer listener;
     private long count;
     private long inDoubt;
 
-    /** @param limit {@link Long#MAX_VALUE} for none */
-    BulkProgress(long limit, LongConsumer listener) throws JMSException {
+    /**
+     * @param limit {@link Long#MAX_VALUE} for none
+     * @param isIdempotent whether a repeated step handles the same messages
+     */
+    BulkProgress(long limit, boolean isIdempotent, LongConsumer listener) throws JMSException {
         if (limit < 1) {
             throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "limit must be at least 1: limit=" + limit);
         }
         this.limit = limit;
+        this.isRepeatable = isIdempotent || limit == Long.MAX_VALUE;
         this.listener = listener;
     }
 
-    boolean isLimited() {
-        return limit != Long.MAX_VALUE;
+    /** Whether a step may be sent again after a reconnect. */
+    boolean isRepeatable() {
+        return isRepeatable;
     }
 
     boolean isAtLimit() {
@@ -52,7 +58,7 @@ final class BulkProgress {
     MessagesHandled result(long leftInFlight) throws JMSException {
         if (inDoubt > 0 && isAtLimit()) {
             throw JmsExceptionFactory.of(
-                    ErrorCode.ILLEGAL_STATE,
+                    ErrorCode.OUTCOME_UNKNOWN,
                     "connection was lost during the operation, which has stopped so as not to exceed its limit; check"
                             + " the queue before you repeat it: handledAtLeast=" + count + " handledAtMost=" + limit);
         }

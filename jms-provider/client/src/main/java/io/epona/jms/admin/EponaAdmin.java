@@ -360,7 +360,7 @@ public final class EponaAdmin implements AutoCloseable {
      * @param limit the maximum number of messages
      * @param progress periodically receives the number removed so far
      * @return the number removed, and the number skipped because they are in flight
-     * @throws JMSException with code {@code EPONA-5003} if a reconnect has left it unknown whether the limit is reached
+     * @throws JMSException with code {@code EPONA-4003} if a reconnect has left it unknown whether the limit is reached
      */
     public MessagesHandled purge(String queue, String selector, long limit, LongConsumer progress) throws JMSException {
         return bulk.run(MessageRequests.purge(queue, selector, false), limit, progress);

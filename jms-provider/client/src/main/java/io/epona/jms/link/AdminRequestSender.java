@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 
@@ -190,7 +191,7 @@ public final class AdminRequestSender {
      * @return the decoded response; null if it has no data
      */
     public <R> R call(AdminRequest<R> request) throws JMSException {
-        return call(request, Mode.REPEATED);
+        return call(request, Mode.REPEATED, OptionalLong.empty());
     }
 
     /**
@@ -198,18 +199,31 @@ public final class AdminRequestSender {
      * rejects the request.
      */
     public <R> R tryCall(AdminRequest<R> request) throws JMSException {
-        return call(request, Mode.OPTIONAL);
+        return call(request, Mode.OPTIONAL, OptionalLong.empty());
     }
 
     /**
      * Like {@link #call(AdminRequest)}, for a request that is not idempotent. Returns null after a reconnect, instead
      * of repeating a request that the broker may have executed.
+     *
+     * @param link the {@link #linkNumber} of an earlier request that this one continues, if any. It then counts as a
+     *     repetition on every other link
      */
-    public <R> R callAtMostOnce(AdminRequest<R> request) throws JMSException {
-        return call(request, Mode.AT_MOST_ONCE);
+    public <R> R callAtMostOnce(AdminRequest<R> request, OptionalLong link) throws JMSException {
+        return call(request, Mode.AT_MOST_ONCE, link);
     }
 
-    private <R> R call(AdminRequest<R> request, Mode mode) throws JMSException {
+    /** Changes with each reconnect. */
+    public long linkNumber() {
+        lock.lock();
+        try {
+            return requests.replayCount();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private <R> R call(AdminRequest<R> request, Mode mode, OptionalLong link) throws JMSException {
         MinVersion version = request.minVersion();
         int length = measure(request);
         AdminRequest.Encoding encoding = request.encoding();
@@ -219,8 +233,11 @@ public final class AdminRequestSender {
         lock.lock();
         try {
             version.require(transport.protocolVersion());
+            if (link.isPresent() && link.getAsLong() != requests.replayCount()) {
+                return null;
+            }
             RequestsAwaitingResponse.Request sent = requests.beginAwaited(frame);
-            sent.checkBeforeReplay(() -> mode == Mode.AT_MOST_ONCE && sent.isInDoubt()
+            sent.checkBeforeReplay(() -> mode == Mode.AT_MOST_ONCE && (sent.isInDoubt() || link.isPresent())
                     ? NOT_REPEATED
                     : version.refusalOfReplay(transport.protocolVersion(), sent.isInDoubt()));
             if (mode == Mode.OPTIONAL) {

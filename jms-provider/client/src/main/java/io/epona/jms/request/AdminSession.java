@@ -13,6 +13,7 @@ import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -48,8 +49,13 @@ public final class AdminSession {
     }
 
     /** See {@link AdminRequestSender#callAtMostOnce}. */
-    public <R> R callAtMostOnce(AdminRequest<R> request) throws JMSException {
-        return sender.callAtMostOnce(request);
+    public <R> R callAtMostOnce(AdminRequest<R> request, OptionalLong link) throws JMSException {
+        return sender.callAtMostOnce(request, link);
+    }
+
+    /** See {@link AdminRequestSender#linkNumber}. */
+    public long linkNumber() {
+        return sender.linkNumber();
     }
 
     public void list(ListingRequest listing, Consumer<ListingRow> consumer) throws JMSException {

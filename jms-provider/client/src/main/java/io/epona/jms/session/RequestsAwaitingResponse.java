@@ -16,6 +16,7 @@ public final class RequestsAwaitingResponse {
     private final IntSupplier numbers;
     private final Map<Integer, Request> open = new LinkedHashMap<>();
     private boolean isSealed;
+    private long replayCount;
     /** Null unless the session is closed by a request of its own. */
     private Request close;
 
@@ -227,8 +228,14 @@ public final class RequestsAwaitingResponse {
         return open.containsKey(number);
     }
 
+    /** How many links the session has had. */
+    public long replayCount() {
+        return replayCount;
+    }
+
     /** Resends the pending requests on a new link, oldest first. */
     public void replay() {
+        replayCount++;
         for (Request request : List.copyOf(open.values())) {
             ErrorCodeAndText refusal = request.replayCheck.get();
             if (refusal != null) {

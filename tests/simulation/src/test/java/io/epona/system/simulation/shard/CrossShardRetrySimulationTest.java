@@ -184,6 +184,34 @@ class CrossShardRetrySimulationTest {
 
     @Extended
     @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void shouldKeepTheLimitWheneverTheSourceLosesPower(int operation) {
+        try (SimulatedShards shards = new SimulatedShards(false)) {
+            SimulatedBroker broker = shards.broker(0);
+            shards.run(admin -> failAndMove(shards, admin, 1));
+            shards.start(admin -> {
+                Coroutine.await(() -> !broker.isRunning());
+                broker.start();
+            });
+            shards.run(admin -> {
+                broker.crashAtDiskOperation(operation, () -> broker.stop(SimulatedBroker.Stop.POWER_LOSS));
+                try {
+                    assertEquals(3, retry(admin, "", 3));
+                } catch (JMSException e) {
+                    assertEquals("EPONA-4003", e.getErrorCode());
+                }
+
+                long moved = admin.queue("orders").messages();
+                assertTrue(moved <= 3, "moved=" + moved);
+                assertEquals(COUNT - moved, admin.queue("DLQ.orders").messages());
+                retry(admin, "", EponaAdmin.NO_LIMIT);
+                assertRetriedOnceInOrder(shards);
+            });
+        }
+    }
+
+    @Extended
+    @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void shouldFinishTheTransferOfACommandThatHasDied(boolean hasSupervisors) {
         try (SimulatedShards shards = new SimulatedShards(hasSupervisors)) {
