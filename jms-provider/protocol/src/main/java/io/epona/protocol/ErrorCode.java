@@ -113,6 +113,8 @@ public enum ErrorCode {
     INTERRUPTED(5005),
     /** A bug in the broker failed a request before it had changed anything. */
     INTERNAL_ERROR(5006),
+    /** A backup has met a damaged record in the journal of a single broker. */
+    SEGMENT_DAMAGED(5007),
 
     /** The user does not exist, or the password is wrong. */
     AUTHENTICATION_FAILED(6001),

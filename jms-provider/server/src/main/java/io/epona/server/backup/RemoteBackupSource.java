@@ -104,6 +104,9 @@ final class RemoteBackupSource implements ShardBackupSource, AutoCloseable {
     }
 
     private static IOException ofSnapshot(JMSException e) {
+        if (ErrorCode.SEGMENT_DAMAGED.label().equals(e.getErrorCode())) {
+            return new SegmentDamagedException(e.getMessage(), e);
+        }
         return ErrorCode.ILLEGAL_STATE.label().equals(e.getErrorCode())
                 ? new SnapshotLostException(e.getMessage(), e)
                 : new IOException(e.getMessage(), e);

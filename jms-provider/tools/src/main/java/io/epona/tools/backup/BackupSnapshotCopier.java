@@ -30,6 +30,7 @@ final class BackupSnapshotCopier {
     private final Set<BackupSegmentFile> previous;
     private final BackupProgress progress;
     private long transferredLength;
+    private long currentBase;
 
     /** @param previous the files of the last complete backup, which are left as they are */
     BackupSnapshotCopier(
@@ -73,6 +74,7 @@ final class BackupSnapshotCopier {
         }
         List<BackupSegmentFile> files = new ArrayList<>();
         for (long base = snapshot.start(); base < snapshot.end(); ) {
+            currentBase = base;
             report(base);
             BackupChunk bounds = read(base, 0, false);
             List<BackupSegmentFile> candidates = existing.getOrDefault(base, List.of());
@@ -149,7 +151,18 @@ final class BackupSnapshotCopier {
     }
 
     private BackupChunk read(long position, int maxLength, boolean isDigest) throws IOException {
-        return source.read(new BackupRange(snapshot.id(), position, maxLength, isDigest));
+        try {
+            return source.read(new BackupRange(snapshot.id(), position, maxLength, isDigest));
+        } catch (BackupSource.SegmentDamagedException e) {
+            if (previous.stream().noneMatch(file -> file.base() == currentBase)) {
+                throw e;
+            }
+            throw new IOException(
+                    e.getMessage()
+                            + "; the previous backup may have the only intact copy of a message, and is unchanged;"
+                            + " the next backup replaces it, so copy it first if the queue epona.quarantine has messages",
+                    e);
+        }
     }
 
     private void report(long position) {

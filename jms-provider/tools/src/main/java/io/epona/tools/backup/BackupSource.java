@@ -22,10 +22,19 @@ public interface BackupSource {
     void complete(long timeMs);
 
     /** The broker no longer has a snapshot, as after a restart or failover. */
-    final class SnapshotLostException extends IOException {
+    sealed class SnapshotLostException extends IOException {
         private static final long serialVersionUID = 1L;
 
         public SnapshotLostException(String message, Throwable cause) {
+            super(message, cause);
+        }
+    }
+
+    /** The snapshot has a damaged segment, which a later one will lack. No other node has an intact copy. */
+    final class SegmentDamagedException extends SnapshotLostException {
+        private static final long serialVersionUID = 1L;
+
+        public SegmentDamagedException(String message, Throwable cause) {
             super(message, cause);
         }
     }

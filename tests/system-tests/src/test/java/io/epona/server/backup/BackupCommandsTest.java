@@ -345,7 +345,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void shouldBackUpWhatTheBrokerStillHasInMemoryIfItsJournalIsDamaged() throws Exception {
+    void shouldKeepThePreviousBackupOnceIfTheBrokersJournalIsDamaged() throws Exception {
         try (EponaBroker broker = brokerWithOrders()) {
             succeed("backup", backup, "--url", broker.uri());
             CliResult.run("bit rot\n", "send", "queue://orders", "--url", broker.uri());
@@ -355,9 +355,10 @@ class BackupCommandsTest {
                 file.write(ByteBuffer.wrap(new byte[] {'B'}), offset);
             }
 
-            CliResult result = run("backup", backup, "--url", broker.uri());
-            assertEquals(CliExitCode.OK, result.exitCode(), result::toString);
-            assertTrue(result.err().toString().contains("damaged segment"), result::toString);
+            fail("only intact copy", "backup", backup, "--url", broker.uri());
+            assertTrue(succeed("backup", "--verify", backup).contains(" messages=3 "));
+
+            succeed("backup", backup, "--url", broker.uri());
         }
         assertTrue(succeed("backup", "--verify", backup).contains(" messages=4 "));
     }

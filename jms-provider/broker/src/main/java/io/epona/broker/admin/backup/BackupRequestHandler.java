@@ -31,7 +31,7 @@ import org.agrona.concurrent.EpochClock;
  * lacks: they form a consistent cut.
  *
  * <p>A log with a damaged record cannot be restored, and only the broker's memory knows what that record has changed.
- * So a read that meets one ends the snapshot, and the next snapshot waits until compaction has dropped the segment.
+ * So a read that meets one ends the snapshot, and is rejected once compaction has dropped the segment.
  */
 public final class BackupRequestHandler {
     private static final long POLL_MS = 5;
@@ -80,7 +80,10 @@ public final class BackupRequestHandler {
         return cuts;
     }
 
-    /** Responds with a new snapshot, once the log is synced up to its end. */
+    /**
+     * The snapshot ends at the append position, not at the durable one: the live records of a segment that was just
+     * dropped may have their only copies in between.
+     */
     public void begin(AdminRequest request, boolean isHeld) throws RequestRejectedException {
         request.authorizer().requireBackup();
         if (!isDurable) {
@@ -91,23 +94,6 @@ public final class BackupRequestHandler {
             throw rejection("broker is one of several shards, which must be backed up together; use epona backup of the"
                     + " broker's release: shard=" + shards.shard());
         }
-        beginWhenIntact(request, isHeld, loop.nanoTime() + DROP_WAIT_NS);
-    }
-
-    private void beginWhenIntact(AdminRequest request, boolean isHeld, long deadlineNs)
-            throws RequestRejectedException {
-        if (damage.isDropRequested(journal.oldestPosition()) && loop.nanoTime() - deadlineNs < 0) {
-            loop.schedule(POLL_MS, request.continuation(() -> beginWhenIntact(request, isHeld, deadlineNs)));
-        } else {
-            takeSnapshot(request, isHeld);
-        }
-    }
-
-    /**
-     * The snapshot ends at the append position, not at the durable one: the live records of a segment that was just
-     * dropped may have their only copies in between.
-     */
-    private void takeSnapshot(AdminRequest request, boolean isHeld) throws RequestRejectedException {
         if (isHeld) {
             guard.beforeSnapshot(clock.time());
         }
@@ -172,34 +158,46 @@ public final class BackupRequestHandler {
             try {
                 files.forgetBefore(oldestPosition);
                 Optional<BackupChunk> chunk = files.read(records, range, lease.end());
-                return () -> onRead(request, position, chunk, null);
+                return () -> onRead(request, range, chunk, null);
             } catch (IOException | RuntimeException e) {
-                return () -> onRead(request, position, Optional.empty(), e);
+                return () -> onRead(request, range, Optional.empty(), e);
             }
         });
     }
 
     /** A segment that the journal still has was not recycled while it was read. */
-    private void onRead(AdminRequest request, long position, Optional<BackupChunk> chunk, Exception failure) {
+    private void onRead(AdminRequest request, BackupRange range, Optional<BackupChunk> chunk, Exception failure) {
+        long position = range.position();
         pendingReadCount--;
         if (position < journal.oldestPosition()) {
             request.reject(dropped(position));
         } else if (failure != null) {
             request.reject(rejection("broker cannot read its journal: position=" + position + " cause=" + failure));
         } else if (chunk.isEmpty()) {
-            request.reject(onDamaged(journal.segment(position)));
+            leases.remove(range.snapshot());
+            onDamaged(request, journal.segment(position));
         } else {
             request.respond(socket -> AdminResponseEncoder.backupRead(socket, request.number(), chunk.get()));
         }
     }
 
-    /** A cluster's node repairs itself by a resync instead, which also keeps the damaged message. */
-    private RequestRejectedException onDamaged(JournalSegment segment) {
-        if (!journal.isReplicated()) {
+    private void onDamaged(AdminRequest request, JournalSegment segment) {
+        String text = "broker's journal has a damaged segment, which it is replacing: file=" + segment.file();
+        if (journal.isReplicated()) {
+            // The node resyncs instead, which also keeps the damaged message.
+            request.reject(rejection(text));
+        } else {
             damage.requestDrop(segment.basePosition());
+            rejectWhenDropped(request, text, loop.nanoTime() + DROP_WAIT_NS);
         }
-        return rejection("broker's journal has a damaged segment, which it is replacing; see epona status: file="
-                + segment.file());
+    }
+
+    private void rejectWhenDropped(AdminRequest request, String text, long deadlineNs) {
+        if (damage.isDropRequested(journal.oldestPosition()) && loop.nanoTime() - deadlineNs < 0) {
+            loop.schedule(POLL_MS, () -> rejectWhenDropped(request, text, deadlineNs));
+        } else {
+            request.reject(new RequestRejectedException(ErrorCode.SEGMENT_DAMAGED, text));
+        }
     }
 
     public void end(AdminRequest request, long snapshot) throws RequestRejectedException {

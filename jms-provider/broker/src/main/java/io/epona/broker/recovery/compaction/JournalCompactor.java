@@ -58,6 +58,9 @@ public final class JournalCompactor {
     /** State beyond this fraction of a segment enlarges the reserve. */
     private static final int STATE_MARGIN_DIVISOR = 8;
 
+    /** With less room, a segment that is finished early could fill the disk, which would stop the quarantine. */
+    private static final int EARLY_ROLL_SEGMENTS = 4;
+
     /** Compaction copies at this multiple of the incoming rate, so that it catches up however much is live. */
     private static final int RATE_FACTOR = 2;
 
@@ -309,7 +312,8 @@ public final class JournalCompactor {
     private void finishDamagedSegment() {
         if (reports.isDropRequested(journal.oldestPosition())
                 && journal.oldestEndPosition() == journal.oldestPosition()
-                && !journal.isFull()
+                && journal.freeLength() - journal.reserveLength()
+                        >= (long) EARLY_ROLL_SEGMENTS * journal.segmentLength()
                 && hasRoomFor(0)) {
             journal.finishSegment();
             writeNumbers();

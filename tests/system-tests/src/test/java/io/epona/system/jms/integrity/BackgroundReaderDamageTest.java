@@ -47,6 +47,7 @@ class BackgroundReaderDamageTest extends DamagedJournalTest {
         assertEquals(0, backUp());
         damage(DiskDamage.BODY);
 
+        assertEquals(1, backUp());
         assertEquals(0, backUp());
 
         assertRepaired();
