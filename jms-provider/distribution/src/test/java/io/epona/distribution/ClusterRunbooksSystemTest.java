@@ -22,10 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Full
 class ClusterRunbooksSystemTest {
     private static final String PAGE = "cluster-runbooks.md#";
-    private static final String MEMBERS_PAGE = "cluster-members.md#";
     private static final String RECOVERY_PAGE = "cluster-recovery.md#";
-    private static final String CONVERT_PAGE = "cluster-convert.md#";
-    private static final String ENCRYPTION_PAGE = "cluster-encryption.md#";
     private static final String RESTART = "Restart a node";
     private static final String MEMBERS = "Change the members offline";
     private static final String MOVE = "Move a node";
@@ -84,7 +81,7 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows({RECOVERY_PAGE + RESTORE, RECOVERY_PAGE + RESCUE, CONVERT_PAGE + SINGLE, CONVERT_PAGE + SEED})
+    @Follows({RECOVERY_PAGE + RESTORE, RECOVERY_PAGE + RESCUE, PAGE + SINGLE, PAGE + SEED})
     void shouldRestoreThenRescueDivergedDataThenGoBackToASingleBrokerAndGrowAgain() throws Exception {
         cluster.node(1).run(manual.block(RESTORE, 1));
         cluster.runOnAll(manual.block(RESTORE, 2));
@@ -187,14 +184,7 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows({
-        MEMBERS_PAGE + MOVE,
-        MEMBERS_PAGE + GROW,
-        MEMBERS_PAGE + SHRINK,
-        MEMBERS_PAGE + SETTING,
-        MEMBERS_PAGE + RETIRE,
-        MEMBERS_PAGE + CANCEL
-    })
+    @Follows({PAGE + MOVE, PAGE + GROW, PAGE + SHRINK, PAGE + SETTING, PAGE + RETIRE, PAGE + CANCEL})
     void shouldGrowShrinkAndMoveANodeWhileServing() throws Exception {
         cluster.prepare(3);
         cluster.prepare(4);
@@ -229,7 +219,7 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows("cluster-offline-change.md#" + MEMBERS)
+    @Follows(PAGE + MEMBERS)
     void shouldGrowShrinkAndMoveANodeOffline() throws Exception {
         String id = HTTP + "/api/cluster | grep -o '\"clusterId\":\"[0-9a-f]\\+'";
         cluster.node(0).await(id);
@@ -259,7 +249,7 @@ class ClusterRunbooksSystemTest {
     }
 
     @Test
-    @Follows({PAGE + RESTART, ENCRYPTION_PAGE + ENCRYPT, ENCRYPTION_PAGE + ROTATE})
+    @Follows({PAGE + RESTART, PAGE + ENCRYPT, PAGE + ROTATE})
     void shouldTurnOnEncryptionAndRotateTheCa() throws Exception {
         distributeCertificates("");
         cluster.runOnAll(manual.block(ENCRYPT, 1));

@@ -22,17 +22,7 @@ class ManualCoverageTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "installation.md",
-                "backup.md",
-                "restore-helm.md",
-                "cluster-runbooks.md",
-                "cluster-members.md",
-                "cluster-convert.md",
-                "cluster-encryption.md",
-                "cluster-recovery.md",
-                "cluster-offline-change.md"
-            })
+            strings = {"installation.md", "backup.md", "restore-helm.md", "cluster-runbooks.md", "cluster-recovery.md"})
     void shouldHaveATestForEveryCommandBlock(String page) throws IOException {
         assertEquals(
                 List.of(),

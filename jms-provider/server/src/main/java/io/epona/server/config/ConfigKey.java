@@ -452,7 +452,7 @@ public enum ConfigKey {
             "cluster.bindAddress",
             "",
             ConfigValueRule.text(),
-            "host name or address of the node's cluster ports; if unset, it [follows from the member name](../operations/cluster-addresses.md#bind-address)"),
+            "host name or address of the node's cluster ports; if unset, it [follows from the member name](../operations/cluster.md#bind-address)"),
     /** Source ports. */
     CLUSTER_SOURCE_PORTS(
             "cluster.sourcePorts",
@@ -464,7 +464,7 @@ public enum ConfigKey {
             "cluster.tls.certificate",
             "",
             ConfigValueRule.path(),
-            "the node's certificate file, which enables [encryption](../operations/cluster-encryption.md#encryption) between nodes"),
+            "the node's certificate file, which enables [encryption](../operations/cluster.md#encryption) between nodes"),
     /** Key of the node. */
     CLUSTER_TLS_KEY(
             "cluster.tls.key",

@@ -165,7 +165,7 @@ class MemberChangeSystemTest {
     }
 
     private String command(String heading, int block, int node) throws IOException {
-        return ManualBlock.readAll("cluster-members.md").stream()
+        return ManualBlock.readAll("cluster-runbooks.md").stream()
                 .filter(each -> each.section().endsWith("#" + heading))
                 .toList()
                 .get(block)
