@@ -134,17 +134,11 @@ nav:
       - Shards:
           - operations/shards.md
           - operations/shards-move.md
-          - operations/shards-maintenance.md
           - operations/shards-recovery.md
-          - operations/backup-shards.md
           - operations/containers-shards-and-sites.md
       - Standby sites:
           - operations/standby.md
-          - operations/site-monitoring.md
-          - operations/site-switchover.md
           - operations/site-emergency.md
-          - operations/loss-report.md
-          - operations/site-drills.md
           - operations/site-shards.md
   - Reference:
       - General:
@@ -179,6 +173,7 @@ nav:
           - reference/storage.md
       - Operations:
           - reference/http-api.md
+          - reference/cluster-status.md
           - reference/helm-values.md
           - reference/launcher.md
           - reference/artifacts.md
@@ -191,20 +186,13 @@ nav:
           - reference/journal-tool-rules.md
           - reference/import-rules.md
           - reference/export-format.md
-      - Clusters, shards and sites:
-          - reference/cluster-status.md
-          - reference/shard-rules.md
-          - reference/shard-moves.md
-          - reference/site-rules.md
-          - reference/loss-report-rules.md
-          - reference/messaging-on-shards.md
-          - reference/operating-shards-and-sites.md
   - Internals:
       - CONTRIBUTING.md
       - internals/architecture.md
       - internals/consensus.md
       - internals/node-lifecycle.md
       - internals/membership.md
+      - internals/shards.md
       - internals/standby.md
       - internals/wire-protocol.md
       - internals/field-limits.md

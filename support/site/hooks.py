@@ -19,6 +19,7 @@ ROOT_PAGES = ("CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")
 FORWARDING_PAGES = (
     "operations/cluster-addresses.md",
     "operations/cluster-encryption.md",
+    "operations/site-drills.md",
 )
 LOG = logging.getLogger("mkdocs.epona")
 

@@ -101,14 +101,14 @@ public enum UriOption {
             1,
             0,
             1,
-            "0: use only the [shard](shard-rules.md#clients-that-cannot-route) that the URI names"),
+            "0: use only the [shard](../concepts/shards.md#clients-that-cannot-route) that the URI names"),
     /** Whether temporary destinations are created on another shard while shard 0 is unreachable. */
     TEMPORARY_FAILOVER(
             "temporaryFailover",
             0,
             0,
             1,
-            "1: create temporary destinations on another shard while shard 0 is [down](shard-rules.md#when-a-shard-is-down)"),
+            "1: create temporary destinations on another shard while shard 0 is [down](../concepts/shards.md#when-a-shard-is-down)"),
     /** How much of a transaction is buffered for a resend after a reconnect. */
     TRANSACTION_REPLAY_BYTES(
             "transactionReplayBytes",

@@ -14,11 +14,29 @@ import java.util.Set;
  * @param line where it starts
  */
 public record ManualBlock(String section, int line, String language, String text) {
+    private static final Path OPERATIONS = Path.of("../../docs/operations");
     private static final String FENCE = "```";
     private static final Set<String> NOT_COMMANDS = Set.of("text", "ini", "java", "xml", "properties");
 
     public static List<ManualBlock> readAll(String page) throws IOException {
-        return readAll(Path.of("../../docs/operations"), page);
+        return readAll(OPERATIONS, page);
+    }
+
+    /** Reads the blocks below a heading of the second level, including those of its subsections. */
+    public static List<ManualBlock> readSection(String page, String heading) throws IOException {
+        List<String> lines = Files.readAllLines(OPERATIONS.resolve(page));
+        int start = lines.indexOf("## " + heading);
+        if (start < 0) {
+            throw new IllegalArgumentException("no such section: page=" + page + " heading=" + heading);
+        }
+        long end = start
+                + lines.stream()
+                        .skip(start + 1)
+                        .takeWhile(line -> !line.startsWith("## "))
+                        .count();
+        return readAll(page).stream()
+                .filter(block -> block.line() > start && block.line() <= end)
+                .toList();
     }
 
     /** Reads a page that is relative to another directory. */

@@ -541,7 +541,7 @@ public enum ConfigKey {
             "site.historyMs",
             "0",
             ConfigValueRule.number(0, 31_536_000_000L, "ms"),
-            "how long a standby keeps the log that the primary has dropped, to [restore a point in time](../operations/site-drills.md#restoring-a-point-in-time)"),
+            "how long a standby keeps the log that the primary has dropped, to [restore a point in time](../operations/site-emergency.md#restoring-a-point-in-time)"),
     /** Creation on first use. */
     AUTO_CREATE("destinations.autoCreate", "true", ConfigValueRule.flag(), "create queues and topics on first use"),
     /** Inheritance between destination patterns. */

@@ -164,7 +164,7 @@ class SiteJournalToolsTest {
             sites.promote();
 
             follow(
-                    "loss-report.md",
+                    "site-emergency.md",
                     "The loss report",
                     Map.of(
                             "/mnt/old-site/epona-data",
@@ -351,7 +351,7 @@ class SiteJournalToolsTest {
             sites.awaitShipped();
 
             follow(
-                    "site-drills.md",
+                    "site-emergency.md",
                     "Undoing a purge",
                     Map.of(
                             "2026-12-19T10:00:00Z",

@@ -56,16 +56,18 @@ class StandbyRunbooksSystemTest {
 
     @BeforeEach
     void prepare() throws Exception {
-        ManualBlock.readAll("standby.md").stream()
-                .filter(block -> "standby.md#Setting up".equals(block.section()))
-                .forEach(blocks::add);
-        blocks.addAll(ManualBlock.readAll("site-switchover.md"));
+        blocks.addAll(ManualBlock.readSection("standby.md", "Setting up"));
+        blocks.addAll(ManualBlock.readSection("standby.md", "Planned work"));
         certificates = new HostCertificates(Files.createDirectory(directory.resolve("certificates")));
         HttpBrokerFixture.addUser(directory.resolve("users.txt"), "ops", "ops");
         HttpBrokerFixture.addUser(directory.resolve("users.txt"), "shop", "shop");
         List<ManualBlock> emergency = ManualBlock.readAll("site-emergency.md");
+        List<ManualBlock> drills = ManualBlock.readSection("site-emergency.md", "Drills and earlier states");
+        emergency.removeAll(drills);
+        // SiteJournalToolsTest runs these.
+        emergency.removeAll(ManualBlock.readSection("site-emergency.md", "The loss report"));
         String rule = emergency.remove(emergency.size() - 1).text();
-        blocks.addAll(ManualBlock.readAll("site-drills.md"));
+        blocks.addAll(drills);
         blocks.addAll(emergency);
         blocks.removeIf(output -> "text".equals(output.language()));
         Files.writeString(directory.resolve("rights.txt"), rule + "\nallow shop all queue://orders\n");
