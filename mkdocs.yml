@@ -162,16 +162,8 @@ nav:
           - reference/foreign-syntax.md
           - reference/conformance.md
           - reference/bridge-rules.md
-      - Messaging:
-          - reference/destination-rules.md
-          - reference/dispatch-rules.md
-          - reference/selector-rules.md
-          - reference/redelivery-rules.md
-          - reference/transaction-rules.md
-          - reference/replay-rules.md
-          - reference/schedule-rules.md
-          - reference/storage.md
       - Operations:
+          - reference/storage.md
           - reference/http-api.md
           - reference/cluster-status.md
           - reference/helm-values.md
@@ -189,6 +181,7 @@ nav:
   - Internals:
       - CONTRIBUTING.md
       - internals/architecture.md
+      - internals/delivery.md
       - internals/consensus.md
       - internals/node-lifecycle.md
       - internals/membership.md

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RedeliveryCauseTest {
     @Test
     void shouldHaveTheTableOfTheManual() throws IOException {
-        List<String> documented = Files.readAllLines(Path.of("../../docs/reference/redelivery-rules.md")).stream()
+        List<String> documented = Files.readAllLines(Path.of("../../docs/guide/redelivery.md")).stream()
                 .filter(line -> line.startsWith("| *"))
                 .map(line -> line.replaceFirst("\\| \\*(\\w+)\\* \\|[^|]*", "$1 "))
                 .toList();
