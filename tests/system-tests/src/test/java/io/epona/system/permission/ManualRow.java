@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 record ManualRow(String operation, List<Set<String>> alternatives) {
     static final String MONITOR = "the role monitor";
 
-    private static final Path PAGE = Path.of("../../docs/reference/access-rules.md");
+    private static final Path PAGE = Path.of("../../docs/operations/permissions.md");
     private static final Pattern CLAUSE = Pattern.compile("(`\\w+`(?:(?:, | and )`\\w+`)*) on (.+)");
     private static final String NAMED = "queue://{name} topic://{name}";
 

@@ -158,7 +158,7 @@ class PermissionTableTest {
                     .filter(frame -> !seenFrames.contains(Integer.parseInt(frame.group(2))))
                     .map(frame -> frame.group(1))
                     .collect(Collectors.toSet());
-            assertEquals(UNSEEN, unsent, "add a row to access-rules.md, and a probe");
+            assertEquals(UNSEEN, unsent, "add a row to permissions.md, and a probe");
         }
     }
 
@@ -189,6 +189,6 @@ class PermissionTableTest {
                         probes.stream().noneMatch(probe -> probe.toString().matches(Pattern.quote(name) + "([ ?].*)?")))
                 .toList();
 
-        assertEquals(List.of(), missing, "add a row to access-rules.md, and a probe");
+        assertEquals(List.of(), missing, "add a row to permissions.md, and a probe");
     }
 }
