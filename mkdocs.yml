@@ -54,7 +54,6 @@ nav:
           - guide/servers/wildfly26.md
           - guide/servers/liberty.md
           - guide/servers/glassfish.md
-          - guide/servers/payara.md
           - guide/servers/tomee.md
       - Messaging:
           - guide/destinations.md

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /** GlassFish, or its derivative Payara. */
-record GlassFish(String page) implements ServerProduct {
+final class GlassFish implements ServerProduct {
     private static final Pattern PORT = Pattern.compile("port=\"(\\d{4})\"");
 
     /** The server would add this on its first start, but with a broker that listens on all interfaces. */
@@ -23,6 +23,11 @@ record GlassFish(String page) implements ServerProduct {
                     + " pool-name=\"jms/__defaultConnectionFactory-Connection-Pool\"/>";
     private static final String OWN_REFERENCE = "<resource-ref ref=\"jms/__defaultConnectionFactory\"/>";
     private static final String FAST_POLLING = "<das-config autodeploy-polling-interval-in-seconds=\"1\"/>";
+
+    @Override
+    public String page() {
+        return "glassfish";
+    }
 
     @Override
     public Map<String, String> isolate(Path home, int httpPort, String jvmOptions) throws IOException {

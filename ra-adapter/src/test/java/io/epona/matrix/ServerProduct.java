@@ -20,8 +20,7 @@ interface ServerProduct {
         return switch (name) {
             case "wildfly", "wildfly26" -> new WildFly(name);
             case "liberty" -> new OpenLiberty();
-            case "glassfish7", "glassfish8" -> new GlassFish("glassfish");
-            case "payara" -> new GlassFish("payara");
+            case "glassfish7", "glassfish8", "payara" -> new GlassFish();
             case "tomee" -> new TomEe();
             default -> throw new IllegalArgumentException("unknown server: name=" + name);
         };
