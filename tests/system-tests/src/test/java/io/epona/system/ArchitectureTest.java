@@ -25,6 +25,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Holds the dependency rule between the modules, and what must be true of every class in all of them. */
 @Extended
@@ -119,6 +121,21 @@ class ArchitectureTest {
         check(onlyDependOn(GATEWAY, PROTOCOL, BUFFER, LOGGING));
         check(onlyDependOn(AMQP, GATEWAY, PROTOCOL, BUFFER, LOGGING));
         check(onlyDependOn(STOMP, GATEWAY, PROTOCOL, BUFFER, LOGGING));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "Queues, io.epona.broker.message.queue.QueueEntryState",
+        "The broker's XA branch, io.epona.broker.transaction.xa.XaBranch$XaBranchState",
+        "The client, io.epona.jms.session.LinkState"
+    })
+    void shouldShowEveryStateInTheManual(String heading, Class<?> states) throws IOException {
+        String page = Files.readString(ROOT.resolve("docs/internals/architecture.md"));
+        String section = page.split("\n## " + heading + "\n")[1].split("\n#")[0];
+
+        for (Object state : states.getEnumConstants()) {
+            assertTrue(section.contains(state.toString()), "missing: state=" + state);
+        }
     }
 
     /** The drawing in the manual is the rule: a package may use only those in the rows below its own. */
