@@ -11,6 +11,10 @@ theme:
   features:
     - navigation.tabs
     - search.highlight
+    # One sidebar instead of two leaves room for wide tables.
+    - toc.integrate
+extra_css:
+  - site.css
 markdown_extensions:
   - pymdownx.superfences
   - toc:

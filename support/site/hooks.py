@@ -51,6 +51,11 @@ def on_page_markdown(markdown: str, page: Page, config: MkDocsConfig, files: Fil
     return markdown
 
 
+def on_page_content(html: str, page: Page, config: MkDocsConfig, files: Files) -> str:
+    """Marks code of one word, such as a key or an option, which site.css keeps on one line in a table."""
+    return re.sub(r"<code>([^\s<]{1,48})</code>", r'<code class="word">\1</code>', html)
+
+
 def with_section_per_code(markdown: str) -> str:
     """Turns the rows of error codes into sections, since the search ranks headings first and links only to them."""
     markdown = markdown.replace("| code | name | cause and remedy |\n|---|---|---|\n", "")

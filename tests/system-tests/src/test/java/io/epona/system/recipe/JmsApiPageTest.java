@@ -15,13 +15,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Compiles and runs the examples of the manual's page "Use the JMS API". */
+/** Compiles and runs the examples of the manual's first page, and of "Use the JMS API". */
 @Extended
 class JmsApiPageTest extends JmsTest {
-    private static final Path PAGE = Path.of("../../docs/guide/jms-api.md");
+    private static final Path MANUAL = Path.of("../../docs");
+    private static final String FACTORY =
+            "ConnectionFactory factory = new EponaConnectionFactory(\"epona://127.0.0.1:7667\");";
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```\n\n```text\n(.*?)```", Pattern.DOTALL);
     private static final String PROGRAM = """
             import jakarta.jms.*;
@@ -37,9 +40,10 @@ class JmsApiPageTest extends JmsTest {
             }
             """;
 
-    @Test
-    void shouldPrintWhatThePageShows(@TempDir Path sources) throws Exception {
-        String page = Files.readString(PAGE);
+    @ParameterizedTest
+    @ValueSource(strings = {"README.md", "guide/jms-api.md"})
+    void shouldPrintWhatThePageShows(String name, @TempDir Path sources) throws Exception {
+        String page = Files.readString(MANUAL.resolve(name)).replace(FACTORY, "");
         List<MatchResult> examples = EXAMPLE.matcher(page).results().toList();
         assertEquals(page.split("```java").length - 1, examples.size(), "each example shows its output");
 
