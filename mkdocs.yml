@@ -86,6 +86,7 @@ nav:
           - migration/artemis.md
           - migration/ibm-mq.md
           - migration/rabbitmq.md
+          - migration/jakarta-ee.md
           - migration/bridge.md
           - migration/cut-over.md
           - migration/cut-over-topics.md
