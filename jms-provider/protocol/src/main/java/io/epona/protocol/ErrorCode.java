@@ -123,15 +123,6 @@ public enum ErrorCode {
     /** The user lacks the permission. */
     NOT_AUTHORIZED(6003);
 
-    /**
-     * Begins the text of a rejection that has a code of backpressure, although the request alone exceeds a limit and
-     * would fail at an idle broker too. It is part of the wire protocol, since applications depend on the code.
-     */
-    public static final String PERMANENT = "retrying cannot help: ";
-
-    /** Begins the text of {@link #WRONG_SHARD} for a send that a move has overtaken. Part of the wire protocol. */
-    public static final String KEY_MOVED = "key has moved to another shard";
-
     private static final ErrorCode[] CODES = values();
 
     private final int number;
@@ -143,15 +134,6 @@ public enum ErrorCode {
     /** The number that travels in frames. */
     public int number() {
         return number;
-    }
-
-    /** Whether an error with this text is due to a present lack of room or to a move, and not to a wrong request. */
-    public boolean isBackpressure(String text) {
-        if (this == WRONG_SHARD) {
-            return text.startsWith(KEY_MOVED);
-        }
-        return (this == SEND_TIMED_OUT || this == RESOURCES_EXHAUSTED || this == QUOTA_EXCEEDED)
-                && !text.startsWith(PERMANENT);
     }
 
     /** The form that users see: {@code EPONA-1001}. */

@@ -22,6 +22,7 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -112,7 +113,7 @@ public final class ShardMapHandler {
             adopt(request, 0, map.withVersion(mapVersion + 1), task);
         } else if (map.version() != mapVersion + 1
                 || !Objects.equals(task, shards.task().get())) {
-            throw wrongShard("map was changed meanwhile: version=" + map.version() + " expected=" + mapVersion);
+            throw wrongShard(ReasonTexts.MAP_CHANGED + ": version=" + map.version() + " expected=" + mapVersion);
         }
         request.doneWhenDurable();
     }
@@ -172,8 +173,8 @@ public final class ShardMapHandler {
             throw wrongShard("broker is another shard, or one of another deployment: shard=" + shard + " found="
                     + shards.shard());
         } else if (isEnd ? !map.equals(current) : map.version() < current.version()) {
-            throw wrongShard("map was changed meanwhile: shard=" + shard + " version=" + current.version() + " offered="
-                    + map.version());
+            throw wrongShard(ReasonTexts.MAP_CHANGED + ": shard=" + shard + " version=" + current.version()
+                    + " offered=" + map.version());
         }
         request.authorizer().shards().becomeReconciler();
         if (isEnd) {
@@ -307,7 +308,7 @@ public final class ShardMapHandler {
             throw wrongShard("broker is another shard, or one of another deployment: shard=" + shard + " found="
                     + shards.shard());
         } else if (current != null && !current.equals(map) && map.version() != current.version() + 1) {
-            throw wrongShard("map was changed meanwhile, or a shard was restored without the others: shard=" + shard
+            throw wrongShard(ReasonTexts.MAP_CHANGED + ", or a shard was restored without the others: shard=" + shard
                     + " version=" + current.version() + " offered=" + map.version());
         } else if (shard == 0 && !map.equals(current) && (pausesSenders(map) || cancels(map))) {
             // Check only on shard 0 and when a move starts or is cancelled. A rejection at another step would leave

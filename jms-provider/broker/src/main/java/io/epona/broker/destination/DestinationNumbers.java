@@ -3,6 +3,7 @@ package io.epona.broker.destination;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Collection;
 import java.util.NavigableSet;
@@ -71,7 +72,7 @@ final class DestinationNumbers {
         if (last >= LIMIT) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
-                    ErrorCode.PERMANENT + "journal has had too many destinations, export it and import it into a new"
+                    ReasonTexts.PERMANENT + "journal has had too many destinations, export it and import it into a new"
                             + " one: limit=" + LIMIT);
         }
     }

@@ -12,6 +12,8 @@ import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.ReasonTexts;
+import io.epona.protocol.reason.RejectionKind;
 import java.util.Collection;
 import java.util.List;
 
@@ -95,7 +97,8 @@ public final class LocalTransactionCommitter {
                 }
                 apply(sequence, ranges);
             } catch (RequestRejectedException e) {
-                deliveries.setCommitBlocked(e.code().isBackpressure(e.getMessage()));
+                deliveries.setCommitBlocked(
+                        ReasonTexts.rejectionOf(e.code(), e.getMessage()) == RejectionKind.BACKPRESSURE);
                 confirmer.reject(sequence, e.code(), e.getMessage());
             }
         }

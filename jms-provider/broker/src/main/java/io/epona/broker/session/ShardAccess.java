@@ -15,6 +15,7 @@ import io.epona.broker.security.quota.SharedSendRate;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.TransactionStatusCheckProtocol;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.DuplicateIdSlot;
@@ -191,7 +192,7 @@ public final class ShardAccess {
             throw isRouting
                     ? new RequestRejectedException(
                             ErrorCode.WRONG_SHARD,
-                            ErrorCode.KEY_MOVED + " while the message was in transit, send it again: destination="
+                            ReasonTexts.KEY_MOVED + " while the message was in transit, send it again: destination="
                                     + name + " shard=" + shards.shard())
                     : notWhole(name, rule.acceptingShards());
         }

@@ -22,6 +22,7 @@ import io.epona.broker.transaction.large.LargeTransactionStore;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -166,7 +167,7 @@ public final class TransactionSendBuffer {
                 // A retry has an exact estimate in place of the bound for late subscriptions.
                 boolean isPermanent =
                         bytes - lateFanOut.bytes() > throttle.heap().limitWithReserve(use);
-                fail(e.code(), isPermanent ? ErrorCode.PERMANENT + e.getMessage() : e.getMessage());
+                fail(e.code(), isPermanent ? ReasonTexts.PERMANENT + e.getMessage() : e.getMessage());
             }
         }
     }

@@ -1,6 +1,8 @@
 package io.epona.jms.errors;
 
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.ReasonTexts;
+import io.epona.protocol.reason.RejectionKind;
 import java.util.concurrent.atomic.AtomicLong;
 import javax.transaction.xa.XAException;
 
@@ -24,7 +26,11 @@ public final class Backpressure {
 
     /** Called for each error that the current thread is given. */
     public static void onError(ErrorCode code, String text) {
-        if (code.isBackpressure(text) || code == ErrorCode.CONNECT_FAILED) {
+        onRejection(code, ReasonTexts.rejectionOf(code, text));
+    }
+
+    private static void onRejection(ErrorCode code, RejectionKind kind) {
+        if (kind == RejectionKind.BACKPRESSURE || code == ErrorCode.CONNECT_FAILED) {
             onBlocked();
         }
     }
@@ -40,11 +46,7 @@ public final class Backpressure {
 
     /** Like {@link #onError(ErrorCode, String)}, for a text that may begin with the label of a code; may be null. */
     public static void onError(String text) {
-        for (ErrorCode code : ErrorCode.values()) {
-            if (text != null && text.startsWith(code.label())) {
-                onError(code, text.substring(code.label().length()).stripLeading());
-            }
-        }
+        onRejection(ReasonTexts.codeOf(text), ReasonTexts.rejectionOf(text));
     }
 
     public static boolean hasFailedWork() {

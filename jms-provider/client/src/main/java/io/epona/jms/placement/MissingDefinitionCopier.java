@@ -3,8 +3,9 @@ package io.epona.jms.placement;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.request.SubscriptionRequests;
+import io.epona.protocol.reason.MoveBlocker;
+import io.epona.protocol.reason.MoveBlocker.Kind;
 import io.epona.protocol.report.ShardDefinitionRow;
-import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.DefinitionKey;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
@@ -31,13 +32,15 @@ final class MissingDefinitionCopier {
     private final ShardRule rule;
     private final AdminSession source;
     private final LongSupplier nanoTime;
-    private List<String> lastMissing = List.of();
+    private List<?> lastMissing = List.of();
     private long sinceNs;
 
     private record Missing(int target, ShardDefinitionRow subscription) {
-        String describe() {
-            return "subscription=" + subscription.name() + " clientId=" + subscription.clientId() + " missingOn="
-                    + target;
+        MoveBlocker blocker() {
+            return new MoveBlocker(
+                    Kind.MISSING_SUBSCRIPTION,
+                    "subscription=" + subscription.name() + " clientId=" + subscription.clientId() + " missingOn="
+                            + target);
         }
     }
 
@@ -52,21 +55,21 @@ final class MissingDefinitionCopier {
      * Copies a definition if the first blocker says that a target refuses a transfer for lack of it. Returns the
      * blockers unchanged.
      */
-    List<String> repair(List<String> blockers) throws JMSException {
-        String blocker = blockers.isEmpty() ? "" : blockers.get(0);
-        boolean isQueue = blocker.contains(BacklogReceipt.NO_SUCH_QUEUE);
-        if (blocker.contains(BacklogReceipt.NO_SUCH_SUBSCRIPTION)) {
+    List<MoveBlocker> repair(List<MoveBlocker> blockers) throws JMSException {
+        Kind kind = blockers.isEmpty() ? Kind.OTHER : blockers.get(0).kind();
+        if (kind == Kind.MISSING_SUBSCRIPTION) {
             copySubscriptions();
-        } else if ((isQueue || blocker.contains(BacklogReceipt.NO_SUCH_TOPIC)) && hasLasted(List.of(blocker))) {
+        } else if (kind == Kind.MISSING_DESTINATION
+                && hasLasted(List.of(blockers.get(0).destination()))) {
+            DefinitionKey missing = blockers.get(0).destination();
             List<AdminSession> targets = new ArrayList<>();
             for (int target : ShardSets.list(rule.targets())) {
                 targets.add(shards.on(target));
             }
             new DefinitionCopier(
                             List.of(source),
-                            (name, isOfQueue) -> isOfQueue == isQueue
-                                    && rule.concerns(name, isQueue)
-                                    && blocker.contains(name + " "))
+                            (name, isQueue) -> missing.equals(DefinitionKey.ofDestination(name, isQueue))
+                                    && rule.concerns(name, isQueue))
                     .copyTo(targets);
         }
         return blockers;
@@ -75,7 +78,7 @@ final class MissingDefinitionCopier {
     /**
      * Copies the rule's subscriptions that a target has lacked for a while, and describes those that are still missing.
      */
-    List<String> copySubscriptions() throws JMSException {
+    List<MoveBlocker> copySubscriptions() throws JMSException {
         List<ShardDefinitionRow> wanted = ShardDefinitions.subscriptionsOf(source).stream()
                 .filter(row -> rule.concerns(row.topic(), false))
                 .toList();
@@ -88,9 +91,9 @@ final class MissingDefinitionCopier {
                     .filter(row -> !known.contains(row.key()))
                     .forEach(row -> missing.add(new Missing(target, row)));
         }
-        List<String> lines = missing.stream().map(Missing::describe).toList();
-        if (!hasLasted(lines)) {
-            return lines;
+        List<MoveBlocker> blockers = missing.stream().map(Missing::blocker).toList();
+        if (!hasLasted(blockers)) {
+            return blockers;
         }
         for (Missing each : missing) {
             shards.on(each.target()).call(SubscriptionRequests.create(each.subscription()));
@@ -99,7 +102,7 @@ final class MissingDefinitionCopier {
     }
 
     /** Whether the same definitions have been missing throughout the delay. If so, the delay starts again. */
-    private boolean hasLasted(List<String> missing) {
+    private boolean hasLasted(List<?> missing) {
         if (!missing.equals(lastMissing)) {
             lastMissing = missing;
             sinceNs = nanoTime.getAsLong();

@@ -3,6 +3,7 @@ package io.epona.jms.placement;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.reason.MoveBlocker;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
@@ -59,9 +60,11 @@ final class MoveCheck {
         after = after.withoutShard(shard);
         sources |= ShardSets.of(shard);
         targets |= after.shardsWithSlots();
-        for (String line : ShardState.backlog(shards.on(shard), "")) {
-            if (line.startsWith("temporary")) {
-                findings.warn("temporary destinations cannot move, and the drain waits until they are deleted", line);
+        for (MoveBlocker blocker : ShardState.backlog(shards.on(shard), "")) {
+            if (blocker.kind() == MoveBlocker.Kind.TEMPORARY_DESTINATION) {
+                findings.warn(
+                        "temporary destinations cannot move, and the drain waits until they are deleted",
+                        blocker.text());
             }
         }
         return finish();

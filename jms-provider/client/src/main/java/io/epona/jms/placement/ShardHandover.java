@@ -5,6 +5,9 @@ import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.HandoverRequests;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.reason.MoveBlocker;
+import io.epona.protocol.reason.MoveBlocker.Kind;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;
 import io.epona.protocol.report.ShardBacklogRow;
@@ -35,8 +38,7 @@ public final class ShardHandover {
     /** How long a step goes on starting new transfers. */
     private static final long STEP_NS = TimeUnit.SECONDS.toNanos(1);
 
-    /** The prefix of a step's first line if the step has only run out of time, and is not blocked. */
-    static final String IN_PROGRESS = ShardBacklogRow.HANDOVER + " ";
+    private static final MoveBlocker IN_PROGRESS = new MoveBlocker(Kind.IN_PROGRESS, "handover in progress");
 
     private final ShardFanOut shards;
     private final LongSupplier nanoTime;
@@ -76,7 +78,7 @@ public final class ShardHandover {
      */
     boolean canMove(ScheduleRow schedule, ShardRule rule) throws JMSException {
         for (int shard : ShardSets.list(rule.shards() | ShardSets.of(0))) {
-            if (!whyNotReady(shards.on(shard)).isEmpty()) {
+            if (whyNotReady(shards.on(shard)) != null) {
                 return false;
             }
         }
@@ -85,32 +87,38 @@ public final class ShardHandover {
     }
 
     static boolean isFull(AdminSession shard) throws JMSException {
-        return whyNotReady(shard).equals(BacklogReceipt.DISK_FULL);
+        MoveBlocker problem = whyNotReady(shard);
+        return problem != null && problem.kind() == Kind.DISK_FULL;
     }
 
-    private static String whyNotReady(AdminSession shard) throws JMSException {
+    /** Returns null if the shard is ready for transfers. */
+    private static MoveBlocker whyNotReady(AdminSession shard) throws JMSException {
         return isSupportedBy(shard)
-                ? shard.call(HandoverRequests.put(TransferFragment.NONE, 0)).reason()
-                : "broker is too old for a handover";
+                ? ReasonTexts.blockerOf(shard.shard(), shard.call(HandoverRequests.put(TransferFragment.NONE, 0)))
+                : new MoveBlocker(
+                        Kind.OTHER,
+                        ReasonTexts.withReason("shard=" + shard.shard(), "broker is too old for a handover"));
     }
 
     /**
-     * Hands over for about a second, and describes what is left; nothing if the source is too old.
+     * Hands over for about a second, and returns what is left; nothing if the source is too old. The first blocker
+     * {@linkplain MoveBlocker#isProgress is progress} if the step has only run out of time.
      *
      * @param lastMessage for the moving keys, a message number from after the source's last transaction that has sent
      *     to them
      */
-    List<String> step(ShardMap map, AdminSession source, HandoverScope scope, long lastMessage) throws JMSException {
+    List<MoveBlocker> step(ShardMap map, AdminSession source, HandoverScope scope, long lastMessage)
+            throws JMSException {
         if (!isSupportedBy(source)) {
             return List.of();
         }
-        List<String> lines = new ArrayList<>();
+        List<MoveBlocker> blockers = new ArrayList<>();
         if (scope == HandoverScope.SCHEDULES) {
             for (ScheduleRow schedule : leavingSchedules(map, source)) {
-                lines.addAll(conflicts(schedule, ruleOf(map, schedule), source));
+                blockers.addAll(conflicts(schedule, ruleOf(map, schedule), source));
             }
-            if (!lines.isEmpty()) {
-                return lines;
+            if (!blockers.isEmpty()) {
+                return blockers;
             }
         }
         int targets = map.moving() == null || scope == HandoverScope.SCHEDULES
@@ -120,27 +128,28 @@ public final class ShardHandover {
         boolean isClosed = map.moving() != null && map.moving().phase() == MovePhase.CLOSED;
         boolean awaitsRoom = false;
         for (int target : ShardSets.list(targets)) {
-            String problem = whyNotReady(shards.on(target));
-            if (problem.isEmpty()
+            MoveBlocker problem = whyNotReady(shards.on(target));
+            if (problem == null
                     || scope == HandoverScope.DUPLICATE_IDS && !isClosed && takesLateIds(shards.on(target), problem)) {
                 ready |= ShardSets.of(target);
             } else {
-                lines.add("shard=" + target + " reason=\"" + problem + '"');
+                blockers.add(problem);
                 awaitsRoom |= isClosed
-                        && problem.equals(BacklogReceipt.DISK_FULL)
+                        && problem.kind() == Kind.DISK_FULL
                         && ShardSets.contains(map.moving().targets(), target);
             }
         }
         BacklogOffer last = carry(map, source, new BacklogSelection(scope, ready, map.version(), lastMessage));
+        MoveBlocker blocker = ReasonTexts.blockerOf(last);
         // Duplicate ids are left out only if a shard is too old for them, so that waiting would not help.
-        if (last.isComplete() && (last.blocker().isEmpty() || !awaitsRoom)) {
-            if (!last.blocker().isEmpty()) {
-                progress.accept("warning: shard " + source.shard() + " has not handed over " + last.blocker());
+        if (last.isComplete() && (blocker == null || !awaitsRoom)) {
+            if (blocker != null) {
+                progress.accept("warning: shard " + source.shard() + " has not handed over " + blocker);
             }
             return List.of();
         }
-        lines.addAll(0, describe(last, progressOf(source)));
-        return lines;
+        blockers.addAll(0, describe(blocker, progressOf(source)));
+        return blockers;
     }
 
     /**
@@ -152,8 +161,8 @@ public final class ShardHandover {
         int ready = 0;
         for (int target : ShardSets.list(map.moving().targets())) {
             if (knowsUndecidedIds(target)) {
-                String problem = whyNotReady(shards.on(target));
-                ready |= problem.isEmpty() || takesLateIds(shards.on(target), problem) ? ShardSets.of(target) : 0;
+                MoveBlocker problem = whyNotReady(shards.on(target));
+                ready |= problem == null || takesLateIds(shards.on(target), problem) ? ShardSets.of(target) : 0;
             }
         }
         BacklogSelection ids = new BacklogSelection(HandoverScope.DUPLICATE_IDS, ready, map.version(), 0);
@@ -173,23 +182,22 @@ public final class ShardHandover {
      * Whether a target takes the duplicate ids of late commits although its disk is full. It uses its reserve for them,
      * because the messages that fill it may be held until the move ends.
      */
-    private static boolean takesLateIds(AdminSession target, String problem) throws JMSException {
-        return problem.equals(BacklogReceipt.DISK_FULL)
-                && target.session().protocolVersion() >= Protocol.LATE_IDS_VERSION;
+    private static boolean takesLateIds(AdminSession target, MoveBlocker problem) throws JMSException {
+        return problem.kind() == Kind.DISK_FULL && target.session().protocolVersion() >= Protocol.LATE_IDS_VERSION;
     }
 
-    private static List<String> describe(BacklogOffer offer, List<String> details) {
-        if (offer.blocker().isEmpty()) {
-            // The estimate can be 0 while a transfer is still in transit.
-            boolean lacksEstimate = details.isEmpty() || details.get(0).equals(IN_PROGRESS + "estimatedLeft=0");
-            return List.of(lacksEstimate ? IN_PROGRESS + "in progress" : details.get(0));
+    /** @param blocker null if the source is not blocked */
+    private static List<MoveBlocker> describe(MoveBlocker blocker, List<MoveBlocker> details) {
+        if (blocker == null) {
+            boolean lacksEstimate = details.isEmpty() || details.get(0).kind() == Kind.FINISHING;
+            return List.of(lacksEstimate ? IN_PROGRESS : details.get(0));
         }
-        return Stream.concat(Stream.of(offer.blocker()), details.stream().filter(line -> !line.startsWith(IN_PROGRESS)))
+        return Stream.concat(Stream.of(blocker), details.stream().filter(detail -> !detail.isProgress()))
                 .toList();
     }
 
     /** See {@link ShardBacklogRow#HANDOVER}; empty if the source is too old. */
-    static List<String> progressOf(AdminSession source) throws JMSException {
+    static List<MoveBlocker> progressOf(AdminSession source) throws JMSException {
         return source.session().protocolVersion() < Protocol.HANDOVER_PROGRESS_VERSION
                 ? List.of()
                 : ShardState.backlog(source, ShardBacklogRow.HANDOVER);
@@ -201,18 +209,18 @@ public final class ShardHandover {
      *
      * @return what keeps schedules on the shard; empty if none is left
      */
-    List<String> settle(ShardMap map, AdminSession source) throws JMSException {
+    List<MoveBlocker> settle(ShardMap map, AdminSession source) throws JMSException {
         if (!isSupportedBy(source)) {
             return List.of();
         }
         carry(map, source, BacklogSelection.OPEN_TRANSFER);
         int left = leavingSchedules(map, source).size();
         while (left > 0) {
-            List<String> lines = step(map, source, HandoverScope.SCHEDULES, 0);
+            List<MoveBlocker> blockers = step(map, source, HandoverScope.SCHEDULES, 0);
             int before = left;
             left = leavingSchedules(map, source).size();
             if (left >= before) {
-                return lines;
+                return blockers;
             }
         }
         return List.of();
@@ -233,12 +241,14 @@ public final class ShardHandover {
      * Describes a copy of a leaving schedule on another shard of its rule, which blocks the handover. The rule's home
      * shard, which receives the schedule, can recognize only its own copy.
      */
-    private List<String> conflicts(ScheduleRow schedule, ShardRule rule, AdminSession source) throws JMSException {
+    private List<MoveBlocker> conflicts(ScheduleRow schedule, ShardRule rule, AdminSession source) throws JMSException {
         for (int shard : ShardSets.list(rule.finalShards() & ~ShardSets.of(rule.home()))) {
             for (ScheduleRow other : shards.on(shard).rows(ReportType.SCHEDULES, "")) {
                 if (other.name().equals(schedule.name()) && other.destination().equals(schedule.destination())) {
-                    return List.of("schedule name=" + schedule.name() + " reason=\"shard " + shard
-                            + " has it too, delete it on shard " + source.shard() + " with shardRouting=0\"");
+                    return List.of(new MoveBlocker(
+                            Kind.OTHER,
+                            "schedule name=" + schedule.name() + " reason=\"shard " + shard
+                                    + " has it too, delete it on shard " + source.shard() + " with shardRouting=0\""));
                 }
             }
         }

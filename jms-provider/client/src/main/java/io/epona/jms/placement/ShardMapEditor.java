@@ -9,10 +9,12 @@ import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.MoveBlocker;
+import io.epona.protocol.reason.MoveBlocker.Kind;
+import io.epona.protocol.reason.ReasonTexts;
+import io.epona.protocol.reason.RejectionKind;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ScheduleRow;
-import io.epona.protocol.report.ShardBacklogRow;
-import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -27,7 +29,9 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Takes the shard map from one version to the next, and a move through its {@linkplain MovePhase phases}. All that it
@@ -44,12 +48,6 @@ final class ShardMapEditor {
     /** How long senders wait for a target that cannot take the duplicate ids, before the move is cancelled. */
     private static final long CLOSED_NS = TimeUnit.SECONDS.toNanos(10);
 
-    /** The advice in the error of a timeout. */
-    static final String REPEAT = ", repeat the command to continue";
-
-    /** Starts the progress lines that repeat while something blocks. */
-    static final String WAITING = "waiting, ";
-
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_POLL_MS = 200;
     private static final long RACE_POLL_MS = 10;
@@ -60,6 +58,7 @@ final class ShardMapEditor {
     private final SessionLink link;
     private final SessionLock lock;
     private final ChangeOptions options;
+    private final Consumer<String> onWait;
     /** The last map that shard 0 has accepted, while a change is being finished; otherwise null. */
     private ShardMap accepted;
     /** Whether shard 0 has rejected the last map, since another client was first. */
@@ -71,9 +70,9 @@ final class ShardMapEditor {
     private final MoveHolds holds;
     private final ChangeBlockers changeBlockers;
 
-    /** Describes what is being waited for; empty once there is nothing. */
-    interface Blockers {
-        List<String> find() throws JMSException;
+    /** Finds what is being waited for, which {@code toString()} describes; empty once there is nothing. */
+    interface Blockers<T> {
+        List<T> find() throws JMSException;
     }
 
     /** Gives shard 0 the successor of a map, and returns it. */
@@ -82,6 +81,12 @@ final class ShardMapEditor {
     }
 
     ShardMapEditor(ShardFanOut shards, ChangeOptions options) {
+        this(shards, options, options.progress());
+    }
+
+    /** @param onWait gets the progress lines that repeat while something blocks */
+    ShardMapEditor(ShardFanOut shards, ChangeOptions options, Consumer<String> onWait) {
+        this.onWait = onWait;
         this.shards = shards;
         this.link = shards.link();
         this.lock = link.lock();
@@ -190,7 +195,7 @@ final class ShardMapEditor {
         ShardMap map = current();
         // A shard reports a map only once that is durable, but rejects offers and handovers for the former one at once.
         boolean isOvertaken =
-                hasLostRace || String.valueOf(failure.getMessage()).contains(BacklogSelection.MAP_CHANGED);
+                hasLostRace || ReasonTexts.rejectionOf(failure.getMessage()) == RejectionKind.MAP_CHANGED;
         while (map.version() <= known.version() && isOvertaken && lock.nowNs() - startNs < SENDER_PAUSE_NS) {
             pause(RACE_POLL_MS);
             map = current();
@@ -304,10 +309,7 @@ final class ShardMapEditor {
             await(
                     "the move has not started, since it would stall consumers",
                     () -> holds.stalls(rule).stream().filter(open::contains).toList());
-        } catch (JMSException e) {
-            if (!e.getMessage().contains(REPEAT)) {
-                throw e;
-            }
+        } catch (WaitTimeoutException e) {
             options.progress().accept("warning: the timeout has passed, so the move starts behind open work");
         }
     }
@@ -359,8 +361,8 @@ final class ShardMapEditor {
             publish(map);
         }
         for (AdminSession shard : shards.all()) {
-            for (String line : handover.settle(map, shard)) {
-                options.progress().accept("warning: shard " + shard.shard() + " has postponed schedules: " + line);
+            for (MoveBlocker blocker : handover.settle(map, shard)) {
+                options.progress().accept("warning: shard " + shard.shard() + " has postponed schedules: " + blocker);
             }
         }
         return map;
@@ -392,7 +394,7 @@ final class ShardMapEditor {
             if (isClosed) {
                 copyDuplicateIds(map, source);
             } else if (options.isForced()) {
-                handover.step(map, source, HandoverScope.SCHEDULES, 0).forEach(options.progress());
+                handover.step(map, source, HandoverScope.SCHEDULES, 0).forEach(blocker -> options.progress().accept(blocker.text()));
             } else {
                 awaitHandover(map, unfinished(source), () -> handOverSchedules(map, source));
             }
@@ -408,19 +410,19 @@ final class ShardMapEditor {
      * Like {@link #await}, for the phases in which applications wait too. An assigned move releases held keys
      * meanwhile, and a closed move is cancelled at a deadline.
      */
-    private void awaitHandover(ShardMap map, String what, Blockers blockers) throws JMSException {
+    private void awaitHandover(ShardMap map, String what, Blockers<MoveBlocker> blockers) throws JMSException {
         long startNs = lock.nowNs();
         await(what, () -> {
-            List<String> lines = blockers.find();
-            if (lines.isEmpty()) {
-                return lines;
+            List<MoveBlocker> found = blockers.find();
+            if (found.isEmpty()) {
+                return found;
             } else if (map.moving().phase() == MovePhase.ASSIGNED) {
                 holds.survey(map);
                 handover.updateDuplicateIds(map);
-            } else if (lock.nowNs() - startNs >= CLOSED_NS && !lines.get(0).startsWith(ShardHandover.IN_PROGRESS)) {
-                backOff(map, what + ": " + String.join("; ", lines));
+            } else if (lock.nowNs() - startNs >= CLOSED_NS && !found.get(0).isProgress()) {
+                backOff(map, what + ": " + join(found));
             }
-            return lines;
+            return found;
         });
     }
 
@@ -443,9 +445,9 @@ final class ShardMapEditor {
      * Hands over schedules, and returns what blocks that. A full target does not block, because it may get room only
      * when the hold ends. The schedules are then postponed, and follow after the move.
      */
-    private List<String> handOverSchedules(ShardMap map, AdminSession source) throws JMSException {
-        List<String> lines = handover.step(map, source, HandoverScope.SCHEDULES, 0);
-        return !lines.isEmpty() && ShardHandover.isFull(shards.on(map.moving().home())) ? List.of() : lines;
+    private List<MoveBlocker> handOverSchedules(ShardMap map, AdminSession source) throws JMSException {
+        List<MoveBlocker> found = handover.step(map, source, HandoverScope.SCHEDULES, 0);
+        return !found.isEmpty() && ShardHandover.isFull(shards.on(map.moving().home())) ? List.of() : found;
     }
 
     /**
@@ -463,12 +465,12 @@ final class ShardMapEditor {
     private void copyDuplicateIds(ShardMap map, AdminSession source) throws JMSException {
         MissingDefinitionCopier definitions = new MissingDefinitionCopier(shards, map.moving(), source, lock::nowNs);
         awaitHandover(map, unfinished(source), () -> {
-            List<String> lines = handover.step(map, source, HandoverScope.DUPLICATE_IDS, 0);
-            if (options.isForced() && !lines.isEmpty() && !lines.get(0).startsWith(ShardHandover.IN_PROGRESS)) {
-                options.progress().accept("warning: shard " + source.shard() + " has not handed over " + lines.get(0));
+            List<MoveBlocker> found = handover.step(map, source, HandoverScope.DUPLICATE_IDS, 0);
+            if (options.isForced() && !found.isEmpty() && !found.get(0).isProgress()) {
+                options.progress().accept("warning: shard " + source.shard() + " has not handed over " + found.get(0));
                 return List.of();
             }
-            return definitions.repair(lines);
+            return definitions.repair(found);
         });
     }
 
@@ -484,7 +486,7 @@ final class ShardMapEditor {
                 map,
                 what,
                 () -> ShardState.backlog(source, closedAt).stream()
-                        .filter(line -> line.startsWith("transaction") || line.endsWith(ShardBacklogRow.CATCHING_UP))
+                        .filter(each -> each.kind() == Kind.OPEN_TRANSACTION || each.kind() == Kind.CATCHING_UP)
                         .toList());
         copyDuplicateIds(map, source);
         long committedAt = ShardState.read(source).lastMessage();
@@ -505,9 +507,9 @@ final class ShardMapEditor {
     ShardMap remove(ShardMap map, int number) throws JMSException {
         AdminSession shard = shards.on(number);
         await("shard " + shard.shard() + " is not empty", () -> {
-            List<String> lines = new ArrayList<>(handover.step(map, shard, HandoverScope.SCHEDULES, 0));
-            lines.addAll(handover.step(map, shard, HandoverScope.ALL, 0));
-            return lines.isEmpty() ? ShardState.backlog(shard, "") : lines;
+            List<MoveBlocker> found = new ArrayList<>(handover.step(map, shard, HandoverScope.SCHEDULES, 0));
+            found.addAll(handover.step(map, shard, HandoverScope.ALL, 0));
+            return found.isEmpty() ? ShardState.backlog(shard, "") : found;
         });
         ShardMap next = map.withoutShard(number);
         publish(next);
@@ -517,18 +519,18 @@ final class ShardMapEditor {
     }
 
     /** Like {@link #await}, but goes on after the time that a link needs to reconnect. */
-    void awaitBriefly(String what, Blockers blockers) throws JMSException {
+    <T> void awaitBriefly(String what, Blockers<T> blockers) throws JMSException {
         long startNs = lock.nowNs();
         await(what, () -> lock.nowNs() - startNs > SENDER_PAUSE_NS ? List.of() : blockers.find());
     }
 
     /** Polls until nothing blocks, and reports what does. */
-    void await(String what, Blockers blockers) throws JMSException {
+    <T> void await(String what, Blockers<T> blockers) throws JMSException {
         long startNs = lock.nowNs();
         long reportedNs = startNs;
         long pollMs = 1;
-        for (List<String> found = blockers.find(); !found.isEmpty(); found = blockers.find()) {
-            String text = what + ": " + String.join("; ", found.subList(0, Math.min(found.size(), REPORTED_BLOCKERS)))
+        for (List<T> found = blockers.find(); !found.isEmpty(); found = blockers.find()) {
+            String text = what + ": " + join(found.subList(0, Math.min(found.size(), REPORTED_BLOCKERS)))
                     + (found.size() > REPORTED_BLOCKERS ? "; and more" : "");
             if (Thread.currentThread().isInterrupted()) {
                 throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while " + text);
@@ -537,14 +539,18 @@ final class ShardMapEditor {
                         ErrorCode.WRONG_SHARD, "a shard has a newer map than shard 0, and " + text);
             } else if (!options.timeout().isZero()
                     && lock.nowNs() - startNs >= options.timeout().toNanos()) {
-                throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "blocked" + REPEAT + ": " + text);
+                throw new WaitTimeoutException(text);
             } else if (lock.nowNs() - reportedNs >= REPORT_NS) {
                 reportedNs = lock.nowNs();
-                options.progress().accept(WAITING + text);
+                onWait.accept("waiting, " + text);
             }
             pause(pollMs);
             pollMs = Math.min(MAX_POLL_MS, 2 * pollMs);
         }
+    }
+
+    private static String join(List<?> blockers) {
+        return blockers.stream().map(Object::toString).collect(Collectors.joining("; "));
     }
 
     ChangeBlockers blockers() {

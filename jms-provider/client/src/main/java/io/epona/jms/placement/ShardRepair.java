@@ -8,6 +8,7 @@ import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.reason.MoveBlocker;
 import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.ShardMap;
 import jakarta.jms.JMSException;
@@ -131,7 +132,9 @@ final class ShardRepair {
             long count = ShardState.read(broker).inDoubt();
             return count == 0 ? List.of() : List.of("inDoubt=" + count);
         }
-        return ShardState.backlog(broker, ShardBacklogRow.COORDINATOR + lost);
+        return ShardState.backlog(broker, ShardBacklogRow.COORDINATOR + lost).stream()
+                .map(MoveBlocker::text)
+                .toList();
     }
 
     /** See {@link ShardChanges#readdress}. */

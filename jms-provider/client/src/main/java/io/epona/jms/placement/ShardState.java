@@ -5,6 +5,8 @@ import io.epona.jms.link.MinVersion;
 import io.epona.jms.request.AdminSession;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.reason.MoveBlocker;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.report.ShardRow;
 import io.epona.protocol.shard.ShardMap;
@@ -65,7 +67,7 @@ public record ShardState(
      * @param about the last message number that counts; empty for all that the broker has; or the report's
      *     {@code coordinator=N} or {@code handover}
      */
-    static List<String> backlog(AdminSession broker, String about) throws JMSException {
+    static List<MoveBlocker> backlog(AdminSession broker, String about) throws JMSException {
         return broker
                 .session()
                 .administration()
@@ -73,7 +75,7 @@ public record ShardState(
                 .rows()
                 .stream()
                 .map(ReportType.SHARD_BACKLOG::read)
-                .map(row -> row.kind() + " " + row.subject())
+                .map(ReasonTexts::blockerOf)
                 .toList();
     }
 
@@ -82,7 +84,7 @@ public record ShardState(
         ShardState member = read(existing);
         ShardState state = read(joiner);
         state.requireFit(address);
-        List<String> content = backlog(joiner, "");
+        List<MoveBlocker> content = backlog(joiner, "");
         if (state.map() != null || !content.isEmpty()) {
             throw JmsExceptionFactory.of(
                     ErrorCode.ILLEGAL_STATE,

@@ -5,6 +5,7 @@ import io.epona.jms.link.ResumableConnection;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.MoveBlocker;
 import io.epona.protocol.report.ReportType;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
@@ -261,7 +262,7 @@ public final class ShardSupervisor implements AutoCloseable {
                 && map.moving() == null
                 && ShardSets.contains(map.shards(), local.shard())
                 && unreachable(shards).isEmpty()) {
-            List<String> left = new ShardHandover(shards, shards.link().lock()::nowNs, this::onProgress)
+            List<MoveBlocker> left = new ShardHandover(shards, shards.link().lock()::nowNs, this::onProgress)
                     .settle(map, shards.on(local.shard()));
             if (left.isEmpty()) {
                 settledVersion = map.version();
@@ -271,18 +272,19 @@ public final class ShardSupervisor implements AutoCloseable {
 
     private void finishChange() throws JMSException {
         ChangeOptions options = ChangeOptions.reportingTo(this::onProgress);
-        ShardMapEditor editor = new ShardMapEditor(shards, options);
+        ShardMapEditor editor = new ShardMapEditor(shards, options, this::onWait);
         publishedVersion = new ShardTaskRunner(editor, options.progress())
                 .finish(local.map())
                 .version();
     }
 
     private void onProgress(String line) {
-        if (!line.startsWith(ShardMapEditor.WAITING)) {
-            waitCount = 0;
-            LOG.info("supervisor is {}", line);
-            return;
-        } else if (++waitCount % WAITS_PER_LOG_LINE == 0) {
+        waitCount = 0;
+        LOG.info("supervisor is {}", line);
+    }
+
+    private void onWait(String line) {
+        if (++waitCount % WAITS_PER_LOG_LINE == 0) {
             LOG.info("supervisor is {}", line);
         }
         runChecks();

@@ -67,8 +67,7 @@ final class ShardTaskRunner {
 
     private static boolean isRejection(JMSException e) {
         return ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())
-                || ErrorCode.ILLEGAL_STATE.label().equals(e.getErrorCode())
-                        && !e.getMessage().contains(ShardMapEditor.REPEAT);
+                || ErrorCode.ILLEGAL_STATE.label().equals(e.getErrorCode()) && !(e instanceof WaitTimeoutException);
     }
 
     /** Finishes the task of shard 0, after a move has ended with this map. */
@@ -281,7 +280,9 @@ final class ShardTaskRunner {
                     .filter(each -> each.label().equals(e.getErrorCode()))
                     .findFirst()
                     .orElse(ErrorCode.ILLEGAL_STATE);
-            String reason = e.getMessage().replace(code.label() + " ", "").replace(ShardMapEditor.REPEAT, "");
+            String reason = e instanceof WaitTimeoutException timeout
+                    ? timeout.withoutAdvice()
+                    : e.getMessage().replace(code.label() + " ", "");
             throw JmsExceptionFactory.of(code, reason + "; " + advice, e);
         }
     }

@@ -2,6 +2,8 @@ package io.epona.gateway.core;
 
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.reason.ReasonTexts;
+import io.epona.protocol.reason.RejectionKind;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -128,7 +130,7 @@ public final class CoreTransaction {
     private boolean isUncounted() {
         return failure != null
                 && (failure.code() == ErrorCode.CONSUMER_TIMED_OUT
-                        || failure.code().isBackpressure(failure.text()));
+                        || ReasonTexts.rejectionOf(failure.code(), failure.text()) == RejectionKind.BACKPRESSURE);
     }
 
     private void end(Runnable onDone) {

@@ -9,6 +9,10 @@ import io.epona.protocol.row.Row;
  *     {@link #HANDOVER} have {@code handover}, {@code consumer} or {@code branch}
  */
 public record ShardBacklogRow(String kind, String subject) implements Row {
+    public static final String TRANSACTION = "transaction";
+    public static final String BACKLOG = "backlog";
+    public static final String TEMPORARY = "temporary";
+
     /**
      * With a shard's number, asks the report for the prepared transactions on three or more shards that it coordinates.
      */
@@ -22,7 +26,4 @@ public record ShardBacklogRow(String kind, String subject) implements Row {
 
     /** With a rule's destinations, asks the report for the open work behind which their move would stall consumers. */
     public static final String STALLS = "stalls=";
-
-    /** Ends the subject of a backlog to which a catch-up or a seek is still adding history. */
-    public static final String CATCHING_UP = " catchingUp=true";
 }

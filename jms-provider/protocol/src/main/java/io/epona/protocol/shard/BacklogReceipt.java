@@ -11,18 +11,6 @@ import io.epona.protocol.wire.TransferOutcome;
  *     otherwise empty
  */
 public record BacklogReceipt(long transfer, TransferOutcome outcome, int received, String reason) {
-    /** The reason for refusing the backlog or the duplicate ids of a queue that the target lacks. */
-    public static final String NO_SUCH_QUEUE = "target has no such queue";
-
-    /** The reason for refusing the duplicate ids of a topic that the target lacks. */
-    public static final String NO_SUCH_TOPIC = "target has no such topic";
-
-    /** The reason for refusing the backlog of a durable subscription that the target lacks. */
-    public static final String NO_SUCH_SUBSCRIPTION = "target has no such subscription";
-
-    /** The reason why a target with a full disk is not ready for transfers. */
-    public static final String DISK_FULL = "disk is full";
-
     /** The receipt for no transfer. */
     public static final BacklogReceipt NONE = new BacklogReceipt(0, TransferOutcome.PENDING, 0, "");
 

@@ -13,7 +13,4 @@ import io.epona.protocol.wire.HandoverScope;
 public record BacklogSelection(HandoverScope scope, int targets, long mapVersion, long lastMessage) {
     /** Only the transfer that the source has already taken, if there is one. */
     public static final BacklogSelection OPEN_TRANSFER = new BacklogSelection(HandoverScope.OPEN_TRANSFER, 0, 0, 0);
-
-    /** Starts a source's rejection of a selection for another map. */
-    public static final String MAP_CHANGED = "map was changed meanwhile";
 }

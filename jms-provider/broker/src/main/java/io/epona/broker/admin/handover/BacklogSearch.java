@@ -9,6 +9,7 @@ import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueScanBudget;
 import io.epona.broker.storage.handover.OutgoingHandover.TakenMessage;
 import io.epona.protocol.TransactionStatusCheckProtocol;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.shard.BacklogSelection;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -148,7 +149,7 @@ final class BacklogSearch {
     }
 
     private static String describe(MessageQueue queue, String reason) {
-        return "backlog " + ShardBacklogReport.describe(queue) + " reason=\"" + reason + '"';
+        return ReasonTexts.withReason("backlog " + ShardBacklogReport.describe(queue), reason);
     }
 
     /** @param refusal null if the target has stored the open transfer */

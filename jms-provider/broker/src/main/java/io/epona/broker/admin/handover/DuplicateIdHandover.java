@@ -14,7 +14,7 @@ import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.transaction.UndecidedIds;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.shard.BacklogReceipt;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -122,7 +122,7 @@ final class DuplicateIdHandover {
     }
 
     private static String describe(QueueName name, Copy copy, String reason) {
-        return "duplicate ids destination=" + name.uri() + " shard=" + copy.target() + " reason=\"" + reason + '"';
+        return ReasonTexts.withReason("duplicate ids destination=" + name.uri() + " shard=" + copy.target(), reason);
     }
 
     private DuplicateDetection detectionOf(QueueName name) {
@@ -257,7 +257,7 @@ final class DuplicateIdHandover {
         if (rule == null || !isConcerned(rule, name)) {
             throw refusal("target does not expect these ids");
         } else if (queue == null && topic == null) {
-            throw refusal(name.isTopic() ? BacklogReceipt.NO_SUCH_TOPIC : BacklogReceipt.NO_SUCH_QUEUE);
+            throw refusal(name.isTopic() ? ReasonTexts.NO_SUCH_TOPIC : ReasonTexts.NO_SUCH_QUEUE);
         } else if (!detection.isOn()) {
             throw refusal("duplicate detection is off on the target");
         }

@@ -8,6 +8,7 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.session.ShardConnections;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchStore;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -79,7 +80,7 @@ public final class HandoverProgress {
         }
         List<QueueSweep> sweeps = search.sweeps();
         Set<ShardBacklogRow> rows = new LinkedHashSet<>();
-        rows.add(new ShardBacklogRow(ShardBacklogRow.HANDOVER, "estimatedLeft=" + estimateLeft(sweeps)));
+        rows.add(new ShardBacklogRow(ShardBacklogRow.HANDOVER, ReasonTexts.ESTIMATED_LEFT + estimateLeft(sweeps)));
         if (loop.nanoTime() - search.lastStepNs() < STALE_NS
                 && sweeps.stream().allMatch(sweep -> sweep.obstacle() != null)) {
             sweeps.stream()
@@ -116,7 +117,7 @@ public final class HandoverProgress {
     private void addObstacle(QueueSweep sweep, Set<ShardBacklogRow> rows) {
         MessageQueue queue = sweep.queue();
         String name = ShardBacklogReport.name(queue);
-        rows.add(new ShardBacklogRow(ShardBacklogRow.HANDOVER, name + " reason=\"" + sweep.obstacle() + '"'));
+        rows.add(new ShardBacklogRow(ShardBacklogRow.HANDOVER, ReasonTexts.withReason(name, sweep.obstacle())));
         connections.consuming(queue, sweep::awaits).stream()
                 .limit(MAX_DESCRIBED)
                 .forEach(connection -> rows.add(new ShardBacklogRow("consumer", name + " " + connection)));

@@ -25,6 +25,7 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.shard.BacklogOffer;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.BacklogSelection;
@@ -202,7 +203,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
     }
 
     private static BacklogOffer blocked(String subject, String reason) {
-        return BacklogOffer.blockedBy(subject + " reason=\"" + reason + '"');
+        return BacklogOffer.blockedBy(ReasonTexts.withReason(subject, reason));
     }
 
     private void settle(ConnectionAuthorizer authorizer, BacklogReceipt receipt) {
@@ -344,7 +345,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
         if (map == null || map.version() != selection.mapVersion()) {
             throw new RequestRejectedException(
                     ErrorCode.WRONG_SHARD,
-                    BacklogSelection.MAP_CHANGED + ": version=" + (map == null ? 0 : map.version()) + " expected="
+                    ReasonTexts.MAP_CHANGED + ": version=" + (map == null ? 0 : map.version()) + " expected="
                             + selection.mapVersion());
         }
         ShardRule rule = map.moving();

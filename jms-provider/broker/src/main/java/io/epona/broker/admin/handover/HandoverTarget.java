@@ -15,6 +15,7 @@ import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.shard.BacklogReceipt;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.TransferFragment;
@@ -94,7 +95,7 @@ public final class HandoverTarget {
             shards.incoming().expect(expected, effects);
         }
         return effects.reserve().isDiskFull()
-                ? new BacklogReceipt(0, TransferOutcome.REFUSED, 0, BacklogReceipt.DISK_FULL)
+                ? new BacklogReceipt(0, TransferOutcome.REFUSED, 0, ReasonTexts.DISK_FULL)
                 : BacklogReceipt.NONE;
     }
 

@@ -33,8 +33,7 @@ import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
-import io.epona.protocol.shard.BacklogReceipt;
-import io.epona.protocol.shard.BacklogSelection;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.shard.ShardRule;
 import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.shard.TransferFragment;
@@ -143,7 +142,7 @@ public final class TransferStore {
             if (queue != null) {
                 return queue;
             }
-            require(transfer.isDraining(), BacklogReceipt.NO_SUCH_QUEUE);
+            require(transfer.isDraining(), ReasonTexts.NO_SUCH_QUEUE);
             require(
                     authorizer.mayCreate(PermissionScope.queue(name.destination())),
                     "user may not create the queue on the target");
@@ -151,9 +150,7 @@ public final class TransferStore {
         }
         DurableSubscription subscription =
                 destinations.subscription(new SubscriptionKey(name.clientId(), name.subscription()));
-        require(
-                subscription != null && subscription.queue().fullName().equals(name),
-                BacklogReceipt.NO_SUCH_SUBSCRIPTION);
+        require(subscription != null && subscription.queue().fullName().equals(name), ReasonTexts.NO_SUCH_SUBSCRIPTION);
         return subscription.queue();
     }
 
@@ -235,10 +232,10 @@ public final class TransferStore {
         require(!transfer.entries().isEmpty(), "source has no readable message left in the batch");
         for (BacklogTransfer.Entry entry : transfer.entries()) {
             long group = groups.groupOf(entry.message().decode());
-            require(CrossShardMover.shardFor(shards, name, group) == shards.shard(), BacklogSelection.MAP_CHANGED);
+            require(CrossShardMover.shardFor(shards, name, group) == shards.shard(), ReasonTexts.MAP_CHANGED);
         }
         MessageQueue queue = transfer.queue().isTopic() ? null : destinations.findQueue(name);
-        require(queue != null, BacklogReceipt.NO_SUCH_QUEUE);
+        require(queue != null, ReasonTexts.NO_SUCH_QUEUE);
         return queue;
     }
 

@@ -19,6 +19,7 @@ import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.report.ShardBacklogRow;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardRule;
@@ -79,28 +80,30 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
         connections
                 .sending(sends -> sends.sendingAfter() <= last
                         && (moving == null || sends.targets().stream().anyMatch(target -> concerns(moving, target))))
-                .forEach(connection -> add(page, "transaction", connection));
+                .forEach(connection -> add(page, ShardBacklogRow.TRANSACTION, connection));
         for (XaBranch branch : branches.all()) {
             if (branch.work().sendingAfter() <= last && (moving == null || sendsTo(moving, branch.work()))
                     || last == ALL && branch.isPrepared()) {
-                add(page, "transaction", "xid=" + branch.xid());
+                add(page, ShardBacklogRow.TRANSACTION, "xid=" + branch.xid());
             }
         }
         // The rest of such a subscription's backlog is only in the journal.
         destinations
                 .queuesAndSubscriptions()
                 .filter(queue -> catchUp.isReadingHistory(queue) && isMoving(moving, queue))
-                .forEach(queue -> add(page, "backlog", describe(queue) + ShardBacklogRow.CATCHING_UP));
+                .forEach(queue -> add(page, ShardBacklogRow.BACKLOG, describe(queue) + ReasonTexts.CATCHING_UP));
         destinations
                 .queuesAndSubscriptions()
                 .filter(queue -> queue.messageCount() > 0 && !page.isFull() && !catchUp.isReadingHistory(queue))
                 .filter(queue -> isMoving(moving, queue) && hasMessageUpTo(queue, last))
-                .forEach(queue -> add(page, "backlog", describe(queue)));
+                .forEach(queue -> add(page, ShardBacklogRow.BACKLOG, describe(queue)));
         if (last == ALL) {
-            branches.outcomes().pinned().forEach(outcome -> add(page, "transaction", "xid=" + outcome.xid()));
+            branches.outcomes()
+                    .pinned()
+                    .forEach(outcome -> add(page, ShardBacklogRow.TRANSACTION, "xid=" + outcome.xid()));
             schedules.all().forEach(schedule -> add(page, "schedule", "name=" + schedule.name()));
             if (map != null && destinations.shards().shard() != 0) {
-                connections.withTemporaries().forEach(connection -> add(page, "temporary", connection));
+                connections.withTemporaries().forEach(connection -> add(page, ShardBacklogRow.TEMPORARY, connection));
             }
         }
     }
@@ -117,7 +120,10 @@ public final class ShardBacklogReport implements Report<ShardBacklogRow> {
     private void addCoordinatedBy(ReportPageBuilder<ShardBacklogRow> page, int shard) {
         for (XaBranch branch : branches.all()) {
             if (Integer.bitCount(branch.shards()) > 2 && branch.isCoordinatedBy(shard)) {
-                add(page, "transaction", "xid=" + branch.xid() + " shards=" + ShardSets.list(branch.shards()));
+                add(
+                        page,
+                        ShardBacklogRow.TRANSACTION,
+                        "xid=" + branch.xid() + " shards=" + ShardSets.list(branch.shards()));
             }
         }
     }

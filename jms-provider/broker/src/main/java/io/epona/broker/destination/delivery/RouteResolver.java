@@ -16,6 +16,7 @@ import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.ReasonTexts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -168,7 +169,7 @@ public final class RouteResolver {
         if (targetCount > MAX_TARGETS) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
-                    ErrorCode.PERMANENT + "routes lead to too many destinations: " + source.describe() + " limit="
+                    ReasonTexts.PERMANENT + "routes lead to too many destinations: " + source.describe() + " limit="
                             + MAX_TARGETS);
         }
     }
@@ -178,7 +179,7 @@ public final class RouteResolver {
         if ((long) extraCopies * length > MAX_EXTRA_LENGTH) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
-                    ErrorCode.PERMANENT + "routed copies are too large together: " + source.describe() + " copies="
+                    ReasonTexts.PERMANENT + "routed copies are too large together: " + source.describe() + " copies="
                             + extraCopies + " length=" + length + " limit=" + MAX_EXTRA_LENGTH);
         }
     }

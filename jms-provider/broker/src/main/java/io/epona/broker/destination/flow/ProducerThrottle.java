@@ -9,6 +9,7 @@ import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.reserve.DiskReserve;
 import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.ReasonTexts;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -111,7 +112,7 @@ public final class ProducerThrottle {
         } else if (journal.appendPosition() - journal.durablePosition() > COPY_BACKLOG_LIMIT) {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED,
-                    (transactionLength > COPY_BACKLOG_LIMIT ? ErrorCode.PERMANENT : "")
+                    (transactionLength > COPY_BACKLOG_LIMIT ? ReasonTexts.PERMANENT : "")
                             + "routed copies arrive faster than the disk takes them, send fewer at once: limit="
                             + COPY_BACKLOG_LIMIT);
         }

@@ -19,6 +19,8 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.reason.ReasonTexts;
+import io.epona.protocol.reason.RejectionKind;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import javax.transaction.xa.XAException;
@@ -229,7 +231,7 @@ public final class XaBranchAssociations {
 
     private void enter(XaParticipantSession session, XaStartRequest start, XaBranch branch) {
         if (branch.isActive() && !branch.hasRoomFor(session)) {
-            String reason = ErrorCode.PERMANENT + "too many sessions: limit=" + Protocol.MAX_GROUP_COUNT;
+            String reason = ReasonTexts.PERMANENT + "too many sessions: limit=" + Protocol.MAX_GROUP_COUNT;
             rollBack(branch, XAException.XA_RBOTHER, reason);
         }
         XaBranch.XaBranchPart part = part(session, start.part());
@@ -370,7 +372,7 @@ public final class XaBranchAssociations {
 
     /** Rolls back an unprepared branch for the reason of an error. */
     public XaBranchResult reject(XaBranch branch, ErrorCode code, String text) {
-        if (code.isBackpressure(text)) {
+        if (ReasonTexts.rejectionOf(code, text) == RejectionKind.BACKPRESSURE) {
             branch.work().markUncounted();
         }
         XaBranchResult result = XaBranchResult.rolledBack(code, text);

@@ -1,6 +1,7 @@
 package io.epona.system.jms.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -30,6 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Schedules, duplicate ids and queues that do not reach their new shard at the first attempt. */
 @Extended
@@ -301,5 +303,21 @@ class ShardHandoverRepairTest extends ShardedJmsTest {
         admin.shards().resume(BOUNDED);
 
         assertEquals(List.of(0L, 1L), backlogs());
+    }
+
+    /** The target lacks both queues, as while they are being deleted, but only the first has a backlog to hand over. */
+    @ParameterizedTest
+    @ValueSource(strings = {"eu.orders", "orders to ship", "target has no such subscription"})
+    void shouldCopyOnlyTheMissingQueueThatBlocksTheMove(String name) throws Exception {
+        Session session = connect(uri(0)).createSession();
+        send(session, session.createQueue(name), null, "waiting");
+        HandoverSteps.assign(admin, "queue://#", 1);
+        HandoverSteps.deleteQueue(admin, 1, name);
+        HandoverSteps.deleteQueue(admin, 1, "orders");
+
+        admin.shards().resume(BOUNDED);
+
+        assertEquals(List.of(0L, 1L), backlogs());
+        assertFalse(HandoverSteps.hasQueue(admin, 1, "orders"));
     }
 }
