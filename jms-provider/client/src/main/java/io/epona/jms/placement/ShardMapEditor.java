@@ -45,8 +45,8 @@ final class ShardMapEditor {
      */
     private static final long SENDER_PAUSE_NS = TimeUnit.SECONDS.toNanos(5);
 
-    /** How long senders wait for a target that cannot take the duplicate ids, before the move is cancelled. */
-    private static final long CLOSED_NS = TimeUnit.SECONDS.toNanos(10);
+    /** How long senders wait for a blocked step, before the move is cancelled. */
+    private static final long BACK_OFF_NS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long REPORT_NS = TimeUnit.SECONDS.toNanos(1);
     private static final long MAX_POLL_MS = 200;
@@ -63,8 +63,6 @@ final class ShardMapEditor {
     private ShardMap accepted;
     /** Whether shard 0 has rejected the last map, since another client was first. */
     private boolean hasLostRace;
-    /** Whether this command is a cancel that shard 0 has not recorded. */
-    private boolean isMovingBack;
 
     private final ShardHandover handover;
     private final MoveHolds holds;
@@ -156,7 +154,6 @@ final class ShardMapEditor {
 
     /** @param unrecorded a cancel that shard 0 is too old to record; null to follow the task of shard 0 */
     ShardMap finish(ShardMap start, ShardTask unrecorded) throws JMSException {
-        isMovingBack |= unrecorded != null;
         ShardMap map = start;
         while (true) {
             accepted = map;
@@ -194,8 +191,7 @@ final class ShardMapEditor {
         long startNs = lock.nowNs();
         ShardMap map = current();
         // A shard reports a map only once that is durable, but rejects offers and handovers for the former one at once.
-        boolean isOvertaken =
-                hasLostRace || ReasonTexts.rejectionOf(failure.getMessage()) == RejectionKind.MAP_CHANGED;
+        boolean isOvertaken = hasLostRace || ReasonTexts.rejectionOf(failure.getMessage()) == RejectionKind.MAP_CHANGED;
         while (map.version() <= known.version() && isOvertaken && lock.nowNs() - startNs < SENDER_PAUSE_NS) {
             pause(RACE_POLL_MS);
             map = current();
@@ -352,7 +348,7 @@ final class ShardMapEditor {
                 await(
                         "connections may still be sending",
                         () -> lock.nowNs() - startNs > SENDER_PAUSE_NS ? List.of() : changeBlockers.behind());
-                copySubscriptions(rule);
+                copySubscriptions(map);
                 handover.announce(rule);
             } else {
                 handOver(map);
@@ -372,9 +368,11 @@ final class ShardMapEditor {
      * Copies new subscriptions from the sources to the targets. Until the senders are paused, a client that cannot
      * route may create one on a source alone, and it would miss the messages that the targets accept.
      */
-    private void copySubscriptions(ShardRule rule) throws JMSException {
+    private void copySubscriptions(ShardMap map) throws JMSException {
+        ShardRule rule = map.moving();
         for (int source : ShardSets.list(rule.isForQueues() ? 0 : rule.sources())) {
-            await(
+            awaitHandover(
+                    map,
                     "shard " + source + " has new subscriptions",
                     new MissingDefinitionCopier(shards, rule, shards.on(source), lock::nowNs)::copySubscriptions);
         }
@@ -394,7 +392,8 @@ final class ShardMapEditor {
             if (isClosed) {
                 copyDuplicateIds(map, source);
             } else if (options.isForced()) {
-                handover.step(map, source, HandoverScope.SCHEDULES, 0).forEach(blocker -> options.progress().accept(blocker.text()));
+                handover.step(map, source, HandoverScope.SCHEDULES, 0)
+                        .forEach(blocker -> options.progress().accept(blocker.text()));
             } else {
                 awaitHandover(map, unfinished(source), () -> handOverSchedules(map, source));
             }
@@ -408,7 +407,7 @@ final class ShardMapEditor {
 
     /**
      * Like {@link #await}, for the phases in which applications wait too. An assigned move releases held keys
-     * meanwhile, and a closed move is cancelled at a deadline.
+     * meanwhile, and an earlier phase is cancelled at a deadline.
      */
     private void awaitHandover(ShardMap map, String what, Blockers<MoveBlocker> blockers) throws JMSException {
         long startNs = lock.nowNs();
@@ -419,21 +418,18 @@ final class ShardMapEditor {
             } else if (map.moving().phase() == MovePhase.ASSIGNED) {
                 holds.survey(map);
                 handover.updateDuplicateIds(map);
-            } else if (lock.nowNs() - startNs >= CLOSED_NS && !found.get(0).isProgress()) {
-                backOff(map, what + ": " + join(found));
+            } else if (lock.nowNs() - startNs >= BACK_OFF_NS && !found.get(0).isProgress()) {
+                backOff(map, describe(what, found));
             }
             return found;
         });
     }
 
     /**
-     * Cancels a closed move, which lets its senders go on, and throws. Does nothing if the move is itself the reversal
-     * of a cancelled one.
+     * Cancels a move that is not assigned yet, which lets its senders go on, and throws. That also ends the drain or
+     * the cancel to which the move belongs.
      */
     private void backOff(ShardMap map, String reason) throws JMSException {
-        if (isMovingBack || first().task() instanceof ShardTask.Cancel) {
-            return;
-        }
         ShardTask cancel = ShardTask.Cancel.of(map.moving());
         ShardMap next = Objects.requireNonNullElse(assignIfSupported(map, cancel), map);
         publish(next);
@@ -530,8 +526,7 @@ final class ShardMapEditor {
         long reportedNs = startNs;
         long pollMs = 1;
         for (List<T> found = blockers.find(); !found.isEmpty(); found = blockers.find()) {
-            String text = what + ": " + join(found.subList(0, Math.min(found.size(), REPORTED_BLOCKERS)))
-                    + (found.size() > REPORTED_BLOCKERS ? "; and more" : "");
+            String text = describe(what, found);
             if (Thread.currentThread().isInterrupted()) {
                 throw JmsExceptionFactory.of(ErrorCode.INTERRUPTED, "interrupted while " + text);
             } else if (accepted != null && shards.map().version() > accepted.version()) {
@@ -549,8 +544,12 @@ final class ShardMapEditor {
         }
     }
 
-    private static String join(List<?> blockers) {
-        return blockers.stream().map(Object::toString).collect(Collectors.joining("; "));
+    private static String describe(String what, List<?> blockers) {
+        String rest = blockers.size() > REPORTED_BLOCKERS ? "; and more" : "";
+        return blockers.stream()
+                .limit(REPORTED_BLOCKERS)
+                .map(Object::toString)
+                .collect(Collectors.joining("; ", what + ": ", rest));
     }
 
     ChangeBlockers blockers() {

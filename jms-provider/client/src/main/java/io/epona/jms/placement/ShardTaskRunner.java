@@ -252,8 +252,15 @@ final class ShardTaskRunner {
         return true;
     }
 
-    private static Placement resultOf(ShardTask.Cancel cancel, ShardMap map) {
+    private static Placement resultOf(ShardTask.Cancel cancel, ShardMap map) throws JMSException {
         ShardRule rule = map.ruleOf(cancel.destinations());
+        if (cancel.undoes(rule) && cancel.finalShards() != cancel.initialShards()) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.ILLEGAL_STATE,
+                    "cancel has ended without moving back, since the supervisor or another command has backed off or"
+                            + " withdrawn it: destinations=" + rule.destinations() + " shards="
+                            + ShardSets.list(rule.finalShards()));
+        }
         return new Placement(rule.destinations(), ShardSets.list(rule.finalShards()), cancel.isUnordered());
     }
 
