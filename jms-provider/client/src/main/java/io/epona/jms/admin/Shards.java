@@ -8,6 +8,8 @@ import io.epona.jms.placement.ShardChanges;
 import io.epona.jms.placement.ShardState;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.ShardFanOut;
+import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.ReportType;
 import io.epona.protocol.shard.MovePhase;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
@@ -86,7 +88,24 @@ public final class Shards {
      * @param selector a message selector; empty for all
      */
     public Enumeration<Message> browse(String queue, String selector) throws JMSException {
-        return shards.browse(queue, shard -> shard.session().browsing().snapshot(queue, selector));
+        return shards.browse(
+                queue,
+                shard -> lacks(shard, queue) ? null : shard.session().browsing().snapshot(queue, selector));
+    }
+
+    /** Whether a shard is known to lack a queue, which a browser would create there. */
+    private boolean lacks(AdminSession shard, String queue) throws JMSException {
+        try {
+            if (!shards.isSingle()) {
+                shard.rows(ReportType.BROWSABLE_QUEUE, queue);
+            }
+            return false;
+        } catch (JMSException e) {
+            if (!ErrorCode.NO_SUCH_DESTINATION.label().equals(e.getErrorCode())) {
+                throw e;
+            }
+            return true;
+        }
     }
 
     /** Reads the status of the reachable shards. Throws once the connection has failed, since its map is then stale. */

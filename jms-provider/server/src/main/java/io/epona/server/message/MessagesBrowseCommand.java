@@ -2,6 +2,7 @@ package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.AdminCommandOptions;
+import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.DestinationConnectionOptions;
 import io.epona.server.shell.PartialResults;
@@ -39,7 +40,11 @@ final class MessagesBrowseCommand implements Callable<Integer> {
         String name = AdminCommandOptions.queueName(queue);
         long limit = filter.limit();
         try (EponaAdmin admin = options.connectForListing()) {
-            if (admin.shards().addresses().isEmpty()) {
+            if (BrowsableQueueCheck.isMissing(admin, name)) {
+                // No failure, since a dead-letter queue exists only once it has had a message.
+                String where = options.listingExitCode() == CliExitCode.OK ? "" : " on the reachable shards";
+                options.err().println("warning: no such queue" + where + ": name=" + name);
+            } else if (admin.shards().addresses().isEmpty()) {
                 browse(name, limit);
             } else {
                 try (PrintWriter out = options.output()) {
