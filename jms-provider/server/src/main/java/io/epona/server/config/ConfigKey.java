@@ -146,91 +146,41 @@ public enum ConfigKey {
             ConfigValueRule.path(),
             "[audit log](../operations/permissions.md#audit-log) file; by default, standard error"),
     /** LDAP servers. */
-    LDAP_URL(
-            "ldap.url",
-            "",
-            ConfigValueRule.text(),
-            "comma-separated `ldaps://` or, for StartTLS, `ldap://` URLs, which enable [LDAP logins](../operations/directory.md#ldap)"),
+    LDAP_URL(DirectoryKeys.LDAP_URL),
     /** Trusted CAs for LDAP servers. */
-    LDAP_TRUST(
-            "ldap.trust",
-            "",
-            ConfigValueRule.path(),
-            "truststore: the CAs that may issue the LDAP servers' certificates, instead of the JDK's"),
+    LDAP_TRUST(DirectoryKeys.LDAP_TRUST),
     /** Service account. */
-    LDAP_BIND_DN(
-            "ldap.bindDn",
-            "",
-            ConfigValueRule.text(),
-            "the account that searches for users and groups; if unset, the search for the user is anonymous"),
+    LDAP_BIND_DN(DirectoryKeys.LDAP_BIND_DN),
     /** Password of the service account. */
-    LDAP_BIND_PASSWORD_FILE(
-            "ldap.bindPasswordFile",
-            "",
-            ConfigValueRule.path(),
-            "file whose first line is the password of `ldap.bindDn`"),
+    LDAP_BIND_PASSWORD_FILE(DirectoryKeys.LDAP_BIND_PASSWORD_FILE),
     /** Subtree of users. */
-    LDAP_USER_BASE("ldap.userBase", "", ConfigValueRule.text(), "DN of the subtree that has the users"),
+    LDAP_USER_BASE(DirectoryKeys.LDAP_USER_BASE),
     /** Login name. */
-    LDAP_USER_ATTRIBUTE("ldap.userAttribute", "uid", ConfigValueRule.text(), "attribute with the user name"),
+    LDAP_USER_ATTRIBUTE(DirectoryKeys.LDAP_USER_ATTRIBUTE),
     /** Restricts the users that may log in. */
-    LDAP_USER_FILTER(
-            "ldap.userFilter", "(objectClass=*)", ConfigValueRule.text(), "filter that a user must also match"),
+    LDAP_USER_FILTER(DirectoryKeys.LDAP_USER_FILTER),
     /** Subtree of groups. */
-    LDAP_GROUP_BASE(
-            "ldap.groupBase",
-            "",
-            ConfigValueRule.text(),
-            "DN of the subtree that has the groups; if unset, users have no roles"),
+    LDAP_GROUP_BASE(DirectoryKeys.LDAP_GROUP_BASE),
     /** Membership. */
-    LDAP_GROUP_FILTER(
-            "ldap.groupFilter",
-            "(member={dn})",
-            ConfigValueRule.text(),
-            "filter for a user's groups, in which `{dn}` and `{user}` stand for the user's DN and name"),
+    LDAP_GROUP_FILTER(DirectoryKeys.LDAP_GROUP_FILTER),
     /** Token issuer. */
-    OIDC_ISSUER(
-            "oidc.issuer",
-            "",
-            ConfigValueRule.text(),
-            "the issuer's `https://` URL, which enables [token logins](../operations/directory.md#openid-connect)"),
+    OIDC_ISSUER(DirectoryKeys.OIDC_ISSUER),
     /** Audience of tokens. */
-    OIDC_AUDIENCE("oidc.audience", "", ConfigValueRule.text(), "value that a token's claim `aud` must contain"),
+    OIDC_AUDIENCE(DirectoryKeys.OIDC_AUDIENCE),
     /** Trusted CAs for the issuer. */
-    OIDC_TRUST(
-            "oidc.trust",
-            "",
-            ConfigValueRule.path(),
-            "truststore: the CAs that may issue the issuer's certificate, instead of the JDK's"),
+    OIDC_TRUST(DirectoryKeys.OIDC_TRUST),
     /** Login name in a token. */
-    OIDC_USER_CLAIM("oidc.userClaim", "sub", ConfigValueRule.text(), "claim with the user name"),
+    OIDC_USER_CLAIM(DirectoryKeys.OIDC_USER_CLAIM),
     /** Groups in a token. */
-    OIDC_GROUPS_CLAIM(
-            "oidc.groupsClaim", "groups", ConfigValueRule.text(), "claim with the groups; dots select a nested one"),
+    OIDC_GROUPS_CLAIM(DirectoryKeys.OIDC_GROUPS_CLAIM),
     /** Whether ID tokens may log in. */
-    OIDC_ACCEPT_ID_TOKENS(
-            "oidc.acceptIdTokens",
-            "false",
-            ConfigValueRule.flag(),
-            "also accept [ID tokens](../operations/directory.md#id-tokens), for an issuer that has no others"),
+    OIDC_ACCEPT_ID_TOKENS(DirectoryKeys.OIDC_ACCEPT_ID_TOKENS),
     /** Roles of groups. */
-    DIRECTORY_ROLES(
-            "directory.roles",
-            "",
-            ConfigValueRule.text(),
-            "[roles of groups](../operations/directory.md#groups-and-roles), as `role=group;role=group`; a group is a name or a DN"),
+    DIRECTORY_ROLES(DirectoryKeys.DIRECTORY_ROLES),
     /** Cache of LDAP logins. */
-    DIRECTORY_CACHE_MS(
-            "directory.cacheMs",
-            "60000",
-            ConfigValueRule.number(0, 3_600_000, "ms"),
-            "how long a verified LDAP password is accepted without asking again"),
+    DIRECTORY_CACHE_MS(DirectoryKeys.DIRECTORY_CACHE_MS),
     /** Timeout of lookups. */
-    DIRECTORY_TIMEOUT_MS(
-            "directory.timeoutMs",
-            "3000",
-            ConfigValueRule.number(100, 60_000, "ms"),
-            "timeout for connecting to an LDAP server or the issuer, and for each response"),
+    DIRECTORY_TIMEOUT_MS(DirectoryKeys.DIRECTORY_TIMEOUT_MS),
     /** Certificate. */
     TLS_CERTIFICATE(
             "tls.certificate",
@@ -551,48 +501,45 @@ public enum ConfigKey {
             ConfigValueRule.flag(),
             "a pattern inherits its missing keys from broader ones");
 
-    private final String key;
-    private final String defaultText;
-    private final ConfigValueRule rule;
-    private final String meaning;
+    private final ConfigKeyDefinition definition;
 
     ConfigKey(String key, String defaultText, ConfigValueRule rule, String meaning) {
-        this.key = key;
-        this.defaultText = defaultText;
-        this.rule = rule;
-        this.meaning = meaning;
+        this(new ConfigKeyDefinition(key, defaultText, rule, meaning));
+    }
+
+    ConfigKey(ConfigKeyDefinition definition) {
+        this.definition = definition;
     }
 
     /** Returns the key's name in the configuration file. */
     public String key() {
-        return key;
+        return definition.key();
     }
 
     /** Returns the default value, or an empty string if there is none. */
     public String defaultText() {
-        return defaultText;
+        return definition.defaultText();
     }
 
     /** Whether the key belongs to directory logins. */
     boolean isForDirectory() {
-        return key.startsWith("ldap.") || key.startsWith("oidc.") || key.startsWith("directory.");
+        return key().startsWith("ldap.") || key().startsWith("oidc.") || key().startsWith("directory.");
     }
 
     boolean isForSite() {
-        return key.startsWith("site.");
+        return key().startsWith("site.");
     }
 
     ConfigValueRule rule() {
-        return rule;
+        return definition.rule();
     }
 
     /** Returns the key's row for the table in the manual. */
     public String row() {
-        String shown = defaultText.isEmpty() ? "none" : "`" + defaultText + "`";
-        return "| `" + key + "` | " + shown + " | " + rule.allowed() + " | " + rule.unit() + " | " + meaning + " |";
+        return definition.row();
     }
 
     static Optional<ConfigKey> named(String key) {
-        return Arrays.stream(values()).filter(each -> each.key.equals(key)).findFirst();
+        return Arrays.stream(values()).filter(each -> each.key().equals(key)).findFirst();
     }
 }
