@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -22,15 +23,21 @@ import java.util.Set;
  * holds no connection between logins. Thread-safe.
  */
 public final class LdapDirectory implements UserDirectory {
+    private static final String PRINCIPAL_NAME = "userPrincipalName";
+
     private final LdapServers servers;
     private final String bindDn;
     private final Path bindPasswordFile;
     private final DN userBase;
     private final String userAttribute;
     private final Filter userFilter;
+    private final DomainNames domain;
 
     /** Null if users have no groups. */
     private final GroupSearch groupSearch;
+
+    /** @param name as the directory spells it */
+    private record UserEntry(String dn, String name) {}
 
     private LdapDirectory(Builder builder) throws LDAPException, IOException {
         servers = new LdapServers(builder.urls, builder.trust, builder.timeout);
@@ -39,6 +46,7 @@ public final class LdapDirectory implements UserDirectory {
         userBase = LdapSyntax.dn("userBase", builder.userBase);
         userAttribute = builder.userAttribute;
         userFilter = LdapSyntax.filter("userFilter", builder.userFilter);
+        domain = new DomainNames(builder.domainNames);
         groupSearch = builder.groupBase == null
                 ? null
                 : new GroupSearch(LdapSyntax.dn("groupBase", builder.groupBase), builder.groupFilter);
@@ -64,14 +72,14 @@ public final class LdapDirectory implements UserDirectory {
     public Account authenticate(String user, String password) throws LoginRefusedException, IOException {
         return servers.run(connection -> {
             bindForSearch(connection);
-            SearchResultEntry entry = find(connection, user);
-            String name = nameOf(entry, user);
-            UserBind.run(connection, entry.getDN(), password);
+            UserEntry entry = find(connection, user);
+            String name = entry.name();
+            UserBind.run(connection, entry.dn(), password);
             if (groupSearch == null) {
                 return new Account(name, Set.of());
             }
             bindForSearch(connection);
-            Map<String, String> groups = groupSearch.run(connection, entry.getDN(), name);
+            Map<String, String> groups = groupSearch.run(connection, entry.dn(), name);
             return new Account(name, Set.copyOf(groups.values()), groups);
         });
     }
@@ -95,17 +103,46 @@ public final class LdapDirectory implements UserDirectory {
         }
     }
 
-    /** The name is a value of the filter and never text that is parsed, so it cannot change the search. */
-    private SearchResultEntry find(LDAPConnection connection, String user) throws LDAPException, LoginRefusedException {
-        Filter filter = Filter.createANDFilter(Filter.createEqualityFilter(userAttribute, user), userFilter);
+    /**
+     * A user principal name need not begin with its user's name. As in Active Directory, an entry that has it takes
+     * precedence over the user of that name. A login with another domain is an ordinary name, and keeps its domain.
+     */
+    private UserEntry find(LDAPConnection connection, String login) throws LDAPException, LoginRefusedException {
+        Optional<String> implicit = domain.userOfPrincipalName(login);
+        SearchResultEntry principal = implicit.isPresent() ? search(connection, PRINCIPAL_NAME, login) : null;
+        String user = principal != null
+                ? onlyNameOf(principal)
+                : implicit.or(() -> domain.userOfLogonName(login)).orElse(login);
+        // Even after a principal name was found, since two entries with one name must not share an identity.
+        SearchResultEntry entry = search(connection, userAttribute, user);
+        if (entry == null) {
+            throw new LoginRefusedException("no such LDAP user");
+        }
+        return new UserEntry(entry.getDN(), nameOf(entry, user));
+    }
+
+    /**
+     * Returns null if no user has the name. The name is a value of the filter and never text that is parsed, so it
+     * cannot change the search.
+     */
+    private SearchResultEntry search(LDAPConnection connection, String attribute, String name)
+            throws LDAPException, LoginRefusedException {
+        Filter filter = Filter.createANDFilter(Filter.createEqualityFilter(attribute, name), userFilter);
         SearchRequest request = new SearchRequest(userBase.toString(), SearchScope.SUB, filter, userAttribute);
         request.setSizeLimit(2);
         List<SearchResultEntry> entries = connection.search(request).getSearchEntries();
-        if (entries.size() != 1) {
-            throw new LoginRefusedException(
-                    entries.isEmpty() ? "no such LDAP user" : "several LDAP users have this name");
+        if (entries.size() > 1) {
+            throw new LoginRefusedException("several LDAP users have this name");
         }
-        return entries.get(0);
+        return entries.isEmpty() ? null : entries.get(0);
+    }
+
+    private String onlyNameOf(SearchResultEntry entry) throws LoginRefusedException {
+        String[] names = entry.getAttributeValues(userAttribute);
+        if (names == null || names.length != 1) {
+            throw new LoginRefusedException("LDAP entry does not show exactly one name: attribute=" + userAttribute);
+        }
+        return names[0];
     }
 
     /** Servers also match other spellings, under which one user could pass for several. */
@@ -128,6 +165,7 @@ public final class LdapDirectory implements UserDirectory {
         private Path bindPasswordFile;
         private String userAttribute = "uid";
         private String userFilter = "(objectClass=*)";
+        private List<String> domainNames = List.of();
         private String groupBase;
         private String groupFilter = "(member={dn})";
         private Duration timeout = Duration.ofSeconds(3);
@@ -155,6 +193,15 @@ public final class LdapDirectory implements UserDirectory {
         /** Sets the attribute with the user name. The default is {@code uid}. */
         public Builder userAttribute(String attribute) {
             userAttribute = attribute;
+            return this;
+        }
+
+        /**
+         * Sets the names of one Active Directory domain, such as {@code CORP} and {@code corp.example.com}. A user may
+         * then also log in as {@code CORP\bob} or by a user principal name, and is still named by the user attribute.
+         */
+        public Builder domainNames(List<String> names) {
+            domainNames = names;
             return this;
         }
 

@@ -157,6 +157,8 @@ public enum ConfigKey {
     LDAP_USER_BASE(DirectoryKeys.LDAP_USER_BASE),
     /** Login name. */
     LDAP_USER_ATTRIBUTE(DirectoryKeys.LDAP_USER_ATTRIBUTE),
+    /** Qualifiers of login names. */
+    LDAP_DOMAIN_NAMES(DirectoryKeys.LDAP_DOMAIN_NAMES),
     /** Restricts the users that may log in. */
     LDAP_USER_FILTER(DirectoryKeys.LDAP_USER_FILTER),
     /** Subtree of groups. */

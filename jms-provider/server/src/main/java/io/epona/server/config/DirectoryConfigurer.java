@@ -8,6 +8,7 @@ import io.epona.logging.AsyncLogger;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +46,10 @@ record DirectoryConfigurer(ServerConfiguration configuration) {
                 .timeout(timeout());
         if (configuration.has(ConfigKey.LDAP_BIND_DN) || configuration.has(ConfigKey.LDAP_BIND_PASSWORD_FILE)) {
             builder.bindAs(required(ConfigKey.LDAP_BIND_DN), Path.of(required(ConfigKey.LDAP_BIND_PASSWORD_FILE)));
+        }
+        if (configuration.has(ConfigKey.LDAP_DOMAIN_NAMES)) {
+            builder.domainNames(
+                    List.of(configuration.text(ConfigKey.LDAP_DOMAIN_NAMES).split("\\s*,\\s*", -1)));
         }
         if (configuration.has(ConfigKey.LDAP_GROUP_BASE)) {
             builder.groupBase(configuration.text(ConfigKey.LDAP_GROUP_BASE));

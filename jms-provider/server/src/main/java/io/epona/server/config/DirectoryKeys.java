@@ -22,8 +22,15 @@ final class DirectoryKeys {
             "",
             ConfigValueRule.path(),
             "file whose first line is the password of `ldap.bindDn`");
-    static final ConfigKeyDefinition LDAP_USER_BASE = new ConfigKeyDefinition("ldap.userBase", "", ConfigValueRule.text(), "DN of the subtree that has the users");
-    static final ConfigKeyDefinition LDAP_USER_ATTRIBUTE = new ConfigKeyDefinition("ldap.userAttribute", "uid", ConfigValueRule.text(), "attribute with the user name");
+    static final ConfigKeyDefinition LDAP_USER_BASE = new ConfigKeyDefinition(
+            "ldap.userBase", "", ConfigValueRule.text(), "DN of the subtree that has the users");
+    static final ConfigKeyDefinition LDAP_USER_ATTRIBUTE = new ConfigKeyDefinition(
+            "ldap.userAttribute", "uid", ConfigValueRule.text(), "attribute with the user name");
+    static final ConfigKeyDefinition LDAP_DOMAIN_NAMES = new ConfigKeyDefinition(
+            "ldap.domainNames",
+            "",
+            ConfigValueRule.text(),
+            "comma-separated names of an [Active Directory domain](../operations/directory.md#active-directory), with which users may qualify their names");
     static final ConfigKeyDefinition LDAP_USER_FILTER = new ConfigKeyDefinition(
             "ldap.userFilter", "(objectClass=*)", ConfigValueRule.text(), "filter that a user must also match");
     static final ConfigKeyDefinition LDAP_GROUP_BASE = new ConfigKeyDefinition(
@@ -41,13 +48,15 @@ final class DirectoryKeys {
             "",
             ConfigValueRule.text(),
             "the issuer's `https://` URL, which enables [token logins](../operations/directory.md#openid-connect)");
-    static final ConfigKeyDefinition OIDC_AUDIENCE = new ConfigKeyDefinition("oidc.audience", "", ConfigValueRule.text(), "value that a token's claim `aud` must contain");
+    static final ConfigKeyDefinition OIDC_AUDIENCE = new ConfigKeyDefinition(
+            "oidc.audience", "", ConfigValueRule.text(), "value that a token's claim `aud` must contain");
     static final ConfigKeyDefinition OIDC_TRUST = new ConfigKeyDefinition(
             "oidc.trust",
             "",
             ConfigValueRule.path(),
             "truststore: the CAs that may issue the issuer's certificate, instead of the JDK's");
-    static final ConfigKeyDefinition OIDC_USER_CLAIM = new ConfigKeyDefinition("oidc.userClaim", "sub", ConfigValueRule.text(), "claim with the user name");
+    static final ConfigKeyDefinition OIDC_USER_CLAIM =
+            new ConfigKeyDefinition("oidc.userClaim", "sub", ConfigValueRule.text(), "claim with the user name");
     static final ConfigKeyDefinition OIDC_GROUPS_CLAIM = new ConfigKeyDefinition(
             "oidc.groupsClaim", "groups", ConfigValueRule.text(), "claim with the groups; dots select a nested one");
     static final ConfigKeyDefinition OIDC_ACCEPT_ID_TOKENS = new ConfigKeyDefinition(
