@@ -152,7 +152,7 @@ public final class EponaResourceAdapter implements ResourceAdapter, ConnectionPa
     public void endpointDeactivation(MessageEndpointFactory endpoints, ActivationSpec spec) {
         MdbEndpointActivation bean = beans.remove(new ActivationKey(endpoints, spec));
         if (bean != null) {
-            bean.stop();
+            bean.deactivate();
         }
     }
 

@@ -14,6 +14,20 @@ final class GlassFishUndeployment {
 
     private GlassFishUndeployment() {}
 
+    /**
+     * Whether the deactivation that the current thread runs leaves the bean deployed. The server then replaces the
+     * adapter, as after any change of its configuration, and activates no bean on the new one.
+     */
+    static boolean leavesBeanDeployed(MessageEndpointFactory endpoints) {
+        // In an undeployment, the factory itself deactivates. Asking it then would make the server log a warning.
+        String factory = endpoints.getClass().getName();
+        return GlassFishFamily.owns(endpoints)
+                && StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.noneMatch(frame -> frame.getClassName().equals(factory)))
+                && !hasHappened(endpoints);
+    }
+
     /** Only for a factory that has created an endpoint before, since it responds alike until the bean has started. */
     static boolean hasHappened(MessageEndpointFactory endpoints) {
         if (!GlassFishFamily.owns(endpoints)) {

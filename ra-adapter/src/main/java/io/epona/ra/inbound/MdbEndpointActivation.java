@@ -241,6 +241,18 @@ public final class MdbEndpointActivation {
         return stop.isRequested();
     }
 
+    /** Like {@link #stop}, at the server's request. Warns if the server will not activate the bean again. */
+    public void deactivate() {
+        stop();
+        if (GlassFishUndeployment.leavesBeanDeployed(endpoints)) {
+            LOG.warn(
+                    "bean gets no more messages, because the server has stopped the resource adapter, as it does when"
+                            + " url or another property changes; restart the server, or disable and enable the"
+                            + " application: bean={}",
+                    name);
+        }
+    }
+
     /** Blocks until deliveries in progress have completed. */
     public void stop() {
         stop.request();
