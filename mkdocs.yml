@@ -172,7 +172,6 @@ nav:
           - reference/helm-values.md
           - reference/launcher.md
           - reference/artifacts.md
-          - reference/directory-rules.md
           - reference/resource-limits.md
           - reference/export-format.md
   - Internals:

@@ -325,6 +325,7 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
         }
     }
 
+    @Override
     public boolean mayCreate(PermissionScope destination) {
         return !access.users().hasRights() || has(Permission.CREATE, destination);
     }

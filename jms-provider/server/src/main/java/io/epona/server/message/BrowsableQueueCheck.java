@@ -2,7 +2,9 @@ package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.report.PermissionRow;
 import io.epona.protocol.report.ReportType;
+import io.epona.server.shell.BrokerReports;
 import jakarta.jms.JMSException;
 
 /** Precedes a browser, which would create a queue whose name is mistyped. */
@@ -12,6 +14,19 @@ public final class BrowsableQueueCheck {
     /** Fails if the queue does not exist, or the user may not browse it. */
     public static void require(EponaAdmin admin, String queue) throws JMSException {
         admin.forEachRow(ReportType.BROWSABLE_QUEUE.name(), queue, row -> {});
+    }
+
+    /** Whether a browser is known to create the queue if it is missing, rather than fail. */
+    static boolean isCreatedByBrowser(EponaAdmin admin, String queue) throws JMSException {
+        try {
+            return BrokerReports.list(admin, ReportType.OWN_PERMISSIONS, "queue://" + queue).stream()
+                    .anyMatch(row -> row.isAllowed() && row.permission().equals(PermissionRow.AUTO_CREATE));
+        } catch (JMSException e) {
+            if (!ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** Whether the queue is known not to exist. Fails if the user may not browse it. */

@@ -40,11 +40,13 @@ final class MessagesBrowseCommand implements Callable<Integer> {
         String name = AdminCommandOptions.queueName(queue);
         long limit = filter.limit();
         try (EponaAdmin admin = options.connectForListing()) {
-            if (BrowsableQueueCheck.isMissing(admin, name)) {
+            boolean isMissing = BrowsableQueueCheck.isMissing(admin, name);
+            if (isMissing && BrowsableQueueCheck.isCreatedByBrowser(admin, name)) {
                 // No failure, since a dead-letter queue exists only once it has had a message.
                 String where = options.listingExitCode() == CliExitCode.OK ? "" : " on the reachable shards";
                 options.err().println("warning: no such queue" + where + ": name=" + name);
-            } else if (admin.shards().addresses().isEmpty()) {
+            } else if (isMissing || admin.shards().addresses().isEmpty()) {
+                // For a missing queue, the broker says why it cannot be used.
                 browse(name, limit);
             } else {
                 try (PrintWriter out = options.output()) {

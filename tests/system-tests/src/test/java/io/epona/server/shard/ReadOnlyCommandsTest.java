@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.epona.jms.admin.DestinationInfo;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.cli.CliResult;
+import io.epona.server.config.ConfigKey;
+import io.epona.server.config.ServerConfiguration;
 import io.epona.server.console.ConsoleRoutes;
 import io.epona.server.http.HttpRoute;
 import io.epona.server.shell.CliExitCode;
@@ -117,6 +119,16 @@ class ReadOnlyCommandsTest {
                 new CliResult(0, List.of(), List.of("warning: no such queue: name=typo")),
                 shards.run(0, "messages browse queue://typo"));
         assertEquals(new CliResult(0, List.of(), List.of()), shards.run(0, "messages browse queue://empty"));
+    }
+
+    @Test
+    void shouldFailToBrowseAMissingQueueWithoutAutoCreation() throws Exception {
+        shards.startWith(ServerConfiguration.defaults().override(ConfigKey.AUTO_CREATE, false));
+
+        CliResult run = CliResult.run("", "messages", "browse", "queue://typo", "--url", shards.uri(0));
+
+        assertEquals(1, run.exitCode(), run::toString);
+        assertTrue(run.err().toString().contains("auto-creation is disabled"), run::toString);
     }
 
     @Test

@@ -94,7 +94,7 @@ public final class ReportComponents {
                 (page, about, after) -> leadership.membership().ifPresent(page::add));
         handler.with(ReportType.USERS, new UserListReport(access));
         handler.with(ReportType.PERMISSIONS, new EffectivePermissionReport(access));
-        handler.with(ReportType.OWN_PERMISSIONS, new OwnPermissionsReport());
+        handler.with(ReportType.OWN_PERMISSIONS, new OwnPermissionsReport(destinations.isAutoCreated()));
         handler.with(ReportType.CONNECTIONS, new ConnectionReport(connections));
         handler.with(ReportType.CONNECTION, new ConnectionDetailReport(connections));
         handler.with(ReportType.QUOTAS, new QuotaReport(connections.quotaAccounts()));

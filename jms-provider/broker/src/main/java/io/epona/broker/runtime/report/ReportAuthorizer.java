@@ -18,6 +18,9 @@ public interface ReportAuthorizer {
     /** Whether the client may trace a message, whose id it knows, through a destination. */
     boolean mayTrace(PermissionScope destination);
 
+    /** Whether the client's permissions let it create a destination by using it. */
+    boolean mayCreate(PermissionScope destination);
+
     /** Whether the client has the permission. A denial is not audited. */
     boolean has(Permission permission, PermissionScope scope);
 
