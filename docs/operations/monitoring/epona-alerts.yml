@@ -9,6 +9,14 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} is down"
+      # Service discovery drops a pod that is deleted or cannot be scheduled, and EponaDown then has no series to look at.
+      - alert: EponaTargetVanished
+        expr: max_over_time(up{job="epona"}[1d]) unless up{job="epona"}
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} is no longer among the targets of Prometheus"
       - alert: EponaDiskFull
         expr: epona_disk_full == 1
         labels:

@@ -25,6 +25,29 @@ tests:
       - expr: count_over_time(ALERTS{alertstate="firing"}[2h])
         eval_time: 2h
         exp_samples: []
+  - name: a target that is down or has vanished fires, and one that was only replaced does not
+    interval: 1m
+    input_series:
+      - {series: 'up{job="epona", instance="down"}', values: '1x10 0x110'}
+      - {series: 'up{job="epona", instance="gone"}', values: '1x10 stale'}
+      - {series: 'up{job="epona", instance="replaced"}', values: '1x10 stale _x3 1x110'}
+      - {series: 'up{job="shop", instance="s"}', values: '1x10 stale'}
+    promql_expr_test:
+      - expr: group by (alertname, instance) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 2h
+        exp_samples:
+          - {labels: '{alertname="EponaDown", instance="down"}', value: 1}
+          - {labels: '{alertname="EponaTargetVanished", instance="gone"}', value: 1}
+  - name: the last target to vanish fires for a day
+    interval: 1m
+    input_series:
+      - {series: 'up{job="epona", instance="n0"}', values: '1x10 stale'}
+    alert_rule_test:
+      - alertname: EponaTargetVanished
+        eval_time: 23h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: epona, instance: n0}
+            exp_annotations: {summary: "n0 is no longer among the targets of Prometheus"}
   - name: a certificate warns 14 days before its expiry, and is critical on the last day and afterwards
     interval: 1m
     input_series:
