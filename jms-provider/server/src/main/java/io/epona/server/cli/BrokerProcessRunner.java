@@ -126,6 +126,8 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         }
         if (node.failure().isEmpty()) {
             announceStarted(out);
+            // Not only once it serves: a follower or a standby never does, and the first node to start has no quorum.
+            SystemdNotifier.notifyReady();
             if (node.isClustered()) {
                 FollowerWarmUp.schedule(node, BrokerConfigurer.tls(configuration));
             }
@@ -170,6 +172,7 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
             stop.armForEndOf(System.in);
         }
         announceReady(broker, http, out);
+        SystemdNotifier.notifyReady();
         broker.awaitEnd();
         signals.release();
         return stop.report();

@@ -43,7 +43,6 @@ record BrokerShutdown(Runnable close, Supplier<Optional<Throwable>> failure, Pri
         if (removal.isPresent()) {
             err.println("epona: " + removal.get().getMessage());
             err.flush();
-            // The systemd unit does not restart after this code.
             return CliExitCode.START_REFUSED;
         } else if (cause.isPresent()) {
             err.println("epona: broker failed and has stopped: " + CommandErrorReporter.rootCause(cause.get()));
