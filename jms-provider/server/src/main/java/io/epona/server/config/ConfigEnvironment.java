@@ -34,6 +34,7 @@ final class ConfigEnvironment {
             "EPONA_JAVA_OPTS",
             "EPONA_CLI_JAVA_OPTS",
             "EPONA_LOG_LEVEL",
+            "EPONA_INIT_ALL_ADDRESSES",
             "EPONA_URL",
             "EPONA_USER",
             "EPONA_PASSWORD",

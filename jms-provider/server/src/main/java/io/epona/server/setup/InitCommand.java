@@ -57,6 +57,13 @@ public final class InitCommand implements Callable<Integer> {
     private List<String> hosts = List.of();
 
     @Option(
+            names = "--all-addresses",
+            defaultValue = "${env:EPONA_INIT_ALL_ADDRESSES:-false}",
+            description = "Let the broker and its console listen on all addresses, as a container's published ports"
+                    + " require (default: the environment variable EPONA_INIT_ALL_ADDRESSES, which the image sets).")
+    private boolean isOnAllAddresses;
+
+    @Option(
             names = "--port",
             paramLabel = "PORT",
             defaultValue = "" + Protocol.DEFAULT_PORT,
@@ -81,7 +88,9 @@ public final class InitCommand implements Callable<Integer> {
 
     private SetupPlan plan() {
         try {
-            return SetupPlan.of(nodes == null ? List.of() : List.of(nodes.split("\\s*,\\s*", -1)), hosts, port);
+            SetupPlan plan =
+                    SetupPlan.of(nodes == null ? List.of() : List.of(nodes.split("\\s*,\\s*", -1)), hosts, port);
+            return isOnAllAddresses ? plan.onAllAddresses() : plan;
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }

@@ -18,8 +18,10 @@ import java.util.stream.Collectors;
  *
  * @param nodes one for a single broker
  * @param extraHosts further names by which clients reach the nodes
+ * @param isOnAllAddresses whether the nodes and their consoles listen on all addresses, whatever their names
  */
-record SetupPlan(List<Node> nodes, List<String> extraHosts) {
+record SetupPlan(List<Node> nodes, List<String> extraHosts, boolean isOnAllAddresses) {
+    private static final String ALL_ADDRESSES = "0.0.0.0";
     private static final String LOOPBACK = "127.0.0.1";
     private static final Set<Integer> CLUSTER_SIZES = Set.of(3, 5, 7);
     private static final int MEMBER_PORT_OFFSET = 3;
@@ -46,7 +48,7 @@ record SetupPlan(List<Node> nodes, List<String> extraHosts) {
             return isLoopbackHost(host);
         }
 
-        /** The console listens on loopback only. */
+        /** The loopback address of the console. */
         String httpHost() {
             return isLoopback() ? host : LOOPBACK;
         }
@@ -79,7 +81,7 @@ record SetupPlan(List<Node> nodes, List<String> extraHosts) {
             throw new IllegalArgumentException(
                     "other machines cannot reach a node at a loopback address: nodes=" + String.join(",", nodes));
         }
-        return new SetupPlan(planned, extraHosts);
+        return new SetupPlan(planned, extraHosts, false);
     }
 
     private static List<String> clusterHosts(List<String> nodes) {
@@ -103,6 +105,10 @@ record SetupPlan(List<Node> nodes, List<String> extraHosts) {
         }
     }
 
+    SetupPlan onAllAddresses() {
+        return new SetupPlan(nodes, extraHosts, true);
+    }
+
     boolean isCluster() {
         return nodes.size() > 1;
     }
@@ -116,7 +122,11 @@ record SetupPlan(List<Node> nodes, List<String> extraHosts) {
     }
 
     String listenAddress(Node node) {
-        return node.isLoopback() && extraHosts.isEmpty() ? node.host() : "0.0.0.0";
+        return node.isLoopback() && extraHosts.isEmpty() && !isOnAllAddresses ? node.host() : ALL_ADDRESSES;
+    }
+
+    String httpListenAddress(Node node) {
+        return isOnAllAddresses ? ALL_ADDRESSES : node.httpHost();
     }
 
     Set<String> certificateNames(Node node) {

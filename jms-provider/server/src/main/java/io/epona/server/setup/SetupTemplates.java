@@ -72,7 +72,7 @@ final class SetupTemplates {
     private SetupTemplates() {}
 
     static String settings(SetupPlan plan, SetupPlan.Node node) {
-        return BROKER.formatted(plan.listenAddress(node), node.port(), node.httpHost(), node.httpPort())
+        return BROKER.formatted(plan.listenAddress(node), node.port(), plan.httpListenAddress(node), node.httpPort())
                 + (plan.isCluster() ? CLUSTER.formatted(plan.members(), node.number()) : "");
     }
 

@@ -30,6 +30,18 @@ class SetupPlanTest {
     }
 
     @Test
+    void shouldOpenTheConsoleOnlyOnAllAddresses() {
+        SetupPlan named = SetupPlan.of(List.of(), List.of("mq.example"), 7667);
+        SetupPlan open = SetupPlan.of(List.of(), List.of(), 7667).onAllAddresses();
+        SetupPlan.Node node = open.nodes().get(0);
+
+        assertEquals("127.0.0.1", named.httpListenAddress(node));
+        assertEquals("0.0.0.0", open.httpListenAddress(node));
+        assertEquals("0.0.0.0", open.listenAddress(node));
+        assertEquals("epona+tls://127.0.0.1:7667?tlsTrust=a", open.uri(Path.of("a")));
+    }
+
+    @Test
     void shouldOpenABrokerWhoseHostIsNamed() {
         SetupPlan plan = SetupPlan.of(List.of(), List.of("mq.example"), 7667);
 
