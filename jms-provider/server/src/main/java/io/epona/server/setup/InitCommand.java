@@ -4,7 +4,6 @@ import io.epona.protocol.Protocol;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.NewDirectoryCheck;
-import io.epona.server.text.ShellWord;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -36,6 +35,8 @@ import picocli.CommandLine.Spec;
         },
         exitCodeList = {"0:all files written", "1:the directory is not empty, or cannot be written", "2:usage error"})
 public final class InitCommand implements Callable<Integer> {
+    private static final ShellSyntax SHELL = ShellSyntax.ofThisSystem();
+
     @Spec
     private CommandSpec spec;
 
@@ -81,7 +82,7 @@ public final class InitCommand implements Callable<Integer> {
         writer.write();
         PrintWriter out = spec.commandLine().getOut();
         printStart(plan, out);
-        printClients(plan, writer.applicationUri(), out);
+        printClients(plan, writer, out);
         out.flush();
         return CliExitCode.OK;
     }
@@ -124,19 +125,18 @@ public final class InitCommand implements Callable<Integer> {
         }
         for (SetupPlan.Node node : plan.nodes()) {
             Path own = plan.directoryOf(node, plan.isOnOneMachine() ? directory : Path.of(""));
-            out.println("  epona run --config " + ShellWord.of(own.resolve(SetupWriter.SETTINGS))
+            out.println("  epona run --config " + SHELL.quote(own.resolve(SetupWriter.SETTINGS))
                     + (plan.isOnOneMachine() ? "" : "    # on " + node.host()));
         }
     }
 
-    private void printClients(SetupPlan plan, String uri, PrintWriter out) {
+    private void printClients(SetupPlan plan, SetupWriter writer, PrintWriter out) {
         out.println();
         out.println("Use commands as the administrator:");
-        out.println("  . " + ShellWord.of(directory.resolve(SetupWriter.ADMIN + ".env")));
-        out.println("  epona status");
+        SHELL.statusCommands(directory, writer.adminUri()).forEach(command -> out.println("  " + command));
         out.println();
         out.println("Connect an application, which may use the queues and topics that start with \"app.\":");
-        out.println("  URI       " + uri);
+        out.println("  URI       " + writer.applicationUri());
         printLogin(SetupWriter.APPLICATION, out);
         out.println();
         out.println(plan.isCluster() ? "Open the console of a node, on its own machine:" : "Open the console:");

@@ -52,7 +52,7 @@ final class SetupWriter {
         return adminUri() + "&" + UriOption.RESUME_FOREVER.key() + "=1";
     }
 
-    private String adminUri() {
+    String adminUri() {
         return plan.uri(root.resolve(CERTIFICATES).resolve(AUTHORITY));
     }
 
