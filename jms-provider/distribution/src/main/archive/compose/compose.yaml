@@ -3,6 +3,7 @@
 # It has no users and no TLS, so its port is published on loopback only.
 # For 2 to 4 shards, add --profile shards-N before "up". Clients on this machine then need this line in /etc/hosts:
 # 127.0.0.1 epona-shard1 epona-shard2 epona-shard3
+# Podman must not copy that line into the containers: set base_hosts_file = "none" in its containers.conf.
 name: epona
 
 services:
