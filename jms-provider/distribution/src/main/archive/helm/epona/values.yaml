@@ -85,6 +85,7 @@ resources:
     memory: 2Gi
 
 storage:
+  # An upgrade alone cannot change this; see "Grow the volumes" in docs/operations/kubernetes-maintenance.md.
   size: 20Gi
   # By default, the default storage class. It must be block storage or a local disk, not a network file system.
   className: ""
