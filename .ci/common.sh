@@ -36,6 +36,29 @@ install_programs() {
     { command -v helm && command -v docker-compose; } >/dev/null || install_conda kubernetes-helm docker-compose
 }
 
+# Builds $scratch/$1.tar, a root file system of the Debian release $2 with the packages $3. It has no package sources, since the
+# tests give it no network.
+build_debian_root() {
+    [ "$(id -u)" = 0 ] && command -v mmdebstrap >/dev/null || return 0
+    # shellcheck disable=SC2016 # for the hook's shell
+    timeout 900 mmdebstrap --variant=minbase --include="$3" --customize-hook=': >"$1/etc/apt/sources.list"; : >"$1/etc/resolv.conf"' \
+        "$2" "$scratch/$1.tar" </dev/null >/dev/null 2>&1 && return
+    rm -f "$scratch/$1.tar"
+    echo "WARNING: tests need a root file system of Debian $2, which cannot be built"
+}
+
+# Installs what the part "containers" or "packages" of .ci/full runs on.
+install_engines() {
+    install_debian podman runc netavark aardvark-dns catatonit iptables openssl mmdebstrap debian-archive-keyring
+    if [ "$1" = packages ]; then
+        build_debian_root machine bookworm systemd,systemd-sysv,dbus,sudo,default-jre-headless,adduser,curl,iproute2
+    else
+        # The release that the Containerfile starts from.
+        build_debian_root base-image trixie default-jre-headless
+        command -v kube-apiserver >/dev/null || install_conda kubernetes-server kubernetes-client etcd
+    fi
+}
+
 # Prints the home of a JDK 25, or nothing.
 find_jdk25() {
     local jdk

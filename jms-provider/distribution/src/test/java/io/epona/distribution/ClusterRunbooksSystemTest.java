@@ -53,8 +53,9 @@ class ClusterRunbooksSystemTest {
         template.run("""
                 sudo apt install ./epona_*_all.deb
                 printf '%s\\n' missing delivered | epona send queue://orders
-                sudo systemctl stop epona
+                sudo systemctl disable --now epona
                 sudo mv /var/lib/epona/epona-data /var/lib/epona/other""");
+        template.powerOff();
     }
 
     @AfterAll

@@ -1,11 +1,10 @@
 package io.epona.distribution;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,73 +14,100 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * A disposable Debian machine: an overlay on this machine's files, with mount, network and process namespaces of its
- * own. Commands run as an ordinary user who has the archive and the package. Scripts in {@code src/test/deb} stand in
- * for {@code sudo} and systemd.
+ * A disposable Debian machine: systemd in a Podman container. Commands run as an ordinary user who may use
+ * {@code sudo}, and who has the archive and the package.
  */
 final class DebianMachine implements AutoCloseable {
-    private static final String BOOT =
-            Path.of("src/test/deb/boot.sh").toAbsolutePath().toString();
     private static final long LIMIT_NS = TimeUnit.SECONDS.toNanos(120);
-    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final String IMAGE = "localhost/machine";
+    private static final String QUICK_START = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
-    private final Path directory;
-    private final Path layer;
-    /**
-     * Holds the namespaces. It ends with its standard input, and so with this JVM, and all of the machine's processes
-     * with it.
-     */
-    private final ShellCommand init;
+    /** The capabilities count only in the container's user namespace. The unit's sandbox needs them. */
+    private static final String CREATE = """
+            podman create --tty --systemd=always --uidmap 0:200000:65536 --gidmap 0:200000:65536 \\
+                --cap-add SYS_ADMIN,NET_ADMIN --network none "$1" /sbin/init""";
 
-    private final Map<String, String> variables = new TreeMap<>(Map.of(
-            "PATH", "/usr/bin:/bin",
-            "HOME", "/home/tester",
-            "JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC"));
+    private static final String BOOT = """
+            podman init "$1"
+            chown -R 200000:200000 "/sys/fs/cgroup/libpod_parent/libpod-$1"
+            pid=$(podman inspect --format '{{.State.Pid}}' "$1")
+            ip link add "v$pid" up master lan type veth peer name eth0 netns "$pid"
+            nsenter --target "$pid" --net sh -ec "ip address add $2/24 dev eth0; ip link set eth0 up"
+            podman start "$1"
+            """;
 
-    private DebianMachine(Path directory, String... arguments) throws IOException {
-        this.directory = directory;
-        layer = Files.createTempDirectory(directory, "machine");
-        List<String> words = new ArrayList<>(List.of(
-                "unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "sh", BOOT, layer.toString()));
-        words.addAll(List.of(arguments));
-        init = ShellCommand.start(directory, Map.of(), words.toArray(new String[0]));
-        long startNs = System.nanoTime();
-        while (init.out().isEmpty()) {
-            assertTrue(init.isAlive() && System.nanoTime() - startNs < LIMIT_NS, () -> "no boot: " + init.err());
-            LockSupport.parkNanos(PAUSE_NS);
-        }
+    /** Its apt needs no repository, asks nothing, and takes the same version for an upgrade. */
+    private static final String PROVISION = """
+            useradd --create-home tester
+            chmod 700 /home/tester
+            printf '%s\\n' 'tester ALL=(ALL) NOPASSWD: ALL' 'Defaults env_keep+=JAVA_TOOL_OPTIONS' >/etc/sudoers.d/tester
+            printf '%s;\\n' 'Dir::Etc::SourceList /dev/null' 'Dir::Etc::SourceParts /dev/null' \\
+                'APT::Get::Assume-Yes true' 'APT::Get::ReInstall true' 'DPkg::Use-Pty false' >/etc/apt/apt.conf.d/99test
+            echo "DefaultEnvironment='JAVA_TOOL_OPTIONS=$0'" >>/etc/systemd/system.conf
+            systemctl daemon-reload""";
+
+    private final IsolatedHost host;
+    private final String container;
+    private final String address;
+    private final boolean ownsHost;
+    private final Map<String, String> variables =
+            new TreeMap<>(Map.of("PATH", "/usr/bin:/bin", "JAVA_TOOL_OPTIONS", QUICK_START));
+
+    private DebianMachine(IsolatedHost host, String address, boolean ownsHost)
+            throws IOException, InterruptedException {
+        this.host = host;
+        this.address = address;
+        this.ownsHost = ownsHost;
+        container = host.run(CREATE, IMAGE).get(0);
     }
 
-    /** Skips the test if this is not Debian, or if it cannot make namespaces. */
+    /** Skips the test without root, Podman or the root file system. */
     static DebianMachine boot(Path directory) throws IOException, InterruptedException {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/apt")), "no Debian");
-        ContainerSandbox.assumeAvailable(directory);
-        return new DebianMachine(
-                directory,
-                System.getProperty("epona.archive"),
-                ReleaseFiles.debianPackage().toString());
+        IsolatedHost host = IsolatedHost.withImage(directory, "machine", IMAGE);
+        host.run("ip link add lan up type bridge");
+        DebianMachine machine = new DebianMachine(host, "10.7.0.253", true);
+        machine.powerOn();
+        host.run("podman exec \"$1\" sh -ec \"$2\" \"$3\"", machine.container, PROVISION, QUICK_START);
+        for (Path file : List.of(Path.of(System.getProperty("epona.archive")), ReleaseFiles.debianPackage())) {
+            host.run(
+                    "podman exec -i --user tester \"$1\" sh -c 'cat >\"$HOME/$0\"' \"$2\" <\"$3\"",
+                    machine.container,
+                    file.getFileName(),
+                    file);
+        }
+        return machine;
     }
 
-    /** Boots a machine with a copy of this one's files, which must be at rest. */
-    DebianMachine copy() throws IOException {
-        return new DebianMachine(directory, "/proc/" + init.pid() + "/root" + layer + "/upper");
+    private void powerOn() throws IOException, InterruptedException {
+        host.run(BOOT, container, address);
+        host.await("podman exec \"$1\" systemctl is-active --quiet basic.target dbus.socket", container);
+        host.await("podman exec \"$1\" systemctl is-active --quiet multi-user.target", container);
     }
 
-    /** Makes this machine the switch of a network. */
-    void openNetwork(String address) throws IOException, InterruptedException {
-        configureNetwork("ip link add br0 address 02:00:00:00:00:01 type bridge; ip address add " + address
-                + "/24 dev br0; ip link set br0 up");
+    void powerOff() throws IOException, InterruptedException {
+        host.run("podman stop --time 100 \"$1\"", container);
     }
 
-    /** Connects another machine to this one's network. */
-    void connect(DebianMachine other, String address) throws IOException, InterruptedException {
-        configureNetwork("ip link add v%1$s type veth peer name eth0 netns %1$s; ip link set v%1$s master br0 up"
-                .formatted(other.init.pid()));
-        other.configureNetwork("ip address add " + address + "/24 dev eth0; ip link set eth0 up");
+    void reboot() throws IOException, InterruptedException {
+        powerOff();
+        powerOn();
     }
 
-    private void configureNetwork(String script) throws IOException, InterruptedException {
-        ShellCommand.run(directory, "nsenter", "--net", "--target", init.pid(), "sh", "-ec", script);
+    /**
+     * Boots a machine with the files of this one, which must be off. Close it before this one.
+     *
+     * @param copyAddress in 10.7.0.0/24
+     */
+    DebianMachine copy(String copyAddress) throws IOException, InterruptedException {
+        DebianMachine copy = new DebianMachine(host, copyAddress, false);
+        // An image from "podman commit" would have the wrong owners in a user namespace.
+        host.run("""
+                changes() { podman inspect --format '{{.GraphDriver.Data.UpperDir}}' "$1"; }
+                cp -aT "$(changes "$1")" "$(changes "$2")"
+                """, container, copy.container);
+        copy.powerOn();
+        return copy;
     }
 
     /** Sets a variable for the following commands. */
@@ -91,16 +117,10 @@ final class DebianMachine implements AutoCloseable {
 
     /** Starts a script in the user's home directory. It ends at the first command that fails. */
     ShellCommand start(String script) throws IOException {
-        String enter = "nsenter --mount --net --target " + init.pid() + " --pid=/proc/" + init.pid()
-                + "/ns/pid_for_children chroot";
-        String user = "setpriv --reuid tester --regid tester --clear-groups --inh-caps +setuid,+setgid"
-                + " --ambient-caps +setuid,+setgid env -i -C /home/tester";
-        List<String> words = new ArrayList<>(List.of(enter.split(" ")));
-        words.add(layer.resolve("root").toString());
-        words.addAll(List.of(user.split(" ")));
-        variables.forEach((name, value) -> words.add(name + "=" + value));
-        words.addAll(List.of("bash", "-euo", "pipefail", "-c", script));
-        return ShellCommand.start(directory, Map.of(), words.toArray(new String[0]));
+        List<String> words = new ArrayList<>();
+        variables.forEach((name, value) -> words.add("--env=" + name + "=" + value));
+        words.addAll(List.of(container, "bash", "-euo", "pipefail", "-c", script));
+        return host.start("podman exec --user tester --workdir /home/tester \"$@\"", words.toArray());
     }
 
     /** Runs a script that has to succeed, and returns what it wrote. */
@@ -130,22 +150,30 @@ final class DebianMachine implements AutoCloseable {
                 }
                 assertTrue(System.nanoTime() - startNs < LIMIT_NS, () -> script + "\nstderr=" + command.err() + log());
             }
-            LockSupport.parkNanos(2 * PAUSE_NS);
+            LockSupport.parkNanos(PAUSE_NS);
         }
     }
 
     /** The output of the service since its last start. */
     String log() {
-        try {
-            return "\n"
-                    + Files.readString(Path.of("/proc/" + init.pid() + "/root" + layer + "/root/var/log/epona.log"));
-        } catch (IOException e) {
-            return "\nno log: " + e;
-        }
+        String script = """
+                sudo journalctl --sync
+                sudo journalctl --output cat "_SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID epona)"
+                """;
+        return assertDoesNotThrow(() -> {
+            try (ShellCommand journal = start(script)) {
+                return "\n" + String.join("\n", journal.exitCode() == 0 ? journal.out() : journal.err());
+            }
+        });
     }
 
     @Override
     public void close() {
-        init.close();
+        if (ownsHost) {
+            host.close();
+        } else {
+            // The removal only frees memory before the host ends. Podman can fail in it, with "shm: device busy".
+            assertDoesNotThrow(() -> host.run("podman stop --time 0 $1; podman rm $1 || true", container));
+        }
     }
 }

@@ -105,7 +105,7 @@ class InstallationSystemTest {
                 echo rights=/etc/epona/rights.txt | sudo tee -a /etc/epona/epona.properties""");
         machine.run("exec <ops.password\n" + manual.block("Debian package", 2));
         machine.run(manual.block("Permissions", 2));
-        machine.await("sudo grep 'users and permissions reloaded' /var/log/epona.log");
+        machine.await("sudo journalctl -u epona | grep 'users and permissions reloaded'");
         machine.run(manual.block("Permissions", 3));
     }
 

@@ -29,21 +29,17 @@ final class PackagedCluster implements AutoCloseable {
     private final List<String> addresses = new ArrayList<>();
     private final List<String> sent = new ArrayList<>();
 
-    /** @param template has the package, a stopped service and no data */
+    /** @param template is off, and has the package, a disabled service and no data */
     PackagedCluster(DebianMachine template) {
         this.template = template;
     }
 
     /** Boots a machine at a new address for a node, which is new or replaces another. Its settings lack the members. */
     void prepare(int node) throws IOException, InterruptedException {
-        DebianMachine machine = template.copy();
+        String address = "10.7.0." + (machines.size() + 1);
+        DebianMachine machine = template.copy(address);
         machines.add(machine);
-        String address = "10.7.0." + machines.size();
-        if (machines.size() == 1) {
-            machine.openNetwork(address);
-        } else {
-            machines.get(0).connect(machine, address);
-        }
+        machine.run("sudo systemctl enable epona");
         machine.set("node", node);
         machine.run("echo '" + SETTINGS + "cluster.node=" + node + "' | sudo tee -a /etc/epona/epona.properties");
         if (node == nodes.size()) {
