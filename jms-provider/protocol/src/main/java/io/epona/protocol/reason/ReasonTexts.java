@@ -92,7 +92,7 @@ public final class ReasonTexts {
         return null;
     }
 
-    /** What a source waits for or, if it is complete, has left out; null for nothing. */
+    /** The blocker of a source or, if it is complete, its omission; null for nothing. */
     public static MoveBlocker blockerOf(BacklogOffer offer) {
         String text = offer.blocker();
         Matcher missing = MISSING_DESTINATION.matcher(text);

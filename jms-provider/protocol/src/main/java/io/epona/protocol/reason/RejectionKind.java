@@ -1,6 +1,6 @@
 package io.epona.protocol.reason;
 
-/** What a rejection means for its caller, where the error code alone does not tell. */
+/** The meaning of a rejection for its caller, where the error code alone does not tell. */
 public enum RejectionKind {
     /**
      * A present lack of room or a move has failed the request, and a retry may succeed. The rollback that follows is no
