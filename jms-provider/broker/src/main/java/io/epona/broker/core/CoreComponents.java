@@ -438,7 +438,16 @@ final class CoreComponents {
     private BackupRequestHandler backups() {
         BackupGuard guard = branches.backupGuard();
         Optional<PrimaryCuts> cuts = site.map(SiteAgent::cuts);
-        return new BackupRequestHandler(indexedJournal, state, guard, cuts, settings.isDurable(), loop, clock);
+        return new BackupRequestHandler(
+                indexedJournal,
+                state.shards(),
+                effects,
+                state.corruption(),
+                guard,
+                cuts,
+                settings.isDurable(),
+                loop,
+                clock);
     }
 
     private HandoverComponents moves() {

@@ -3,7 +3,6 @@ package io.epona.broker.admin.backup;
 import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.admin.AdminResponseEncoder;
 import io.epona.broker.destination.policy.ShardMembership;
-import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.site.PrimaryCuts;
@@ -56,15 +55,17 @@ public final class BackupRequestHandler {
 
     public BackupRequestHandler(
             IndexedJournal indexedJournal,
-            BrokerState state,
+            ShardMembership shards,
+            JournalEffectWriter effects,
+            PendingCorruptionReports damage,
             BackupGuard guard,
             Optional<PrimaryCuts> site,
             boolean isDurable,
             BrokerEventLoop loop,
             EpochClock clock) {
-        this.shards = state.shards();
-        this.effects = state.effects();
-        this.damage = state.corruption();
+        this.shards = shards;
+        this.effects = effects;
+        this.damage = damage;
         this.guard = guard;
         this.indexedJournal = indexedJournal;
         this.journal = indexedJournal.journal();

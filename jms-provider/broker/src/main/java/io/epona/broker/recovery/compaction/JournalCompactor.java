@@ -310,7 +310,7 @@ public final class JournalCompactor {
 
     /** The newest segment cannot be dropped, and an idle broker would never fill it. */
     private void finishDamagedSegment() {
-        if (reports.isDropRequested(journal.oldestPosition())
+        if (reports.isDropDue(journal.oldestPosition())
                 && journal.oldestEndPosition() == journal.oldestPosition()
                 && journal.freeLength() - journal.reserveLength()
                         >= (long) EARLY_ROLL_SEGMENTS * journal.segmentLength()
@@ -384,7 +384,7 @@ public final class JournalCompactor {
         boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition())) && !mustCopy;
         boolean isDue = isFree
                 || retainedStart - journal.oldestPosition() > lengthLimit
-                || reports.isDropRequested(journal.oldestPosition());
+                || reports.isDropDue(journal.oldestPosition());
         isOnlyForEarlyPass = !isDue && pass.isEarly();
         return isDue || isInPass;
     }

@@ -73,7 +73,7 @@ final class DamagedJournalRanges {
         }
         boolean isOfDisk = found == VerifyingJournalCursor.StepResult.DAMAGED_RECORD;
         endByStart.put(position, cursor.position());
-        reports.countDamagedRecord();
+        reports.countDamagedRecord(position);
         JournalSegment segment = journal.segment(position);
         LOGGER.error(
                 "journal is damaged: checksum={} file={} offset={} length={} position={}",

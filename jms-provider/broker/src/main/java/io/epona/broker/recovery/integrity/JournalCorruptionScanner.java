@@ -105,7 +105,7 @@ public final class JournalCorruptionScanner {
         } catch (JournalFailedException e) {
             JournalSegment segment = journal.segment(cursor.position());
             LOGGER.error("scrubber skipped an unreadable file: file={} cause={}", segment.file(), e.toString(), e);
-            reports.countDamagedRecord();
+            reports.countDamagedRecord(cursor.position());
             moveTo(segment.basePosition() + segment.length());
         }
         return true;

@@ -18,6 +18,7 @@ public final class PendingCorruptionReports {
     private final List<Orphan> orphans = new ArrayList<>();
     private Runnable onReport = () -> {};
     private long unwantedSegment = -1;
+    private long highestDamage = -1;
     private long damagedRecords;
     private long scrubbedBytes;
     private long lastScrubMs;
@@ -76,9 +77,15 @@ public final class PendingCorruptionReports {
         return position <= unwantedSegment;
     }
 
-    /** Counts a newly found damaged range of the log. */
-    public void countDamagedRecord() {
+    /** Like {@link #isDropRequested}, once the damage is confirmed. An earlier drop would leave it unlogged. */
+    public boolean isDropDue(long position) {
+        return isDropRequested(position) && highestDamage >= unwantedSegment;
+    }
+
+    /** Counts a newly found damaged range of the log, which starts at this position. */
+    public void countDamagedRecord(long position) {
         damagedRecords++;
+        highestDamage = Math.max(highestDamage, position);
     }
 
     /** The number of damaged ranges found since startup. */
