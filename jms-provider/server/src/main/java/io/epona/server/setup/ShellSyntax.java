@@ -8,7 +8,7 @@ import java.util.List;
 /** The shell into which the reader copies the commands that {@code epona init} prints. */
 enum ShellSyntax {
     POSIX,
-    /** What both cmd and PowerShell accept. They set variables differently, so these commands use none. */
+    /** The syntax that cmd and PowerShell share. They set variables differently, so these commands use none. */
     WINDOWS;
 
     static ShellSyntax ofThisSystem() {
