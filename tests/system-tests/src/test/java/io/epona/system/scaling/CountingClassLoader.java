@@ -19,6 +19,7 @@ import org.objectweb.asm.Type;
  */
 final class CountingClassLoader extends ClassLoader {
     private static final List<String> PREFIXES = List.of("io.epona.broker.", "io.epona.system.scaling.CountedBroker");
+    private static final String DUTY_CYCLE = "io/epona/broker/core/DutyCycle.run";
 
     CountingClassLoader() {
         super(CountingClassLoader.class.getClassLoader());
@@ -53,7 +54,8 @@ final class CountingClassLoader extends ClassLoader {
         ClassVisitor counting = new ClassVisitor(Opcodes.ASM9, writer) {
             @Override
             public MethodVisitor visitMethod(int access, String name, String type, String signature, String[] thrown) {
-                return new CountingMethod(super.visitMethod(access, name, type, signature, thrown));
+                boolean isDutyCycle = DUTY_CYCLE.equals(reader.getClassName() + "." + name);
+                return new CountingMethod(super.visitMethod(access, name, type, signature, thrown), isDutyCycle);
             }
         };
         reader.accept(counting, 0);
@@ -62,15 +64,17 @@ final class CountingClassLoader extends ClassLoader {
 
     private static final class CountingMethod extends MethodVisitor {
         private final Set<Label> passed = new HashSet<>();
+        private final boolean isDutyCycle;
 
-        CountingMethod(MethodVisitor target) {
+        CountingMethod(MethodVisitor target, boolean isDutyCycle) {
             super(Opcodes.ASM9, target);
+            this.isDutyCycle = isDutyCycle;
         }
 
         @Override
         public void visitCode() {
             super.visitCode();
-            count();
+            call(isDutyCycle ? "countCycle" : "count");
         }
 
         @Override
@@ -82,13 +86,13 @@ final class CountingClassLoader extends ClassLoader {
         @Override
         public void visitJumpInsn(int opcode, Label target) {
             if (passed.contains(target)) {
-                count();
+                call("count");
             }
             super.visitJumpInsn(opcode, target);
         }
 
-        private void count() {
-            super.visitMethodInsn(Opcodes.INVOKESTATIC, Type.getInternalName(WorkCounter.class), "count", "()V", false);
+        private void call(String method) {
+            super.visitMethodInsn(Opcodes.INVOKESTATIC, Type.getInternalName(WorkCounter.class), method, "()V", false);
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,8 +95,8 @@ class ScalingTest {
     }
 
     /**
-     * Timers and the heap census add their work to a few runs, and timing decides how many duty cycles a run takes. So
-     * the least work at 10 N is compared with the typical work at N.
+     * Timers and the heap census add their work to a few runs. So the least work at 10 N is compared with the typical
+     * work at N.
      */
     private record Work(Growth growth, long least, long median) {}
 
@@ -122,19 +123,28 @@ class ScalingTest {
                 ScalingClient client =
                         new ScalingClient(((Supplier<?>) broker).get().toString())) {
             for (int i = 0; i < size - RUNS; i++) {
+                if (i == size / 2) {
+                    // The cycles of a nearly empty broker would hide a cost that grows.
+                    WorkCounter.takeCheapestCycle();
+                }
                 for (Population population : Population.values()) {
                     population.grow(client, i);
                 }
             }
+            long emptyCycle = WorkCounter.takeCheapestCycle();
+            assertTrue(emptyCycle < Long.MAX_VALUE, "no duty cycle was counted");
+            works.put("empty duty cycle", new Work(Growth.CONSTANT, emptyCycle, emptyCycle));
+            // The scheduler decides whether a send and its commit share a duty cycle, often alike for all runs.
+            LongSupplier meter = () -> WorkCounter.total() - WorkCounter.cycles() * emptyCycle;
             for (Population population : Population.values()) {
                 // The search for a cycle compares a target that is a pattern with each route, and a topic's
                 // limits apply to each subscription that matches it.
                 boolean isLinear = population == Population.ROUTES || population == Population.LAST_VALUES;
                 Growth growth = isLinear ? Growth.LINEAR : Growth.CONSTANT;
-                works.put("add to " + population, measure(growth, client, size - RUNS, population::grow));
+                works.put("add to " + population, measure(meter, growth, client, size - RUNS, population::grow));
             }
             for (Operation operation : OPERATIONS) {
-                works.put(operation.name(), measure(operation.growth(), client, 0, operation.step()));
+                works.put(operation.name(), measure(meter, operation.growth(), client, 0, operation.step()));
             }
         }
         long before = WorkCounter.total();
@@ -144,15 +154,16 @@ class ScalingTest {
         return works;
     }
 
-    private static Work measure(Growth growth, ScalingClient client, int firstIndex, Population.Step step)
+    private static Work measure(
+            LongSupplier meter, Growth growth, ScalingClient client, int firstIndex, Population.Step step)
             throws Exception {
         long[] counts = new long[RUNS];
         for (int run = 0; run < RUNS; run++) {
             // Background work, such as compaction, would otherwise be counted in every run.
             assertTrue(run % 3 != 0 || ConditionPoller.await(ScalingTest::isQuiet, TIMEOUT_MS));
-            long before = WorkCounter.total();
+            long before = meter.getAsLong();
             step.run(client, firstIndex + run);
-            counts[run] = WorkCounter.total() - before;
+            counts[run] = meter.getAsLong() - before;
         }
         Arrays.sort(counts);
         return new Work(growth, counts[0], counts[RUNS / 2]);
