@@ -4,6 +4,7 @@ import io.epona.jms.request.BulkRequest;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.protocol.report.ReportType;
 import jakarta.jms.JMSException;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -56,6 +57,9 @@ public final class DelayedMessages {
     private MessagesHandled reschedule(String selector, long dueMs, long limit, LongConsumer progress)
             throws JMSException {
         BulkRequest request = MessageRequests.reschedule(queue, selector, dueMs);
-        return dueMs > 0 ? bulk.runInPlace(request, limit, progress) : bulk.run(request, limit, progress);
+        // A message whose new time has passed is no longer delayed, so a repeated step would find others.
+        return dueMs > Clock.systemUTC().millis()
+                ? bulk.runInPlace(request, limit, progress)
+                : bulk.run(request, limit, progress);
     }
 }

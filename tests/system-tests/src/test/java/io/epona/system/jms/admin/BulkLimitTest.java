@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.DelayedMessages;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.wire.MessagesHandledDecoder;
 import io.epona.system.jms.JmsTest;
@@ -12,14 +13,16 @@ import io.epona.system.proxy.FrameProxy;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import java.net.URI;
+import java.time.Instant;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The limit of a purge or move holds if the response to its first step is lost with the connection. */
+/** The limit of a purge, move or reschedule holds if the response to its first step is lost with the connection. */
 class BulkLimitTest extends JmsTest {
     private static final int QUEUED = 3_000;
+    private static final long HOUR_MS = 3_600_000;
 
     private FrameProxy proxy;
     private EponaAdmin admin;
@@ -72,5 +75,36 @@ class BulkLimitTest extends JmsTest {
         admin.purge("q", "", QUEUED + 1, count -> {});
 
         assertEquals(0, queued());
+    }
+
+    @Test
+    void shouldReleaseNoMoreThanTheLimitWithATimeInThePast() throws Exception {
+        DelayedMessages delayed = sendDelayed(5);
+
+        JMSException e = assertThrows(
+                JMSException.class,
+                () -> delayed.reschedule("", Instant.ofEpochMilli(nowMs() - HOUR_MS), 2, count -> {}));
+
+        assertTrue(e.getMessage().contains("handledAtLeast=0 handledAtMost=2"), e.getMessage());
+        assertEquals(3, delayed.cancel("", EponaAdmin.NO_LIMIT, count -> {}).count());
+    }
+
+    @Test
+    void shouldRepeatARescheduleToTheFuture() throws Exception {
+        DelayedMessages delayed = sendDelayed(5);
+
+        assertEquals(
+                2,
+                delayed.reschedule("", Instant.ofEpochMilli(nowMs() + 2 * HOUR_MS), 2, count -> {})
+                        .count());
+    }
+
+    private DelayedMessages sendDelayed(int count) throws JMSException {
+        try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
+            for (int i = 0; i < count; i++) {
+                context.createProducer().setDeliveryDelay(HOUR_MS).send(context.createQueue("later"), "m");
+            }
+        }
+        return admin.delayed("later");
     }
 }
