@@ -394,7 +394,18 @@ class TwoEponasTest {
             assertEquals(sent.getJMSTimestamp(), retried.getObjectProperty("EponaBridgeTimestamp"));
             assertFalse(retried.propertyExists("EponaBridgeParkReason"));
         }
-        Migrate.run(both, "--dry-run", "queue://lnog").expect(0, "check the name");
+    }
+
+    @Test
+    void shouldCreateNoMisspelledQueueInADryRun() throws Exception {
+        Migrate.run(List.of("--from", east.uri(), "--to", west.uri()), "--dry-run", "queue://lnog")
+                .expect(0, "check the name");
+
+        for (String uri : List.of(east.uri(), west.uri())) {
+            try (EponaAdmin admin = EponaAdmin.connect(uri)) {
+                assertEquals(List.of(), admin.destinations("lnog"));
+            }
+        }
     }
 
     @Test

@@ -16,7 +16,9 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.report.DuplicateDetectionRow;
+import io.epona.protocol.report.PermissionRow;
 import io.epona.protocol.report.ReportType;
+import io.epona.protocol.row.Row;
 import jakarta.jms.Connection;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
@@ -65,6 +67,24 @@ record EponaProvider(ProviderSettings settings) implements Provider {
                         .createXAConnection(settings.user(), settings.password())
                 : new EponaConnectionFactory(url).with(runtime).createConnection(settings.user(), settings.password());
         return ProviderSession.open(connection, runtime, isXa, clientId);
+    }
+
+    @Override
+    public MessageFeed browse(Session session, DestinationName queue, String selector) throws JMSException {
+        return wouldBeCreated(queue) ? timeoutMs -> null : Provider.super.browse(session, queue, selector);
+    }
+
+    /** Whether a browser is known to create the queue. One that would be rejected is left to report that. */
+    private boolean wouldBeCreated(DestinationName queue) throws JMSException {
+        try {
+            read(ReportType.BROWSABLE_QUEUE, queue.name());
+            return false;
+        } catch (InvalidDestinationException e) {
+            List<PermissionRow> rows = read(ReportType.OWN_PERMISSIONS, queue.toString());
+            return rows != null
+                    && rows.stream()
+                            .anyMatch(row -> row.isAllowed() && row.permission().equals(PermissionRow.AUTO_CREATE));
+        }
     }
 
     @Override
@@ -228,7 +248,7 @@ record EponaProvider(ProviderSettings settings) implements Provider {
      * the destination's own properties.
      */
     private List<Map<String, String>> duplicateDetection(DestinationName destination) throws JMSException {
-        List<DuplicateDetectionRow> rows = read(ReportType.DUPLICATE_DETECTION, destination);
+        List<DuplicateDetectionRow> rows = read(ReportType.DUPLICATE_DETECTION, destination.toString());
         if (rows == null) {
             return List.of(propertiesOf(destination));
         }
@@ -239,7 +259,7 @@ record EponaProvider(ProviderSettings settings) implements Provider {
 
     /** The same for the targets of diverting routes. An older broker shows at most that there is such a route. */
     private List<Map<String, String>> divertedDuplicateDetection(DestinationName destination) throws JMSException {
-        List<DuplicateDetectionRow> rows = read(ReportType.DIVERTED_DUPLICATE_DETECTION, destination);
+        List<DuplicateDetectionRow> rows = read(ReportType.DIVERTED_DUPLICATE_DETECTION, destination.toString());
         if (rows != null) {
             return settingsOf(rows.stream());
         }
@@ -250,11 +270,10 @@ record EponaProvider(ProviderSettings settings) implements Provider {
     }
 
     /** Returns null if the broker lacks the report, or the user may not read it. */
-    private List<DuplicateDetectionRow> read(ReportType<DuplicateDetectionRow> report, DestinationName destination)
-            throws JMSException {
-        List<DuplicateDetectionRow> rows = new ArrayList<>();
+    private <R extends Row> List<R> read(ReportType<R> report, String argument) throws JMSException {
+        List<R> rows = new ArrayList<>();
         try (EponaAdmin admin = admin()) {
-            admin.forEachRow(report.name(), destination.toString(), report.reading(rows::add));
+            admin.forEachRow(report.name(), argument, report.reading(rows::add));
         } catch (JMSException e) {
             if (!(e instanceof JMSSecurityException)
                     && !ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
