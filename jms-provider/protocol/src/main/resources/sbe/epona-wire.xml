@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/internals/wire-protocol.md describes each one.
      Add fields only at the end of a block, with sinceVersion, and never reuse an id. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="28" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="29" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -312,6 +312,8 @@
         <field name="settledTo" id="16" type="int64" sinceVersion="28" />
         <!-- 1: the client expects to close it after one message, and to open another -->
         <field name="shortLived" id="30" type="uint8" sinceVersion="28" />
+        <!-- The held deliveries from this id on are part of a Recover that is unanswered; 0: there is none -->
+        <field name="rolledBackFrom" id="31" type="int64" sinceVersion="29" />
         <group name="held" id="7" dimensionType="groupSizeEncoding">
             <field name="deliveryId" id="1" type="int64" />
             <field name="messageNumber" id="2" type="int64" />

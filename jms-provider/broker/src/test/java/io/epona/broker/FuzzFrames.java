@@ -228,6 +228,7 @@ final class FuzzFrames {
                 .shortLived((short) values.random().nextInt(2))
                 .recallable((short) values.random().nextInt(2))
                 .settledTo(values.near(lastDelivery))
+                .rolledBackFrom(values.near(lastDelivery))
                 .heldMore(values.oneIn(20) ? values.number(3) : 0);
         frame.flags()
                 .clear()

@@ -192,6 +192,7 @@ public final class WireClient implements AutoCloseable {
                 .shortLived((short) 0)
                 .recallable((short) (isRecallable ? 1 : 0))
                 .settledTo(0)
+                .rolledBackFrom(0)
                 .heldMore(heldMore)
                 .unconfirmed((short) (nextDeliveryId > 1 ? 0 : 1))
                 .priority(0)

@@ -86,6 +86,7 @@ public final class ConsumerRequestHandler {
      * @param isInUse whether it is resumed, and the application had it before the reconnect
      * @param heldMore how many more unacknowledged deliveries the client lists in subsequent frames
      * @param settledTo the highest of them for which it may have requested a rollback; negative if it does not say
+     * @param rolledBackFrom the id from which on it has certainly requested one; not positive if there is none
      */
     public record OpenRequest(
             long request,
@@ -98,6 +99,7 @@ public final class ConsumerRequestHandler {
             long nextDeliveryId,
             long heldMore,
             long settledTo,
+            long rolledBackFrom,
             String destination,
             String subscription,
             String selector) {}
@@ -142,7 +144,13 @@ public final class ConsumerRequestHandler {
         // Only a rollback takes from a known consumer what its client still claims.
         long settledTo = request.settledTo() < 0 && known != null ? nextDeliveryId : request.settledTo();
         consumer.claims()
-                .begin(request.request(), nextDeliveryId, countHeld(request, held), hasReservationEnded, settledTo);
+                .begin(
+                        request.request(),
+                        nextDeliveryId,
+                        countHeld(request, held),
+                        hasReservationEnded,
+                        settledTo,
+                        request.rolledBackFrom());
         claim(connection, consumer, held);
     }
 

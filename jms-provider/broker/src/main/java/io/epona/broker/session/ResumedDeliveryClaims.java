@@ -22,6 +22,7 @@ final class ResumedDeliveryClaims {
     private long lastClaimedId;
     private long nextId;
     private long settledTo;
+    private long rolledBackFrom;
     private long countedTo;
 
     ResumedDeliveryClaims(BrokerConsumer consumer) {
@@ -37,8 +38,16 @@ final class ResumedDeliveryClaims {
      * @param isOver whether the messages were requeued after the client received them, so that others may have them.
      *     This persists if the connection is lost again before the client has been notified
      * @param newSettledTo the highest id for which the client may have requested a rollback
+     * @param newRolledBackFrom the id from which on it has certainly requested one; not positive if there is none
      */
-    void begin(long newRequest, long nextDeliveryId, long count, boolean isOver, long newSettledTo) {
+    void begin(
+            long newRequest,
+            long nextDeliveryId,
+            long count,
+            boolean isOver,
+            long newSettledTo,
+            long newRolledBackFrom) {
+        rolledBackFrom = newRolledBackFrom > 0 ? newRolledBackFrom : Long.MAX_VALUE;
         settledTo = newSettledTo;
         request = newRequest;
         nextId = nextDeliveryId;
@@ -132,6 +141,10 @@ final class ResumedDeliveryClaims {
                 && (holder.isStandby()
                         || ReclaimedMessageLocks.isGroupElsewhere(holder.queue(), messageNumber, holder))) {
             // Another consumer has taken over the exclusive queue or the message's group.
+            return false;
+        } else if (deliveryId >= rolledBackFrom && ReclaimedMessageLocks.hasFailed(holder.queue(), messageNumber)) {
+            // The repeated rollback would not count, so it needs no lock. If the first one was executed, another
+            // consumer may have received the message before a restart, and is about to claim it.
             return false;
         }
         MessageReclaimResult state = ReclaimedMessageLocks.lockHeld(holder.queue(), messageNumber, (chunk, index) -> {

@@ -86,6 +86,7 @@ final class WireConsumer {
                 .shortLived((short) (id % 3 == 0 ? 1 : 0))
                 .recallable((short) 0)
                 .settledTo(0)
+                .rolledBackFrom(0)
                 .heldMore(moreCount)
                 .priority(spec.priority())
                 .from(isResumed ? ModelConsumerSpec.NOW : position(spec.fromMs()));

@@ -134,13 +134,7 @@ public final class ConsumerOpener {
                 isHolding ? consumer.deliveries().toReclaim() : DeliveriesReclaimedOnResume.NONE;
         DeliveriesReclaimedOnResume.Piece piece = held.first(PIECE_COUNT);
         writer.write(SessionRequestEncoder.openConsumer(
-                request.number(),
-                sessionNumber,
-                consumer,
-                uri,
-                isResumed,
-                piece,
-                consumer.deliveries().settledTo(flow.isRecoveryInDoubt())));
+                request.number(), sessionNumber, consumer, uri, isResumed, piece, flow.isRecoveryInDoubt()));
         while (piece.countBehind() > 0) {
             piece = piece.next(PIECE_COUNT);
             writer.write(SessionRequestEncoder.heldMore(consumer.number(), piece));

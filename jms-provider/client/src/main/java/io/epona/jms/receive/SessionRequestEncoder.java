@@ -86,10 +86,12 @@ public final class SessionRequestEncoder {
             EponaUri uri,
             boolean isResumed,
             DeliveriesReclaimedOnResume.Piece held,
-            long settledTo) {
+            boolean isRecoveryInDoubt) {
         ConsumerDestinationSpec spec = consumer.spec();
         SubscriptionOptions options = spec.options();
         long nextDeliveryId = consumer.deliveries().nextId();
+        long settledTo = consumer.deliveries().settledTo(isRecoveryInDoubt);
+        long rolledBackFrom = isRecoveryInDoubt ? consumer.deliveries().unacknowledgedFrom() : 0;
         byte[] selector = spec.selector().getBytes(StandardCharsets.UTF_8);
         int maxLength = FIXED_LENGTH + 2 * Protocol.MAX_NAME_LENGTH + HELD_LENGTH * held.count() + selector.length;
         return new OutgoingFrame(maxLength, (buffer, offset, header) -> {
@@ -102,6 +104,7 @@ public final class SessionRequestEncoder {
                     .heldMore(held.countBehind())
                     .recallable((short) 1)
                     .settledTo(settledTo)
+                    .rolledBackFrom(rolledBackFrom)
                     .shortLived((short) (consumer.isShortLived() ? 1 : 0))
                     .unconfirmed((short) (consumer.state() == ClientConsumer.State.OPENING ? 1 : 0))
                     .priority(uri.option(UriOption.CONSUMER_PRIORITY))

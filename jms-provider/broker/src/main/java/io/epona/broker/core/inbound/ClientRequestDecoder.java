@@ -304,6 +304,7 @@ public final class ClientRequestDecoder {
                     nextDeliveryId,
                     more,
                     frame.settledTo(),
+                    frame.rolledBackFrom(),
                     destination,
                     subscription,
                     selector);

@@ -1,5 +1,7 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.DeliveryHistory;
+
 /** Locks messages by number for those who already hold them: a resuming consumer, or a recovered XA branch. */
 public final class ReclaimedMessageLocks {
     private ReclaimedMessageLocks() {}
@@ -8,6 +10,12 @@ public final class ReclaimedMessageLocks {
     public static boolean isGroupElsewhere(MessageQueue queue, long messageNumber, QueueConsumer consumer) {
         QueuePriorityLane lane = queue.dispatcher().groups() == null ? null : queue.laneOf(messageNumber);
         return lane != null && queue.dispatcher().groups().isElsewhere(consumer, lane.foundChunk(), lane.foundIndex());
+    }
+
+    /** Whether a failed delivery of the message has been counted. */
+    public static boolean hasFailed(MessageQueue queue, long messageNumber) {
+        QueuePriorityLane lane = queue.laneOf(messageNumber);
+        return lane != null && DeliveryHistory.failures(lane.foundChunk().history(lane.foundIndex())) > 0;
     }
 
     /** Locks and visits the message with this number for a resuming client that claims to hold it. */
