@@ -28,7 +28,7 @@ final class ConsumerWorker implements Worker {
     private int untilClose;
     private boolean mayHang;
     private boolean isHanging;
-    private boolean hasUncommittedSend;
+    private boolean isBatchAwaitedByMove;
     private boolean isDone;
 
     ConsumerWorker(Workload workload, Source source) {
@@ -117,12 +117,12 @@ final class ConsumerWorker implements Worker {
 
     /**
      * Unacknowledged messages may time out, and a move recalls none that are acknowledged individually. A move also
-     * waits for a transaction's sends to a queue without consumers. In those cases a listener must not wait for the
-     * rest of its batch forever.
+     * waits for a transaction's sends to a queue without consumers, and for the acknowledgement of a message that cannot
+     * move. In those cases a listener must not wait for the rest of its batch forever.
      */
     private boolean isBatchOverdue(RecordingSession session) {
         boolean mayBlockMove =
-                workload.scenario.has(Feature.SHARD_MOVES) && (mode == Mode.INDIVIDUAL || hasUncommittedSend);
+                workload.scenario.has(Feature.SHARD_MOVES) && (mode == Mode.INDIVIDUAL || isBatchAwaitedByMove);
         long timeoutMs = workload.scenario.hasAckTimeout(source) ? RECEIVE_TIMEOUT_MS : Scenario.OVERDUE_HOLD_MS;
         return (mayBlockMove || workload.scenario.hasAckTimeout(source))
                 && !workload.isDraining()
@@ -165,12 +165,13 @@ final class ConsumerWorker implements Worker {
         }
         boolean mayFail = !workload.isDraining();
         boolean isForwarding = mayFail && mode.isTransacted() && workload.uses(Feature.FORWARDING, 2);
-        hasUncommittedSend |= isForwarding;
+        boolean isKeyUnknown = message.getJMSMessageID() == null && !message.propertyExists("JMSXGroupID");
+        isBatchAwaitedByMove |= isForwarding || isKeyUnknown;
         if (isForwarding && !session.send(SendStyle.draw(workload, Target.SINK, true, false))
                 || mayFail && workload.uses(Feature.REQUEUING, 12)) {
             onRequeue();
             session.rollBack();
-            hasUncommittedSend = false;
+            isBatchAwaitedByMove = false;
         } else if (mayFail && mayHang && random.nextInt(6) == 0) {
             hang(session);
         } else if (--untilSettlement <= 0) {
@@ -202,7 +203,7 @@ final class ConsumerWorker implements Worker {
     }
 
     private void commit(RecordingSession session) throws JMSException {
-        hasUncommittedSend = false;
+        isBatchAwaitedByMove = false;
         if (!session.commit()) {
             onRequeue();
             activeNs = workload.scheduler.nowNs();
