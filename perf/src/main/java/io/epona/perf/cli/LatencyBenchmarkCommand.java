@@ -174,11 +174,12 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
 
     private BenchmarkWorkload workload(int round) throws PerfCommandException {
         String options = "--rate " + ratePerS + " --window " + window + " --duration " + durationS;
-        if (round == 1) {
+        if (round == 1 && !running.isGiven()) {
             return WorkloadOptions.parse(options + " --warmup " + warmupS);
         }
-        // A measurement with a message limit does not begin at full speed, which would disturb a warm broker.
-        double settleS = Math.min(MAX_SETTLE_S, warmupS);
+        // A measurement with a message limit does not begin at full speed, which would disturb a warm broker, or the
+        // applications of a running one.
+        double settleS = round == 1 ? warmupS : Math.min(MAX_SETTLE_S, warmupS);
         long unreachedLimit = Math.round(2 * (settleS + durationS) * ratePerS);
         return WorkloadOptions.parse(options + " --warmup " + settleS + " --messages " + unreachedLimit);
     }
@@ -210,6 +211,10 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
             BenchmarkResult result =
                     runner.runLogged(workload(round), name + " round " + round, List.of(progress), file);
             result.writeTo(file);
+            if (!result.deliveryCheck().isGood()) {
+                spec.commandLine().getErr().println(result.deliveryCheck().text());
+                spec.commandLine().getErr().flush();
+            }
             curves.add(name, result);
             exitCode = exitCode == PerfExitCode.DONE ? PerfExitCode.of(result) : exitCode;
             // After each round, so that an interrupted benchmark leaves what it has measured.

@@ -93,4 +93,23 @@ class ScriptedPauseTest {
         assertEquals(500, sends.count());
         assertTrue(sends.maxNs() >= 299 * MS, output::toString);
     }
+
+    @Test
+    void shouldKeepToTheRateWhileItWarmsUpARunningBroker() throws IOException {
+        perf("latency --url pause:0:0 --rate 100 --warmup 0.4 --duration 0.2 --rounds 1 --out " + directory);
+
+        long sent = BenchmarkResult.read(directory.resolve("InMemoryDriver-1.json"))
+                .deliveryCheck()
+                .sent();
+        assertTrue(sent >= 20 && sent <= 61, () -> "sent=" + sent + " " + output);
+    }
+
+    @Test
+    void shouldSayWhyALatencyRoundIsNotVerified() {
+        int code = perf(
+                "latency --url pause:50:0:fail --rate 1000 --warmup 0 --duration 0.2 --rounds 1 --out " + directory);
+
+        assertEquals(PerfExitCode.NOT_VERIFIED, code, output::toString);
+        assertTrue(output.toString().contains("NOT VERIFIED: sent="), output::toString);
+    }
 }
