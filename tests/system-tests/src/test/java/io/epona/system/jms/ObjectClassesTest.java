@@ -23,14 +23,21 @@ import java.time.Month;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Calendar;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Currency;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.SimpleTimeZone;
+import java.util.Stack;
 import java.util.TimeZone;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -127,6 +134,21 @@ class ObjectClassesTest extends JmsTest {
 
         assertEquals(values, receive("prefetchMessages=0"));
         assertEquals("[true, 1, 2]", receive("prefetchMessages=0").toString());
+    }
+
+    @Test
+    void shouldAcceptThreadSafeAndSortedCollections() throws Exception {
+        ArrayList<Object> values = new ArrayList<>(List.of(
+                new ConcurrentHashMap<>(Map.of("a", 1)),
+                new CopyOnWriteArrayList<>(List.of("a")),
+                Collections.synchronizedList(new ArrayList<>(List.of("a"))),
+                Collections.synchronizedMap(Map.of("a", 1)),
+                Collections.synchronizedSet(Set.of("a")),
+                new Stack<>(),
+                new TreeSet<String>(Comparator.naturalOrder())));
+        send(values);
+
+        assertEquals(values, receive("prefetchMessages=0"));
     }
 
     @Test
