@@ -14,6 +14,7 @@ import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.queue.ReclaimedMessageLocks;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
@@ -191,8 +192,11 @@ public final class ConsumerRequestHandler {
             if (!consumer.claims().claim(held.getLong(i), number)
                     && !branches.holds(session, consumer.queue(), number)) {
                 rejected.addLong(held.getLong(i));
-                // The application may have seen it, and its present holder may return it as unseen.
-                connection.consumedQueues().flagIfReserved(consumer.queue());
+                // The application may have seen it, and its present holder may return it as unseen. A message with a
+                // failed delivery is flagged already.
+                if (!ReclaimedMessageLocks.hasFailed(consumer.queue(), number)) {
+                    connection.consumedQueues().flagIfReserved(consumer.queue());
+                }
             }
         }
         if (consumer.claims().remaining() == 0) {

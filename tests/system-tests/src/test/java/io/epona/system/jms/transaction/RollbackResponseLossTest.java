@@ -69,6 +69,20 @@ class RollbackResponseLossTest extends JmsTest {
     }
 
     @Test
+    void shouldFlagOnlyTheMessageThatWasRolledBack() throws Exception {
+        try (FrameProxy proxy = proxy();
+                JMSContext context = transacted(proxy)) {
+            context.createProducer().send(context.createQueue("q"), "first");
+            JMSConsumer consumer = sendAndReceive(context);
+
+            restartBefore(proxy, ResponseDecoder.TEMPLATE_ID, context::rollback);
+
+            assertEquals(2, consumer.receive(TIMEOUT_MS).getIntProperty("JMSXDeliveryCount"));
+            assertEquals(1, consumer.receive(TIMEOUT_MS).getIntProperty("JMSXDeliveryCount"));
+        }
+    }
+
+    @Test
     void shouldCommitAMessageThatWasRolledBackEarlier() throws Exception {
         try (FrameProxy proxy = proxy();
                 JMSContext context = transacted(proxy)) {
@@ -98,8 +112,8 @@ class RollbackResponseLossTest extends JmsTest {
         return consumer;
     }
 
-    private void restartBefore(FrameProxy proxy, int request, Runnable call) throws Exception {
-        CompletableFuture<Void> result = disconnectAt(proxy, request, call);
+    private void restartBefore(FrameProxy proxy, int lostTemplate, Runnable call) throws Exception {
+        CompletableFuture<Void> result = disconnectAt(proxy, lostTemplate, call);
         restartBroker();
         proxy.rule(FrameProxy.ALL);
         result.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
