@@ -41,28 +41,18 @@ final class BulkOperations {
 
     /** The same, with a plan for each {@linkplain #pass pass}. */
     MessagesHandled run(ShardRouting routing, Plan plan, long limit, LongConsumer listener) throws JMSException {
-        BulkProgress progress = new BulkProgress(limit, false, listener);
+        return run(routing, plan, new BulkProgress(limit, () -> false, listener));
+    }
+
+    /** The same for an operation whose messages may still match after it; the progress knows whether they do. */
+    MessagesHandled run(ShardRouting routing, Plan plan, BulkProgress progress) throws JMSException {
         while (true) {
             ShardMap map = fanOut.map();
             long leftInFlight = pass(routing, plan, progress);
             if (!hasChangedSince(map) || progress.isAtLimit()) {
                 return progress.result(leftInFlight);
             }
-        }
-    }
-
-    /**
-     * Like {@link #run}, for an operation after which the messages still match. Another pass finds them again, so only
-     * the last counts.
-     */
-    MessagesHandled runInPlace(BulkRequest request, long limit, LongConsumer listener) throws JMSException {
-        while (true) {
-            ShardMap map = fanOut.map();
-            BulkProgress progress = new BulkProgress(limit, true, listener);
-            long leftInFlight = pass(request.routing(), shards -> List.of(request), progress);
-            if (!hasChangedSince(map) || progress.isAtLimit()) {
-                return progress.result(leftInFlight);
-            }
+            progress.onFurtherPass();
         }
     }
 

@@ -3,6 +3,7 @@ package io.epona.jms.admin;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.JMSException;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
@@ -13,27 +14,27 @@ final class BulkProgress {
     private static final int STEP_MESSAGES = 1_000;
 
     private final long limit;
-    private final boolean isRepeatable;
+    private final BooleanSupplier isIdempotent;
     private final LongConsumer listener;
     private long count;
     private long inDoubt;
 
     /**
      * @param limit {@link Long#MAX_VALUE} for none
-     * @param isIdempotent whether a repeated step handles the same messages
+     * @param isIdempotent whether a step that is repeated now handles the same messages
      */
-    BulkProgress(long limit, boolean isIdempotent, LongConsumer listener) throws JMSException {
+    BulkProgress(long limit, BooleanSupplier isIdempotent, LongConsumer listener) throws JMSException {
         if (limit < 1) {
             throw JmsExceptionFactory.of(ErrorCode.ILLEGAL_STATE, "limit must be at least 1: limit=" + limit);
         }
         this.limit = limit;
-        this.isRepeatable = isIdempotent || limit == Long.MAX_VALUE;
+        this.isIdempotent = isIdempotent;
         this.listener = listener;
     }
 
     /** Whether a step may be sent again after a reconnect. */
     boolean isRepeatable() {
-        return isRepeatable;
+        return limit == Long.MAX_VALUE;
     }
 
     boolean isAtLimit() {
@@ -51,7 +52,12 @@ final class BulkProgress {
     }
 
     void onResponseLost() {
-        inDoubt += nextStep();
+        inDoubt += isIdempotent.getAsBoolean() ? 0 : nextStep();
+    }
+
+    /** Messages that still match are found again, so only the last pass counts them. */
+    void onFurtherPass() {
+        count = isIdempotent.getAsBoolean() ? 0 : count;
     }
 
     /** @throws JMSException if the operation has stopped at a limit that it may not have reached */

@@ -6,7 +6,9 @@ import io.epona.protocol.report.ReportType;
 import jakarta.jms.JMSException;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -58,8 +60,8 @@ public final class DelayedMessages {
             throws JMSException {
         BulkRequest request = MessageRequests.reschedule(queue, selector, dueMs);
         // A message whose new time has passed is no longer delayed, so a repeated step would find others.
-        return dueMs > Clock.systemUTC().millis()
-                ? bulk.runInPlace(request, limit, progress)
-                : bulk.run(request, limit, progress);
+        BooleanSupplier isStillDelayed = () -> dueMs > Clock.systemUTC().millis();
+        return bulk.run(
+                request.routing(), selected -> List.of(request), new BulkProgress(limit, isStillDelayed, progress));
     }
 }

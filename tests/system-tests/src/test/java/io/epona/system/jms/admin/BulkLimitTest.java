@@ -26,6 +26,7 @@ class BulkLimitTest extends JmsTest {
 
     private FrameProxy proxy;
     private EponaAdmin admin;
+    private volatile long reconnectFromMs;
 
     @BeforeEach
     void fillQueueAndLoseOneResponse() throws Exception {
@@ -37,8 +38,10 @@ class BulkLimitTest extends JmsTest {
         }
         proxy = new FrameProxy(URI.create(uri()).getPort());
         AtomicBoolean isLost = new AtomicBoolean();
-        proxy.rule((isToBroker, template, frame) ->
-                template == MessagesHandledDecoder.TEMPLATE_ID && !isLost.getAndSet(true) ? 0 : frame.limit());
+        proxy.rule((isToBroker, template, frame) -> {
+            boolean isFirstResponse = template == MessagesHandledDecoder.TEMPLATE_ID && !isLost.getAndSet(true);
+            return isFirstResponse || isLost.get() && nowMs() < reconnectFromMs ? 0 : frame.limit();
+        });
         admin = EponaAdmin.connect(proxy.uri());
     }
 
@@ -86,6 +89,17 @@ class BulkLimitTest extends JmsTest {
                 () -> delayed.reschedule("", Instant.ofEpochMilli(nowMs() - HOUR_MS), 2, count -> {}));
 
         assertTrue(e.getMessage().contains("handledAtLeast=0 handledAtMost=2"), e.getMessage());
+        assertEquals(3, delayed.cancel("", EponaAdmin.NO_LIMIT, count -> {}).count());
+    }
+
+    @Test
+    void shouldReleaseNoMoreThanTheLimitIfTheTimePassesDuringTheReconnect() throws Exception {
+        DelayedMessages delayed = sendDelayed(5);
+        long dueMs = nowMs() + 300;
+        reconnectFromMs = dueMs + 1;
+
+        assertThrows(JMSException.class, () -> delayed.reschedule("", Instant.ofEpochMilli(dueMs), 2, count -> {}));
+
         assertEquals(3, delayed.cancel("", EponaAdmin.NO_LIMIT, count -> {}).count());
     }
 
