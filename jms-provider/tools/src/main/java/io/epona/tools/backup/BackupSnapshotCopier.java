@@ -30,7 +30,6 @@ final class BackupSnapshotCopier {
     private final Set<BackupSegmentFile> previous;
     private final BackupProgress progress;
     private long transferredLength;
-    private long currentBase;
 
     /** @param previous the files of the last complete backup, which are left as they are */
     BackupSnapshotCopier(
@@ -74,7 +73,6 @@ final class BackupSnapshotCopier {
         }
         List<BackupSegmentFile> files = new ArrayList<>();
         for (long base = snapshot.start(); base < snapshot.end(); ) {
-            currentBase = base;
             report(base);
             BackupChunk bounds = read(base, 0, false);
             List<BackupSegmentFile> candidates = existing.getOrDefault(base, List.of());
@@ -154,7 +152,8 @@ final class BackupSnapshotCopier {
         try {
             return source.read(new BackupRange(snapshot.id(), position, maxLength, isDigest));
         } catch (BackupSource.SegmentDamagedException e) {
-            if (previous.stream().noneMatch(file -> file.base() == currentBase)) {
+            // Compaction moves messages, so any file of the previous backup may have the damaged one.
+            if (previous.isEmpty()) {
                 throw e;
             }
             throw new IOException(
