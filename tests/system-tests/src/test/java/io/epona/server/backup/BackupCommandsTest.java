@@ -29,6 +29,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -342,6 +343,31 @@ class BackupCommandsTest {
         takeBackup();
 
         assertRefused(backup, "epona restore");
+    }
+
+    @Test
+    void shouldSalvageADamagedBackupAsTheManualSays() throws Exception {
+        takeBackup();
+        Path salvage = Files.createDirectory(directory.resolve("salvage"));
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(backup, "*.epb")) {
+            for (Path file : files) {
+                String damaged =
+                        Files.readString(file, StandardCharsets.ISO_8859_1).replace("first order", "First order");
+                String name = file.getFileName().toString().substring(0, 16) + ".epj";
+                Files.writeString(salvage.resolve(name), damaged, StandardCharsets.ISO_8859_1);
+            }
+        }
+
+        assertEquals(
+                CliExitCode.INCOMPLETE,
+                run("journal", "repair", salvage, "--to", restored).exitCode());
+
+        try (EponaBroker broker = on(restored).start()) {
+            assertEquals(
+                    ORDERS.subList(1, 3),
+                    run("receive", "queue://orders", "--url", broker.uri(), "--count", 2)
+                            .out());
+        }
     }
 
     @Test
