@@ -13,7 +13,10 @@ if "%~1"=="run" set options=%EPONA_JAVA_OPTS%
 
 set "lib=%~dp0..\lib"
 if "%~1"=="perf" goto perf
-for %%j in ("%lib%\epona-server-*.jar") do set "jar=%%~fj"
+rem Wine's cmd expands no wildcard in quotes, and the path may have spaces.
+pushd "%lib%" || exit /b 1
+for %%j in (epona-server-*.jar) do set "jar=%lib%\%%j"
+popd
 "%java%" "@%lib%\jvm.options" %options% -jar "%jar%" %*
 exit /b %ERRORLEVEL%
 
