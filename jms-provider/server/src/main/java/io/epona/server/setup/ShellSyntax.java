@@ -28,8 +28,13 @@ enum ShellSyntax {
         return switch (this) {
             case POSIX -> List.of(". " + quote(directory.resolve(SetupWriter.ADMIN + ".env")), "epona status");
             case WINDOWS ->
-                List.of("epona status --url " + quote(uri) + " --user " + SetupWriter.ADMIN + " --password-file "
-                        + quote(directory.resolve(SetupWriter.ADMIN + ".password")));
+                List.of("epona status --url " + quote(forBatchFile(uri)) + " --user " + SetupWriter.ADMIN
+                        + " --password-file " + quote(directory.resolve(SetupWriter.ADMIN + ".password")));
         };
+    }
+
+    /** A batch file takes {@code %3} and {@code %2} for its arguments, and the client needs neither escape. */
+    private static String forBatchFile(String uri) {
+        return uri.replace("%3A", ":").replace("%20", " ");
     }
 }

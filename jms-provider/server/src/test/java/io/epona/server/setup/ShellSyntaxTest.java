@@ -2,6 +2,8 @@ package io.epona.server.setup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriText;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,18 @@ class ShellSyntaxTest {
         assertEquals(
                 List.of("epona status --url \"" + URI + "\" --user admin --password-file admin.password"),
                 ShellSyntax.WINDOWS.statusCommands(Path.of(""), URI));
+    }
+
+    @Test
+    void shouldWriteADriveAndASpaceWithoutPercentSignsOnWindows() {
+        String authority = "C:/my broker/authority.pem";
+        String uri = SetupPlan.of(List.of(), List.of(), 7667).uri(Path.of(authority));
+
+        String command = ShellSyntax.WINDOWS.statusCommands(Path.of(""), uri).get(0);
+
+        String printedUri = command.split("\"")[1];
+        assertEquals("epona+tls://127.0.0.1:7667?tlsTrust=" + authority, printedUri);
+        assertEquals(authority, EponaUri.parse(printedUri).text(UriText.TLS_TRUST));
     }
 
     @Test
