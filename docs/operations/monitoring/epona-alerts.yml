@@ -17,6 +17,32 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} is no longer among the targets of Prometheus"
+      # EponaTargetVanished ends after a day, and cannot report a target that Prometheus has never seen.
+      - alert: EponaNoTargets
+        expr: absent_over_time(up{job="epona"}[1d])
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Prometheus has no target in the job epona"
+      # A broker with a second site responds to scrapes before it serves. Only a serving broker has a start time.
+      - alert: EponaNotServing
+        expr: >-
+          up == 1 and on (job, instance) epona_build_info
+          unless on (job, instance) (epona_start_time_seconds or epona_cluster_node or epona_site_role{role=~"standby|fenced"} == 1)
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} is running, but serves no clients: see its /health/ready"
+      # Scrapes succeed while an fsync hangs, and EponaSlowDisk sees the fsync only when it returns.
+      - alert: EponaJournalStalled
+        expr: epona_journal_pending_bytes > 0 and epona_journal_durable_position_bytes == epona_journal_durable_position_bytes offset 1m
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.instance }} confirms no writes: its disk hangs or is full"
       - alert: EponaDiskFull
         expr: epona_disk_full == 1
         labels:
@@ -30,8 +56,9 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is near its heap budget, at which it rejects producers"
+      # Each direction has half of the budget, and slow consumers are throttled at half of that. This is 80 % of a quarter.
       - alert: EponaSocketBufferBudget
-        expr: epona_socket_buffer_bytes > 0.8 * epona_socket_buffer_budget_bytes
+        expr: epona_socket_buffer_bytes > 0.2 * epona_socket_buffer_budget_bytes
         for: 5m
         labels:
           severity: warning
@@ -206,12 +233,31 @@ groups:
           severity: critical
         annotations:
           summary: "the cluster has no quorum, and serves no clients"
+      # Only a serving broker has a start time. The leader of a standby or fenced site is not meant to serve.
+      - alert: EponaClusterNotServing
+        expr: >-
+          max by (job, cluster) (epona_cluster_has_quorum) == 1
+          unless on (job, cluster) (
+            (epona_start_time_seconds or epona_site_role{role=~"standby|fenced"} == 1) and on (job, instance) epona_cluster_node
+          )
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "the cluster has a quorum, but no node reports that it serves clients: see the leader's log"
       - alert: EponaClusterDiverged
         expr: epona_cluster_diverged == 1
         labels:
           severity: critical
         annotations:
           summary: "{{ $labels.instance }} holds committed data that the quorum lacks: epona status shows the directory"
+      # A node repairs a damaged journal with a resync, so EponaJournalDamaged does not report that damage.
+      - alert: EponaClusterResync
+        expr: increase(epona_cluster_resyncs_total[1h]) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has resynced: if its log gives damage as the reason, check its disk"
       - alert: EponaClusterRedundancyLost
         expr: >-
           max by (job, cluster, member) (
@@ -276,8 +322,14 @@ groups:
           severity: warning
         annotations:
           summary: "user {{ $labels.user }} is near the quota {{ $labels.quota }} on {{ $labels.instance }}"
+      # A user's series begins with the first login, so increase() misses the rejections before its first scrape.
       - alert: EponaQuotaExceeded
-        expr: increase(epona_quota_rejections_total[10m]) > 0
+        expr: >-
+          increase(epona_quota_rejections_total[10m]) > 0
+          or (
+            epona_quota_rejections_total > 0 and on (job, instance) up offset 10m
+            unless max_over_time(epona_quota_rejections_total[1d] offset 10m)
+          )
         labels:
           severity: warning
         annotations:

@@ -8,6 +8,10 @@ tests:
       - {series: 'up{job="epona", instance="n0"}', values: '1x20'}
       - {series: 'epona_cluster_has_quorum{job="epona", instance="n0"}', values: '1x20'}
       - {series: 'epona_cluster_role{job="epona", instance="n0", role="leader"}', values: '1x4 0x15'}
+      - {series: 'epona_cluster_node{job="epona", instance="n0"}', values: '0x20'}
+      - {series: 'epona_cluster_node{job="epona", instance="n1"}', values: '1x20'}
+      - {series: 'epona_start_time_seconds{job="epona", instance="n0"}', values: '0x4 stale'}
+      - {series: 'epona_start_time_seconds{job="epona", instance="n1"}', values: '_x6 360x14'}
       - {series: 'epona_disk_full{job="epona", instance="n0"}', values: '0x4 stale'}
       - {series: 'epona_disk_free_bytes{job="epona", instance="n0"}', values: '1000000x4 stale'}
       - {series: 'epona_cluster_diverged{job="epona", instance="n0"}', values: '0x20'}
@@ -22,7 +26,10 @@ tests:
   - name: a follower that is cut off is lost redundancy, whatever it sees itself
     interval: 1m
     input_series:
+      - {series: 'up{job="epona", instance="n0"}', values: '1x120'}
       - {series: 'epona_cluster_has_quorum{job="epona", instance="n0"}', values: '1x5'}
+      - {series: 'epona_cluster_node{job="epona", instance="n0"}', values: '0x5'}
+      - {series: 'epona_start_time_seconds{job="epona", instance="n0"}', values: '0x5'}
       - {series: 'epona_cluster_role{job="epona", instance="n0", role="leader"}', values: '1x5'}
       - {series: 'epona_cluster_member_healthy{job="epona", instance="n0", member="0"}', values: '1x5'}
       - {series: 'epona_cluster_member_healthy{job="epona", instance="n0", member="2"}', values: '0x5'}
@@ -38,6 +45,7 @@ tests:
   - name: lag is a warning if it lasts, and the member responds
     interval: 1m
     input_series:
+      - {series: 'up{job="epona", instance="n0"}', values: '1x120'}
       - {series: 'epona_cluster_role{job="epona", instance="n0", role="leader"}', values: '1x5'}
       - {series: 'epona_cluster_member_lag_seconds{job="epona", instance="n0", member="1"}', values: '0.3x4 9'}
       - {series: 'epona_cluster_member_silence_seconds{job="epona", instance="n0", member="1"}', values: '0.5x5'}
@@ -53,6 +61,7 @@ tests:
   - name: a clock offset in either direction is a warning if it lasts
     interval: 1m
     input_series:
+      - {series: 'up{job="epona", instance="n0"}', values: '1x120'}
       - {series: 'epona_cluster_member_clock_offset_seconds{job="epona", instance="n0", member="1"}', values: '0.9x4 7200'}
       - {series: 'epona_cluster_member_silence_seconds{job="epona", instance="n0", member="1"}', values: '0.5x5'}
       - {series: 'epona_cluster_member_clock_offset_seconds{job="epona", instance="n0", member="2"}', values: '-1.5x5'}
@@ -77,6 +86,7 @@ tests:
   - name: elections and dropped datagrams that go on are warnings
     interval: 1m
     input_series:
+      - {series: 'up{job="epona", instance="n0"}', values: '1x120'}
       - {series: 'epona_cluster_elections_total{job="epona", instance="n0"}', values: '0+1x20'}
       - {series: 'epona_cluster_elections_total{job="epona", instance="n1"}', values: '0+1x20'}
       - {series: 'epona_cluster_dropped_datagrams_total{job="epona", instance="n1"}', values: '0+1x20'}

@@ -5,6 +5,7 @@ tests:
   - name: a healthy process, a rolling upgrade and another application's JVM fire nothing
     interval: 1m
     input_series:
+      - {series: 'up{job="epona", instance="n0"}', values: '1x120'}
       - {series: 'epona_build_info{job="epona", instance="n0", version="0.1.0"}', values: '1x10 stale'}
       - {series: 'epona_build_info{job="epona", instance="n0", version="0.2.0"}', values: '_x11 1x109'}
       - {series: 'epona_build_info{job="epona", instance="n1", version="0.1.0"}', values: '1x20 stale'}

@@ -5,6 +5,8 @@ tests:
   - name: only the user who leaks or floods fires an alert
     interval: 1m
     input_series:
+      - {series: 'up{instance="n0"}', values: '1x30'}
+      - {series: 'epona_quota_rejections_total{instance="n0", user="exported again", quota="consumers"}', values: '3x5 stale _x14 3x9'}
       - {series: 'epona_quota_used{instance="n0", user="leak", quota="consumers"}', values: '10x30'}
       - {series: 'epona_quota_limit{instance="n0", user="leak", quota="consumers"}', values: '10x30'}
       - {series: 'epona_quota_rejections_total{instance="n0", user="leak", quota="consumers"}', values: '0+1x30'}

@@ -4,6 +4,7 @@ tests:
   - name: a peak and a switchover raise no alert
     interval: 1m
     input_series:
+      - {series: 'up{job="epona", instance="a"}', values: '1x120'}
       - series: 'epona_site_role{instance="a", role="primary"}'
         values: '1x10'
       - series: 'epona_site_lag_seconds{instance="a"}'
@@ -20,6 +21,7 @@ tests:
   - name: only the primary alerts on lag, also if the link keeps breaking
     interval: 1m
     input_series:
+      - {series: 'up{job="epona", instance="a"}', values: '1x120'}
       - series: 'epona_site_role{instance="a", role="primary"}'
         values: '1x10'
       - series: 'epona_site_lag_seconds{instance="a"}'
@@ -41,6 +43,7 @@ tests:
   - name: a lost site raises one alert
     interval: 1m
     input_series:
+      - {series: 'up{job="epona", instance="a"}', values: '1x120'}
       - series: 'epona_site_role{instance="a", role="primary"}'
         values: '1x10'
       - series: 'epona_site_lag_seconds{instance="a"}'

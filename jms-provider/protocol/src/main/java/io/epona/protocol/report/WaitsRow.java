@@ -4,7 +4,7 @@ import io.epona.protocol.row.Metric;
 import io.epona.protocol.row.Row;
 
 /**
- * The broker's waits for reads and for its event loop.
+ * The broker's waits for reads, for writes and for its event loop.
  *
  * @param readNs the sum of the durations in the report {@code reads}
  */
@@ -25,5 +25,13 @@ public record WaitsRow(
         @Metric(
                 name = "event_loop_longest_stall_seconds",
                 help = "Longest duty cycle of the event loop in the last one to two minutes; all clients wait for it")
-        long longestStallMs)
+        long longestStallMs,
+
+        @Metric(
+                name = "journal_durable_position_bytes",
+                help = "Position up to which the journal is durable, or in a cluster committed")
+        long durablePosition,
+
+        @Metric(name = "journal_pending_bytes", help = "Size of the records that wait for the disk, or for a quorum")
+        long pendingBytes)
         implements Row {}

@@ -134,6 +134,12 @@ class MonitoringFilesTest {
         promtool("test", Path.of("src/test/resources/site-alerts-test.yml"));
     }
 
+    @Test
+    @Extended
+    void shouldAlertOnOutagesDuringWhichScrapesSucceed() throws IOException, InterruptedException {
+        promtool("test", Path.of("src/test/resources/outage-alerts-test.yml"));
+    }
+
     /** Debian has it in the package {@code prometheus}. */
     private static void promtool(String command, Path file) throws IOException, InterruptedException {
         boolean isThere = Arrays.stream(System.getenv("PATH").split(File.pathSeparator))

@@ -113,7 +113,10 @@ public final class ReportComponents {
         handler.with(ReportType.WAITS, (page, about, after) -> {
             ReadStatistics read = reads.statistics();
             long stallMs = TimeUnit.NANOSECONDS.toMillis(loop.longestStallNs());
-            page.add(new WaitsRow(read.times().sumNs(), read.readBytes(), read.missCount(), stallMs));
+            long durablePosition = journal.journal().durablePosition();
+            long pendingBytes = journal.journal().appendPosition() - durablePosition;
+            page.add(new WaitsRow(
+                    read.times().sumNs(), read.readBytes(), read.missCount(), stallMs, durablePosition, pendingBytes));
         });
     }
 
