@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** A command in a process of its own, on the JVM and class path of the tests. See also {@link CliResult}. */
@@ -79,8 +80,16 @@ public final class CliProcess implements AutoCloseable {
     }
 
     public static CliProcess startWithVariable(String name, String value, String... arguments) throws IOException {
-        ProcessBuilder builder = jvm(QuickJvm.options(), EponaCli.class.getName(), arguments);
-        builder.environment().put(name, value);
+        return startWithVariables(Map.of(name, value), List.of(), arguments);
+    }
+
+    /** With these JVM options after those of {@link QuickJvm}. */
+    public static CliProcess startWithVariables(
+            Map<String, String> variables, List<String> jvmOptions, String... arguments) throws IOException {
+        List<String> options = new ArrayList<>(QuickJvm.options());
+        options.addAll(jvmOptions);
+        ProcessBuilder builder = jvm(options, EponaCli.class.getName(), arguments);
+        builder.environment().putAll(variables);
         return new CliProcess(builder);
     }
 

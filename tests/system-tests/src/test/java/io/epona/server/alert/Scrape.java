@@ -1,0 +1,33 @@
+package io.epona.server.alert;
+
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The samples of some targets at one time.
+ *
+ * @param timeMs Unix time
+ * @param samples by series, such as {@code up{job="epona",instance="n0"}}
+ */
+record Scrape(long timeMs, Map<String, Double> samples) {
+    static Scrape of(List<ScrapedBroker> targets) {
+        Map<String, Double> samples = new TreeMap<>();
+        targets.forEach(target -> samples.putAll(target.samples()));
+        return new Scrape(Clock.systemUTC().millis(), samples);
+    }
+
+    static String metricOf(String series) {
+        return series.substring(0, series.indexOf('{'));
+    }
+
+    /** The highest value of the series that begin with this text, or NaN if there is none. */
+    double max(String prefix) {
+        return samples.entrySet().stream()
+                .filter(sample -> sample.getKey().startsWith(prefix))
+                .mapToDouble(Map.Entry::getValue)
+                .max()
+                .orElse(Double.NaN);
+    }
+}
