@@ -10,7 +10,7 @@ metadata:
     {{- toYaml . | nindent 4 }}
     {{- end }}
 spec:
-  # The alert rules expect the job "epona", and tell clusters apart by the label "cluster".
+  # The alert rules expect the job "epona", and tell clusters and sharded deployments apart by these labels.
   jobLabel: app.kubernetes.io/name
   selector:
     matchLabels:
@@ -20,6 +20,8 @@ spec:
       relabelings:
         - targetLabel: cluster
           replacement: {{ .Release.Namespace }}/{{ include "epona.name" . }}
+        - targetLabel: deployment
+          replacement: {{ .Release.Namespace }}/{{ .Release.Name }}
         # Unlike its address, a pod's name survives a restart.
         - targetLabel: instance
           sourceLabels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_name]

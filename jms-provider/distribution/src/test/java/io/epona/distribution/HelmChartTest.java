@@ -287,4 +287,18 @@ class HelmChartTest {
         assertEquals("debug", variables.named("EPONA_LOG_LEVEL").text("value"));
         assertEquals("Asia/Tokyo", variables.named("TZ").text("value"));
     }
+
+    @Test
+    void shouldGiveTheShardsOfAReleaseOneDeploymentLabel() throws Exception {
+        String values = REQUIRED + ",shards=2,users.adminSecret=a,metrics.enabled=true,metrics.podMonitor=true";
+
+        List<String> labels = RenderedChart.of(directory, "shop", values).all("PodMonitor").stream()
+                .flatMap(monitor -> monitor.at("spec", "podMetricsEndpoints").items().stream())
+                .flatMap(endpoint -> endpoint.at("relabelings").items().stream())
+                .filter(rule -> rule.text("targetLabel").equals("deployment"))
+                .map(rule -> rule.text("replacement"))
+                .toList();
+
+        assertEquals(List.of("messaging/shop", "messaging/shop"), labels);
+    }
 }
