@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 
-/** What applications do to raise alerts. */
+/** Faults that applications cause. */
 final class ClientFaults {
     private static final long RECEIVE_TIMEOUT_MS = 60_000;
 
