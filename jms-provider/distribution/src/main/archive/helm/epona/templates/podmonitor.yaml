@@ -21,7 +21,7 @@ spec:
         - targetLabel: cluster
           replacement: {{ .Release.Namespace }}/{{ include "epona.name" . }}
         - targetLabel: deployment
-          replacement: {{ .Release.Namespace }}/{{ .Release.Name }}
+          replacement: {{ .Release.Namespace }}/{{ .Root.Release.Name }}
         # Unlike its address, a pod's name survives a restart.
         - targetLabel: instance
           sourceLabels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_name]
