@@ -63,13 +63,18 @@ final class FullDiskScenario {
 
     /** @param isFollowerSmall whether the small disk is that of a cluster's follower, while the leaders' have room */
     FullDiskScenario(long seed, int segments, boolean isFollowerSmall) {
+        this(seed, segments, isFollowerSmall, 0);
+    }
+
+    /** @param minRemainder the least space beyond the segments; with too little, the other files take one of those */
+    FullDiskScenario(long seed, int segments, boolean isFollowerSmall, int minRemainder) {
         Set<ModelTestFeature> features = isFollowerSmall ? Set.of(ModelTestFeature.REPLICATION) : Set.of();
         random = new SplittableRandom(seed);
         simulation =
                 new BrokerSimulation(new BrokerSetup(seed, features, Map.of()), new WireCoverage(), this::settings);
         clients = new WireClients(simulation);
         admin = new WireAdmin(simulation);
-        diskLength = (long) segments * SEGMENT_LENGTH + random.nextInt(SEGMENT_LENGTH);
+        diskLength = (long) segments * SEGMENT_LENGTH + Math.max(minRemainder, random.nextInt(SEGMENT_LENGTH));
         if (isFollowerSmall) {
             // Like a real node, it sets a segment aside: a new leader may have one that the last had dropped.
             simulation.broker.cluster().addSmallNode(diskLength - SEGMENT_LENGTH);

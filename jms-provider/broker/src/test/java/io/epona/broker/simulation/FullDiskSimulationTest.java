@@ -120,7 +120,7 @@ class FullDiskSimulationTest {
      * @param maxCopies how many bytes compaction may copy per byte sent: twice the backlog over the room, plus a margin
      */
     private static void flowBesideBacklog(boolean isFollowerSmall, int length, int backlogSegments, int maxCopies) {
-        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 40, isFollowerSmall);
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 40, isFollowerSmall, SEGMENT_LENGTH / 4);
         disk.store(List.of(KEPT), length, (long) backlogSegments * SEGMENT_LENGTH);
         disk.settle();
         assertEquals(0, disk.journal().oldestPosition(), "a backlog without garbage is not copied");
