@@ -379,7 +379,11 @@ final class AeronAgentLauncher {
     /** Closes what was launched. */
     void close() {
         heartbeats.setHeartbeat(() -> {});
-        if (consensus != null && !consensus.conductorAgentInvoker().isClosed()) {
+        // A resignation overtakes the log's last entries, and a preferred leader that lacks them loses the election.
+        // Without one, each follower canvasses when it has reached the end of the log.
+        boolean isHandover = !settings.preferredLeaders().isEmpty()
+                && !settings.preferredLeaders().contains(settings.node());
+        if (consensus != null && !consensus.conductorAgentInvoker().isClosed() && !isHandover) {
             CloseHelper.close(errors, () -> {
                 module().resign();
                 loop.turnNetwork();

@@ -20,7 +20,7 @@ class PreferredLeaderSimulationTest {
     @TestFactory
     Stream<DynamicTest> shouldServeWithoutThePreferredLeaderAndElectItAfterAStepDown() {
         return SeedTests.of(
-                Seeds.series(1, 6),
+                Seeds.series(1, 20),
                 seed -> new RaftSimulation(seed, EnumSet.allOf(Correction.class))
                         .run(seed % 2 == 0 ? 5 : 3, 1_000, PreferredLeaderSimulationTest::failOverAndBack));
     }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * to the module's thread.
  */
 public final class CorrectedElection extends Election {
-    /** After a leader has stopped, the others stand in the order of their numbers, this far apart. */
+    /** After a leader has stopped, the others stand this far apart: the preferred ones first, then by number. */
     private static final long SUCCESSION_STEP_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final CorrectedContext context;
@@ -109,7 +109,7 @@ public final class CorrectedElection extends Election {
     private long successionDelayNs() {
         return SUCCESSION_STEP_NS
                 * Stream.of(clusterMembers)
-                        .filter(member -> member.id() < thisMember.id() && member.id() != gracefulClosedLeaderId)
+                        .filter(member -> context.yieldsTo(member.id(), true) && member.id() != gracefulClosedLeaderId)
                         .filter(member -> member.logPosition() == Aeron.NULL_VALUE)
                         .count();
     }
@@ -126,7 +126,7 @@ public final class CorrectedElection extends Election {
         return super.nominate(nowNs);
     }
 
-    /** A member that has not canvassed ranks last, so a preferred leader that is down delays no election. */
+    /** A member that has not canvassed ranks last, so nobody defers to a preferred leader that is down. */
     private boolean standsFirst(ClusterMember member) {
         int order = ClusterMember.compareLog(member, thisMember);
         return order > 0
