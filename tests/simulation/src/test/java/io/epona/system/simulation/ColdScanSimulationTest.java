@@ -337,6 +337,9 @@ class ColdScanSimulationTest {
             producer.send(message);
         }
         pass(100);
+        // The journal keeps its last write in memory, and all sends of a transaction may share one.
+        session.createProducer(session.createQueue("later")).send(session.createTextMessage("x".repeat(20 * KIB)));
+        pass(100);
     }
 
     private void assertReceives(Queue queue, int from, int to) throws JMSException {
