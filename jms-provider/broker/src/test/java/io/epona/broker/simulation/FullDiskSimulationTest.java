@@ -171,6 +171,22 @@ class FullDiskSimulationTest {
         assertTrue(dropped > 0 && dropped < 10, () -> "segments=" + dropped);
     }
 
+    @ParameterizedTest(name = "history of {0} segments, and {1} of garbage")
+    @CsvSource({"24, 18", "18, 23"})
+    @Extended
+    void shouldNotFillTheDiskWithCopiesOfHistoryWhileDroppedSegmentsStay(int history, int garbage) {
+        FullDiskScenario disk = new FullDiskScenario(Seeds.any(), 60);
+        disk.retain(TOPIC);
+        disk.publishHistory(TOPIC, history);
+        disk.delayRemovals();
+
+        flow(disk, garbage);
+        disk.settle();
+
+        long dropped = disk.journal().oldestPosition() / SEGMENT_LENGTH;
+        assertTrue(dropped > 0 && dropped < history, () -> "segments=" + dropped);
+    }
+
     @Test
     @Extended
     void shouldDeferAnEarlyPassUntilAMemberHasCaughtUp() {

@@ -325,14 +325,18 @@ public final class JournalCompactor {
     }
 
     /**
-     * Whether copying waits for a lagging replica or, in an early pass, for the removal of dropped segments. It does
+     * Whether copying waits for the removal of dropped segments, or for a lagging replica if the disk fills up. It does
      * not while a full disk pauses clients: they get occasional turns anyway, and would use up the reserve.
      */
     private boolean defersCopies() {
         boolean isWaiting = journal.isFull()
                 ? journal.shouldDeferCopies() && !reserve.hasPaused()
-                : isOnlyForEarlyPass && (journal.shouldDeferCopies() || pass.awaitsRemovals());
-        return isWaiting && (journal.isOldestRetained() || bodyCompactor.isOldestNeeded());
+                : isOnlyForEarlyPass && journal.shouldDeferCopies() || pass.awaitsRemovals();
+        return isWaiting && mustCopyOldest();
+    }
+
+    private boolean mustCopyOldest() {
+        return journal.isOldestRetained() || retention.isInOldest() || bodyCompactor.isOldestNeeded();
     }
 
     /** Whether the disk has space for a copy of this size. */
@@ -372,7 +376,7 @@ public final class JournalCompactor {
         boolean isStateLarge = stateLength > journal.segmentLength() / LARGE_STATE_DIVISOR;
         long spareLength = (isStateLarge ? 1L + LARGE_STATE_EXTRA_SEGMENTS : 1L) * journal.segmentLength();
         long keptLength = bodies.pinnedLength() + retention.length() + stateLength;
-        boolean mustCopy = journal.isOldestRetained() || retention.isInOldest() || bodyCompactor.isOldestNeeded();
+        boolean mustCopy = mustCopyOldest();
         // A standby keeps the same log, and does not report how much room it has.
         isYielding = mustCopy
                 && site.state().role() == SiteRole.NONE
