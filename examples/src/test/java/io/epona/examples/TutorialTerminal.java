@@ -38,7 +38,8 @@ final class TutorialTerminal implements AutoCloseable {
     }
 
     /** Waits until the commands have ended, and until they or the background jobs have printed the expected lines. */
-    void run(TutorialStep step) throws IOException, InterruptedException {
+    void run(TutorialStep shown) throws IOException, InterruptedException {
+        TutorialStep step = withoutHighPercentiles(shown);
         int start = shell.out().lines().size();
         String negation = step.showsError() ? "! " : "";
         // With the shell's own input, a command could consume the lines after it.
@@ -66,6 +67,14 @@ final class TutorialTerminal implements AutoCloseable {
                 .replace(".env\n", ".env\nEPONA_URL=\"$EPONA_URL&connectTimeoutMs=60000\"\n")
                 .replace("standalone.sh", "standalone.sh" + WILDFLY_PORTS)
                 .replaceAll("--rate \\d+ --warmup \\d+", "--rate 100 --warmup 5");
+    }
+
+    /** At the adapted rate, the latency table has too few samples for p99.9 and p99.99, and must show dashes. */
+    private static TutorialStep withoutHighPercentiles(TutorialStep step) {
+        List<String> lines = step.expectedLines().stream()
+                .map(line -> line.replaceAll("(?:\\| [\\d.]+ ){2}(\\| [\\d.]+ \\| 120,000 \\|)$", "| - | - $1"))
+                .toList();
+        return new TutorialStep(step.commands(), lines);
     }
 
     /** Removes the escape sequences for colours, which Maven and WildFly also print into a pipe. */
