@@ -155,8 +155,9 @@ final class RetainedSizeCounter {
             isComplete = reachesEnd && scanner.isAtEnd();
             scannedUpTo = Math.max(scannedUpTo, isComplete ? numbers.last() : scanner.number());
         } catch (JournalFailedException e) {
-            // The scan has reported and skipped any damage.
-            if (!e.isDamage()) {
+            // The scan has reported and skipped any damage. One that has returned from a commit to the dropped start of
+            // its transaction is replaced in the next step.
+            if (!e.isDamage() && !scanner.isLost()) {
                 pause(e);
             }
         } finally {
