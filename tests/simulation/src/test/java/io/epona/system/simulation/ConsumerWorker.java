@@ -117,8 +117,8 @@ final class ConsumerWorker implements Worker {
 
     /**
      * Unacknowledged messages may time out, and a move recalls none that are acknowledged individually. A move also
-     * waits for a transaction's sends to a queue without consumers, and for the acknowledgement of a message that cannot
-     * move. In those cases a listener must not wait for the rest of its batch forever.
+     * waits for a transaction's sends to a queue without consumers, and for the acknowledgement of a message that
+     * cannot move. In those cases a listener must not wait for the rest of its batch forever.
      */
     private boolean isBatchOverdue(RecordingSession session) {
         boolean mayBlockMove =
