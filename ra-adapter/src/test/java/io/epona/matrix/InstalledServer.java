@@ -101,7 +101,7 @@ public final class InstalledServer implements Closeable {
     }
 
     /** Runs a shell script in the server's home directory. */
-    private void run(String script) throws Exception {
+    public void run(String script) throws Exception {
         try (ChildProcess shell = shell(script, log.resolveSibling("commands.log"))) {
             shell.closeInput();
             assertEquals(0, shell.awaitExit(Eventually.TIMEOUT_MS).orElse(-1), shell.out()::text);
