@@ -6,6 +6,7 @@ import io.epona.jms.placement.Findings;
 import io.epona.jms.placement.Placement;
 import io.epona.jms.placement.ShardChanges;
 import io.epona.jms.placement.ShardState;
+import io.epona.jms.receive.BrowserSnapshot;
 import io.epona.jms.request.AdminSession;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.protocol.ErrorCode;
@@ -88,24 +89,25 @@ public final class Shards {
      * @param selector a message selector; empty for all
      */
     public Enumeration<Message> browse(String queue, String selector) throws JMSException {
-        return shards.browse(
-                queue,
-                shard -> lacks(shard, queue) ? null : shard.session().browsing().snapshot(queue, selector));
-    }
-
-    /** Whether a shard is known to lack a queue, which a browser would create there. */
-    private boolean lacks(AdminSession shard, String queue) throws JMSException {
-        try {
-            if (!shards.isSingle()) {
-                shard.rows(ReportType.BROWSABLE_QUEUE, queue);
+        ShardFanOut.Operation<BrowserSnapshot> snapshot =
+                shard -> shard.session().browsing().snapshot(queue, selector);
+        if (!shards.isSingle()) {
+            try {
+                return shards.browse(queue, shard -> {
+                    // Fails on a shard that lacks the queue, where a browser would create it.
+                    shard.rows(ReportType.BROWSABLE_QUEUE, queue);
+                    return snapshot.run(shard);
+                });
+            } catch (JMSException e) {
+                // Older shards do not have that report.
+                if (!ErrorCode.NO_SUCH_DESTINATION.label().equals(e.getErrorCode())
+                        && !ErrorCode.NOT_SUPPORTED.label().equals(e.getErrorCode())) {
+                    throw e;
+                }
             }
-            return false;
-        } catch (JMSException e) {
-            if (!ErrorCode.NO_SUCH_DESTINATION.label().equals(e.getErrorCode())) {
-                throw e;
-            }
-            return true;
         }
+        // For a queue that exists nowhere, this is a first use, which creates it or says why it cannot.
+        return shards.browse(queue, snapshot);
     }
 
     /** Reads the status of the reachable shards. Throws once the connection has failed, since its map is then stale. */

@@ -1,6 +1,7 @@
 package io.epona.server.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.admin.DestinationInfo;
@@ -129,6 +130,20 @@ class ReadOnlyCommandsTest {
 
         assertEquals(1, run.exitCode(), run::toString);
         assertTrue(run.err().toString().contains("auto-creation is disabled"), run::toString);
+    }
+
+    @Test
+    void shouldFailToListAQueueThatNoShardHasWithoutAutoCreation() throws Exception {
+        for (int shard = 0; shard < 2; shard++) {
+            shards.startWith(ServerConfiguration.defaults().override(ConfigKey.AUTO_CREATE, false));
+        }
+        shards.run(0, "shards add " + shards.uri(1));
+
+        try (EponaAdmin admin = EponaAdmin.connect(shards.uri(0))) {
+            JMSException e =
+                    assertThrows(JMSException.class, () -> admin.shards().browse("typo", ""));
+            assertTrue(e.getMessage().contains("auto-creation is disabled"), e::toString);
+        }
     }
 
     @Test
