@@ -91,6 +91,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
         private long position;
         private JournalRecordScanner scanner;
         private DiskFile file;
+        private boolean isDamaged;
 
         SegmentRecords(
                 StorageDirectory directory,
@@ -144,6 +145,7 @@ public record JournalSegment(String file, long basePosition, int length, long cr
             while (position < end) {
                 int length = scanner.find(position, end);
                 if (length == 0) {
+                    isDamaged = true;
                     damage.onSuspect(position);
                     throw new IOException("segment was dropped or is damaged: segment=" + segment.file() + " position="
                             + position + " reason=" + scanner.reason());
@@ -159,8 +161,11 @@ public record JournalSegment(String file, long basePosition, int length, long cr
 
         /**
          * Reads the remaining records up to any damage, so that the journal learns of it, and closes the file. Blocks.
+         *
+         * @return false if a record is damaged
+         * @throws IOException if the file cannot be read, which says nothing about its records
          */
-        public boolean verify() {
+        public boolean verify() throws IOException {
             try (SegmentRecords records = this) {
                 JournalRecordView view = new JournalRecordView();
                 while (records.next(view)) {
@@ -168,6 +173,9 @@ public record JournalSegment(String file, long basePosition, int length, long cr
                 }
                 return true;
             } catch (IOException e) {
+                if (!isDamaged) {
+                    throw e;
+                }
                 return false;
             }
         }

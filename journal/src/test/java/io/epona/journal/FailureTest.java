@@ -132,6 +132,18 @@ class FailureTest {
     }
 
     @Test
+    void shouldNotTakeAFailedReadForDamageWhenVerifyingASegment() throws Exception {
+        try (TestJournal journal = openWithOneDurableGroup()) {
+            long position = journal.appended.get(0).position();
+            disk.failReadsOf(SegmentHeader.fileName(0), error);
+            assertSame(error, assertThrows(IOException.class, journal.journal().records(position)::verify));
+
+            disk.forgetFailures();
+            assertTrue(journal.journal().records(position).verify());
+        }
+    }
+
+    @Test
     void shouldFailWhenASegmentCannotBeSyncedInTheBackground() throws Exception {
         TestJournal journal = openWithOneDurableGroup();
         journal.appendGroup(40_000);
