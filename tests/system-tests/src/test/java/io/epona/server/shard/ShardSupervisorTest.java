@@ -216,15 +216,18 @@ class ShardSupervisorTest {
     @Test
     void shouldNeedNoSettingsWithoutUsersAndLeaveTheConnectionLimitToApplications() throws Exception {
         shards = new SupervisedShards(directory, false);
+        // For a moment, adding a shard can take three connections to it.
         for (int shard = 0; shard < 2; shard++) {
-            shards.start(shard, "users", "rights", "shards.", "limits.connections=2");
+            shards.start(shard, "users", "rights", "shards.", "limits.connections=3");
         }
         try (EponaAdmin admin = EponaAdmin.connect(shards.uri(0))) {
             admin.shards().add(shards.address(1), MoveOptions.DEFAULT);
             shards.awaitConnected(0, 1);
 
-            try (EponaAdmin second = EponaAdmin.connect(shards.uri(0))) {
+            try (EponaAdmin second = EponaAdmin.connect(shards.uri(0));
+                    EponaAdmin third = EponaAdmin.connect(shards.uri(0))) {
                 assertTrue(second.shards().isReachable(1));
+                assertTrue(third.shards().isReachable(1));
                 assertThrows(
                         ResourceAllocationException.class,
                         () -> EponaAdmin.connect(shards.uri(0) + "&connectTimeoutMs=1000"));
