@@ -97,7 +97,8 @@ record AlertCase(List<String> alerts, Set<Topology> topologies, Fault fault, Str
             row("SiteFenced", SITES, SiteFaults::forcePromotion),
             // These come last, because they distort ages and start compaction.
             row("SlowConsumers", EACH, ClientFaults::stopAcknowledgingForAMinute),
-            row("DiskFull", EACH, HostFaults::fillDisks));
+            row("DiskFull", Set.of(Topology.SINGLE, Topology.CLUSTER, Topology.SHARDS), HostFaults::fillDisks),
+            row("DiskFull", SITES, SiteFaults::fillDisks));
 
     /** Causes a condition that lasts until {@link MonitoredDeployment#repair}. */
     interface Fault {

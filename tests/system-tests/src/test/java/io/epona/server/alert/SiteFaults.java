@@ -1,5 +1,7 @@
 package io.epona.server.alert;
 
+import java.util.function.BooleanSupplier;
+
 /** Faults that only a primary and its standby can have. */
 final class SiteFaults {
     /** Healthy sites have some lag and silence too, which must not be taken for a trend. */
@@ -30,6 +32,22 @@ final class SiteFaults {
     static void exceedMaxLag(MonitoredDeployment deployment) {
         HostFaults.killOther(deployment);
         deployment.run("send queue://sink --count 60 --size 100000");
+    }
+
+    /** If the standby's disk is full first, the primary drops the log that it needs, and the repair must reseed it. */
+    static void fillDisks(MonitoredDeployment deployment) throws Exception {
+        HostFaults.fillDisks(deployment);
+        ScrapedBroker standby = deployment.other();
+        BooleanSupplier isCutOff = () -> standby.metric("epona_site_problem{problem=\"cut_off\"") > 0;
+        deployment.onRepair(() -> {
+            MonitoredDeployment.await(
+                    "the standby has caught up or is cut off",
+                    () -> isCutOff.getAsBoolean() || deployment.serving().metric("epona_site_lag_bytes") == 0,
+                    Boolean::booleanValue);
+            if (isCutOff.getAsBoolean()) {
+                run(deployment, standby, "reseed");
+            }
+        });
     }
 
     static void forcePromotion(MonitoredDeployment deployment) throws Exception {
