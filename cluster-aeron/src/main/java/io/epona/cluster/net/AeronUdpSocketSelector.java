@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.ToIntFunction;
 import org.agrona.concurrent.NanoClock;
 import org.agrona.concurrent.UnsafeBuffer;
@@ -54,6 +55,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private final InetAddress bindAddress;
     private final ClusterUdpSourcePorts sourcePorts;
     private final ToIntFunction<String> memberAt;
+    private final MemberDnsCache dnsCache;
     private final NanoClock clock;
     private final int logPort;
     private final IdleUdpPorts idlePorts;
@@ -88,12 +90,14 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
             ClusterUdpSourcePorts sourcePorts,
             ClusterDatagramCipher cipher,
             ToIntFunction<String> memberAt,
+            MemberDnsCache dnsCache,
             NanoClock clock)
             throws IOException {
         this.bindAddress = bindAddress;
         this.sourcePorts = sourcePorts;
         this.cipher = cipher;
         this.memberAt = memberAt;
+        this.dnsCache = dnsCache;
         this.clock = clock;
         logPort = own.logPort();
         idlePorts = new IdleUdpPorts(bindAddress, own.port());
@@ -273,6 +277,18 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
             return connectAddress == null ? null : connectAddress.getAddress();
         }
 
+        /** Aeron follows a name only while its old address is silent, but another node may have taken that over. */
+        @Override
+        public void checkForReResolution(long nowNs, DriverConductorProxy conductor) {
+            super.checkForReResolution(nowNs, conductor);
+            forEachDestination((name, address) ->
+                    dnsCache.changedAddress(name, address).ifPresent(changed -> resolutionChange(name, changed)));
+        }
+
+        void forEachDestination(BiConsumer<String, InetSocketAddress> action) {
+            action.accept(endpoint, connectAddress);
+        }
+
         void probe(int length) {
             if (sendDatagramChannel.isConnected()) {
                 UdpReachabilityProbe.send(sendDatagramChannel, length);
@@ -398,6 +414,11 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         public void removeDestination(long registrationId) {
             super.removeDestination(registrationId);
             fanOut.remove(registrationId);
+        }
+
+        @Override
+        void forEachDestination(BiConsumer<String, InetSocketAddress> action) {
+            fanOut.forEachFollower(action);
         }
 
         @Override

@@ -111,6 +111,7 @@ public final class ClusterSocketFactory {
                 ClusterUdpSourcePorts.parse(settings.sourcePorts()),
                 cipher,
                 this::memberAt,
+                dnsCache,
                 clock);
     }
 

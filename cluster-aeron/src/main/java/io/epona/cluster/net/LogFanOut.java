@@ -11,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.ToIntBiFunction;
 import java.util.function.UnaryOperator;
 import org.agrona.BitUtil;
@@ -107,10 +108,19 @@ final class LogFanOut {
         followers.removeIf(follower -> follower.registrationId == registrationId);
     }
 
+    /** Passes each follower's {@code HOST:PORT} and address. */
+    void forEachFollower(BiConsumer<String, InetSocketAddress> action) {
+        followers.forEach(follower -> action.accept(follower.endpoint, follower.address));
+    }
+
     void onResolved(String endpoint, InetSocketAddress address) {
-        followers.stream()
-                .filter(follower -> follower.endpoint.equals(endpoint))
-                .forEach(follower -> follower.address = address);
+        for (Follower follower : followers) {
+            if (follower.endpoint.equals(endpoint)) {
+                follower.address = address;
+                // Another node at the old address may have reported the window.
+                follower.hasWindow = false;
+            }
+        }
     }
 
     void onOpened(NetworkPublication stream) {

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -29,6 +30,21 @@ public final class MemberDnsCache implements NameResolverAgent {
     /** Whether {@link #resolve} has this host's address without a lookup. */
     public boolean isResolved(String host) {
         return HostAddressCache.isAddress(host) || !names.lastKnown(host).isEmpty();
+    }
+
+    /**
+     * Where a {@code HOST:PORT} leads now, if that is no longer this address. Does not block.
+     *
+     * @param address may be null or unresolved; Aeron itself keeps trying those names
+     */
+    Optional<InetSocketAddress> changedAddress(String endpoint, InetSocketAddress address) {
+        if (address == null || address.isUnresolved()) {
+            return Optional.empty();
+        }
+        List<InetAddress> known = names.lastKnown(endpoint.substring(0, Math.max(0, endpoint.lastIndexOf(':'))));
+        return known.isEmpty() || known.contains(address.getAddress())
+                ? Optional.empty()
+                : Optional.of(new InetSocketAddress(known.get(0), address.getPort()));
     }
 
     @Override

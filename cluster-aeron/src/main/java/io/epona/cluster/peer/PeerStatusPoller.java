@@ -94,13 +94,20 @@ public final class PeerStatusPoller implements AutoCloseable {
                 if (current.isEmpty() && wasConnected) {
                     throw new EOFException("connection was reset");
                 }
-                if (current.filter(this::isOfAnotherMember).isPresent()) {
+                boolean isOfAnotherMember =
+                        current.filter(this::isOfAnotherMember).isPresent();
+                // The last known address of a deleted container may have gone to another node.
+                if (isOfAnotherMember && settings.names().isStale(member.host())) {
                     throw new UnknownHostException(member.host());
                 }
                 echoesProbes = connection.hasReplication();
                 contact = new Contact(
                         current.isPresent() ? current.get() : askEarlierRelease(), true, isEncrypted, clock.nanoTime());
                 rejection.end();
+                if (isOfAnotherMember) {
+                    // The name server may be late, and only a new connection looks the name up again.
+                    disconnect();
+                }
                 return Optional.of(contact.report());
             } catch (IOException e) {
                 disconnect();
@@ -115,10 +122,9 @@ public final class PeerStatusPoller implements AutoCloseable {
             }
         }
 
-        /** The last known address of a deleted container may have gone to another node. */
         private boolean isOfAnotherMember(NodeStatusReport report) {
             int number = settings.members().indexOf(member);
-            return number >= 0 && report.node() != number && settings.names().isStale(member.host());
+            return number >= 0 && report.node() != number;
         }
 
         private void reconnect() throws IOException {

@@ -33,8 +33,10 @@ record PodmanImage(Path home, IsolatedHost host) implements AutoCloseable {
         return new PodmanImage(home, host);
     }
 
-    /** Removes all containers, volumes and networks. */
+    /** Copies the containers' logs into the test's, and removes all containers, volumes and networks. */
     void reset() throws IOException, InterruptedException {
+        host.run("for name in $(podman ps --all --format '{{.Names}}'); do echo $name:; podman logs $name 2>&1; done")
+                .forEach(System.out::println);
         host.run("""
                 podman rm --all --force --time 0
                 podman volume prune --force
