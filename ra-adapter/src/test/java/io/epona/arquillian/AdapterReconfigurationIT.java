@@ -27,7 +27,7 @@ class AdapterReconfigurationIT {
     private static final String SETUP = """
             cp "$EPONA_HOME"/jakarta-ee/*.rar epona.rar
             cat >commands <<END
-            create-resource-adapter-config --property userName=shop epona
+            create-resource-adapter-config --property url=unset epona
             set resources.resource-adapter-config.epona.property.url=epona://127.0.0.1:$PORT
             deploy --type rar --name epona epona.rar
             create-connector-connection-pool --raname epona --connectiondefinition jakarta.jms.ConnectionFactory pool
