@@ -39,10 +39,9 @@ class AdapterReconfigurationIT {
             """;
     private static final String CHANGE_URL =
             "bin/asadmin set resources.resource-adapter-config.epona.property.url=epona://localhost:$PORT";
-    private static final String REMEDY = "bin/asadmin disable orders; bin/asadmin enable orders";
 
     @TestFactory
-    Stream<DynamicTest> shouldWarnOfAStoppedBeanWithARemedyThatWorks(@TempDir Path directory) {
+    Stream<DynamicTest> shouldWarnOfAStoppedBeanAndResumeAfterARestart(@TempDir Path directory) {
         return DynamicTest.stream(
                 Stream.of(InstalledServer.NAME).filter(name -> name.matches("glassfish.*|payara")),
                 name -> name,
@@ -71,10 +70,11 @@ class AdapterReconfigurationIT {
             server.run(CHANGE_URL);
             server.awaitOutput(0, WARNING);
             context.createProducer().send(context.createQueue("orders"), "after");
-            server.run(REMEDY);
+            assertEquals(2, server.output().split(WARNING).length, "one warning");
+            server.kill();
+            server.start();
 
             assertEquals("after", answers.receiveBody(String.class, Eventually.TIMEOUT_MS));
-            assertEquals(2, server.output().split(WARNING).length, "one warning");
         }
     }
 }

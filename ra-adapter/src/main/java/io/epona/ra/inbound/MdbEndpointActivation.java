@@ -247,8 +247,7 @@ public final class MdbEndpointActivation {
         if (GlassFishUndeployment.leavesBeanDeployed(endpoints)) {
             LOG.warn(
                     "bean gets no more messages, because the server has stopped the resource adapter, as it does when"
-                            + " url or another property changes; restart the server, or disable and enable the"
-                            + " application: bean={}",
+                            + " url or another property changes; restart the server: bean={}",
                     name);
         }
     }
