@@ -22,6 +22,7 @@ import io.epona.cluster.peer.BootstrapStatus;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.NodeJoinState;
 import io.epona.cluster.peer.NodeJoinState.Phase;
+import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerConnection;
 import io.epona.cluster.peer.PeerStatusPoller;
 import io.epona.journal.disk.DurableFileOperations;
@@ -249,6 +250,20 @@ class ClusterJoinCoordinatorTest {
         String taken = assertThrows(IOException.class, () -> open(2, state(2, Phase.NEW)))
                 .getMessage();
         assertTrue(taken.startsWith("cannot listen for other nodes, does this one run already?"), taken);
+    }
+
+    @Test
+    void shouldWaitAndCountNoMemberTwiceWhileANameLeadsToAnotherNode() throws IOException {
+        members = members.stream()
+                .map(member -> new ClusterMember("localhost", member.port()))
+                .toList();
+        open(1, state(2, Phase.READY));
+        open(2, state(2, Phase.READY));
+
+        assertWaits();
+
+        List<NodeStatusReport> reports = pollers.get(0).poll(NodeStatusReport.Query.NONE);
+        assertEquals(List.of(2), reports.stream().map(NodeStatusReport::node).toList());
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.progress.ReplicationStatus;
+import io.epona.protocol.transport.HostAddressCache;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -94,20 +95,11 @@ public final class PeerStatusPoller implements AutoCloseable {
                 if (current.isEmpty() && wasConnected) {
                     throw new EOFException("connection was reset");
                 }
-                boolean isOfAnotherMember =
-                        current.filter(this::isOfAnotherMember).isPresent();
-                // The last known address of a deleted container may have gone to another node.
-                if (isOfAnotherMember && settings.names().isStale(member.host())) {
-                    throw new UnknownHostException(member.host());
-                }
                 echoesProbes = connection.hasReplication();
-                contact = new Contact(
-                        current.isPresent() ? current.get() : askEarlierRelease(), true, isEncrypted, clock.nanoTime());
+                NodeStatusReport report = current.isPresent() ? current.get() : askEarlierRelease();
+                requireOwnReport(report);
+                contact = new Contact(report, true, isEncrypted, clock.nanoTime());
                 rejection.end();
-                if (isOfAnotherMember) {
-                    // The name server may be late, and only a new connection looks the name up again.
-                    disconnect();
-                }
                 return Optional.of(contact.report());
             } catch (IOException e) {
                 disconnect();
@@ -122,9 +114,26 @@ public final class PeerStatusPoller implements AutoCloseable {
             }
         }
 
-        private boolean isOfAnotherMember(NodeStatusReport report) {
+        /**
+         * A name can lag behind its address, which another member may have by now. That one must not count twice. If
+         * the lists differ, or the member has no name, the settings are wrong instead, which the admission reports.
+         */
+        private void requireOwnReport(NodeStatusReport report) throws UnknownHostException {
             int number = settings.members().indexOf(member);
-            return number >= 0 && report.node() != number;
+            if (number >= 0
+                    && report.node() != number
+                    && !HostAddressCache.isAddress(member.host())
+                    && report.state().members().equals(settings.describe())) {
+                if (rejection.isDue("node=" + report.node())) {
+                    LOGGER.warn(
+                            "a member's name leads to another node; the name server is late, or two nodes have one"
+                                    + " number: member={} expected={} found={}",
+                            member.text(),
+                            number,
+                            report.node());
+                }
+                throw new UnknownHostException(member.host());
+            }
         }
 
         private void reconnect() throws IOException {

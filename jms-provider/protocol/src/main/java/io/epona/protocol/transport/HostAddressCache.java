@@ -4,11 +4,9 @@ import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,8 +29,6 @@ public final class HostAddressCache {
 
     /** In the order of their last successful lookups. */
     private final Map<String, List<InetAddress>> known = new LinkedHashMap<>();
-
-    private final Set<String> stale = new HashSet<>();
 
     /** At most one lookup per name runs in the background. Its future completes when nobody is to wait any longer. */
     private final Map<String, CompletableFuture<Void>> running = new HashMap<>();
@@ -76,13 +72,8 @@ public final class HostAddressCache {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        synchronized (this) {
-            List<InetAddress> after = lastKnown(host);
-            if (after == before) {
-                stale.add(host);
-            }
-            return after.isEmpty() ? before : after;
-        }
+        List<InetAddress> after = lastKnown(host);
+        return after.isEmpty() ? before : after;
     }
 
     /** The result of the last successful lookup, or an empty list. Does not block. */
@@ -90,20 +81,13 @@ public final class HostAddressCache {
         return known.getOrDefault(host, List.of());
     }
 
-    /** Whether the name's last lookup has failed or is overdue, so that another machine may have its address now. */
-    public synchronized boolean isStale(String host) {
-        return stale.contains(host);
-    }
-
     private List<InetAddress> lookUp(String host) throws UnknownHostException {
         List<InetAddress> addresses = List.of(resolver.lookUp(host));
         synchronized (this) {
-            stale.remove(host);
             known.remove(host);
             known.put(host, addresses);
             if (known.size() > MAX_NAMES) {
                 known.remove(known.keySet().iterator().next());
-                stale.retainAll(known.keySet());
             }
         }
         return addresses;

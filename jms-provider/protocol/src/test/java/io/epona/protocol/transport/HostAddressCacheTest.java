@@ -58,10 +58,8 @@ class HostAddressCacheTest {
         names.resolve("mq");
 
         response = CompletableFuture.completedFuture(null);
-        assertFalse(names.isStale("mq"));
 
         assertEquals(List.of(OLD), names.resolve("mq"));
-        assertTrue(names.isStale("mq"));
     }
 
     @Test
