@@ -426,6 +426,11 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         }
     }
 
+    /** Flags a message that the client has rolled back, and that is no longer in flight here. */
+    void flagRolledBack(long messageNumber) {
+        deliveries.redelivery().flag(queue(), messageNumber);
+    }
+
     void requeueAll(RedeliveryCause cause) {
         requeue(Long.MIN_VALUE, Long.MAX_VALUE, cause);
     }

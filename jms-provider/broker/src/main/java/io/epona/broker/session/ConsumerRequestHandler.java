@@ -192,9 +192,8 @@ public final class ConsumerRequestHandler {
             if (!consumer.claims().claim(held.getLong(i), number)
                     && !branches.holds(session, consumer.queue(), number)) {
                 rejected.addLong(held.getLong(i));
-                // The application may have seen it, and its present holder may return it as unseen. A message with a
-                // failed delivery is flagged already.
-                if (!ReclaimedMessageLocks.hasFailed(consumer.queue(), number)) {
+                // The application may have seen it, and its present holder may return it as unseen.
+                if (ReclaimedMessageLocks.isUnflagged(consumer.queue(), number)) {
                     connection.consumedQueues().flagIfReserved(consumer.queue());
                 }
             }

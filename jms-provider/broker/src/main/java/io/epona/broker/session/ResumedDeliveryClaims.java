@@ -142,9 +142,10 @@ final class ResumedDeliveryClaims {
                         || ReclaimedMessageLocks.isGroupElsewhere(holder.queue(), messageNumber, holder))) {
             // Another consumer has taken over the exclusive queue or the message's group.
             return false;
-        } else if (deliveryId >= rolledBackFrom && ReclaimedMessageLocks.hasFailed(holder.queue(), messageNumber)) {
-            // The repeated rollback would not count, so it needs no lock. If the first one was executed, another
-            // consumer may have received the message before a restart, and is about to claim it.
+        } else if (deliveryId >= rolledBackFrom) {
+            // If the rollback was executed before a restart, another consumer may have received the message, and is
+            // about to claim it. The journal cannot tell, since that delivery does not wait for the rollback's record.
+            consumer.flagRolledBack(messageNumber);
             return false;
         }
         MessageReclaimResult state = ReclaimedMessageLocks.lockHeld(holder.queue(), messageNumber, (chunk, index) -> {

@@ -10,6 +10,7 @@ import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.message.queue.ReclaimedMessageLocks;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.settings.DeliveryPolicy;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -96,6 +97,16 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
         messages.forEach(this);
         endBatch();
         delays.end();
+    }
+
+    /** Flags a ready message as redelivered, without counting an attempt. */
+    public void flag(MessageQueue in, long messageNumber) {
+        if (ReclaimedMessageLocks.isUnflagged(in, messageNumber)) {
+            begin(in, RedeliveryCause.INTERRUPTED);
+            ReclaimedMessageLocks.lockHeld(in, messageNumber, this);
+            endBatch();
+            delays.end();
+        }
     }
 
     private void begin(MessageQueue newQueue, RedeliveryCause newCause) {

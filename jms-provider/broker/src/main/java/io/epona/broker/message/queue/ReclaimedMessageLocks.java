@@ -1,7 +1,5 @@
 package io.epona.broker.message.queue;
 
-import io.epona.broker.message.DeliveryHistory;
-
 /** Locks messages by number for those who already hold them: a resuming consumer, or a recovered XA branch. */
 public final class ReclaimedMessageLocks {
     private ReclaimedMessageLocks() {}
@@ -12,10 +10,10 @@ public final class ReclaimedMessageLocks {
         return lane != null && queue.dispatcher().groups().isElsewhere(consumer, lane.foundChunk(), lane.foundIndex());
     }
 
-    /** Whether a failed delivery of the message has been counted. */
-    public static boolean hasFailed(MessageQueue queue, long messageNumber) {
+    /** Whether the queue has the message, and no earlier delivery of it is recorded. */
+    public static boolean isUnflagged(MessageQueue queue, long messageNumber) {
         QueuePriorityLane lane = queue.laneOf(messageNumber);
-        return lane != null && DeliveryHistory.failures(lane.foundChunk().history(lane.foundIndex())) > 0;
+        return lane != null && lane.foundChunk().history(lane.foundIndex()) == 0;
     }
 
     /** Locks and visits the message with this number for a resuming client that claims to hold it. */
