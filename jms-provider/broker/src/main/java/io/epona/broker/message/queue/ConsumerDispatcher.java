@@ -181,7 +181,7 @@ final class ConsumerDispatcher {
             consumer.restrict(filter);
             addCursor(consumer);
             if (groups != null) {
-                groups.dropOffers(consumer);
+                groups.offers().drop(consumer);
             }
         }
         for (QueuePriorityLane lane : lanes) {
@@ -397,7 +397,7 @@ final class ConsumerDispatcher {
                     sortByPriority();
                     waiting.beginLap();
                 }
-            } else if (!hasSelective() && (groups == null || !groups.hasOffers())) {
+            } else if (!hasSelective() && (groups == null || groups.offers().isEmpty())) {
                 return turn.isOver() ? DispatchStopReason.LIMIT : turn.result();
             } else if (!isEmpty() && turn.blockedBy() == null) {
                 pass(consumer);
@@ -441,17 +441,17 @@ final class ConsumerDispatcher {
     /** Dispatch with message groups: the next message may have to go to another consumer, or be skipped. */
     private boolean dispatchGrouped(QueueDispatchTurn turn, QueueConsumer consumer) {
         while (!turn.isOver()) {
-            boolean hasOwn = groups.findOwn(turn, consumer);
+            boolean hasOwn = groups.offers().find(turn, consumer);
             QueuePriorityLane lane = turn.isExhausted() ? null : turn.laneWithReady(lanes);
             if (lane == null) {
                 turn.noteExhausted();
             }
             QueueEntryChunk chunk = lane == null ? null : lane.foundChunk();
             int index = lane == null ? 0 : lane.foundIndex();
-            boolean isOwn = hasOwn && !turn.isOver() && groups.isOwnNext(lane, chunk, index);
+            boolean isOwn = hasOwn && !turn.isOver() && groups.offers().isFoundNext(lane, chunk, index);
             if (isOwn) {
-                chunk = groups.ownChunk();
-                index = groups.ownIndex();
+                chunk = groups.offers().foundChunk();
+                index = groups.offers().foundIndex();
             } else if (lane == null) {
                 return false;
             }
@@ -562,7 +562,7 @@ final class ConsumerDispatcher {
     private void skipTooLong(QueueConsumer consumer, int length) {
         removeCursor(consumer);
         if (groups != null) {
-            groups.dropOffers(consumer);
+            groups.offers().drop(consumer);
         }
         consumer.skipTooLong(length, restriction);
         addCursor(consumer);

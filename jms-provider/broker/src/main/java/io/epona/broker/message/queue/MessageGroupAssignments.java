@@ -45,6 +45,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private final QueuePriorityLane[] lanes;
     private final ConsumerDispatcher dispatcher;
     private final GroupPinBudget.Share pins;
+    private final OwnedGroupOffers offers;
     private final Runnable onWork;
     private final LongRowHashTable table = new LongRowHashTable(WIDTH);
     /** Open consumers that have received grouped messages, by their owner numbers. */
@@ -61,18 +62,15 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     private int stickyDeliveryCount;
     private int activeCount;
-    private int offerCount;
     private boolean hasNewWork;
     private boolean hasKeptGroups;
-
-    private QueueEntryChunk ownChunk;
-    private int ownIndex;
 
     private MessageGroupAssignments(
             QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, GroupPinBudget budget, Runnable onWork) {
         this.lanes = lanes;
         this.dispatcher = dispatcher;
         this.pins = budget.newShare();
+        this.offers = new OwnedGroupOffers(lanes, this::admits);
         this.onWork = onWork;
     }
 
@@ -430,14 +428,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         } else if (owner.isSelective()) {
             return owner.cursor().offerSkipped(key);
         }
-        for (int priority = 0; priority < lanes.length; priority++) {
-            long number = lanes[priority] == null ? 0 : lanes[priority].firstSkipped(key);
-            if (number != 0) {
-                isOffered = true;
-                offerCount += owner.offer(priority, number) ? 1 : 0;
-            }
-        }
-        return isOffered;
+        return offers.offer(owner, key);
     }
 
     /** Skips a message that cannot be delivered now, and moves its lane's cursor past it. */
@@ -446,65 +437,8 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         offer(MessageGroupKey.key(chunk.group(index)));
     }
 
-    /** Whether any consumer has been offered a skipped message of a group that it owns. */
-    boolean hasOffers() {
-        return offerCount > 0;
-    }
-
-    /** Finds a skipped message of the consumer's groups; {@link #ownChunk} and {@link #ownIndex} then identify it. */
-    boolean findOwn(QueueDispatchTurn turn, QueueConsumer consumer) {
-        while (consumer.firstOffer() != 0) {
-            long number = consumer.firstOffer();
-            QueuePriorityLane lane = laneOf(number);
-            if (lane != null) {
-                ownChunk = lane.foundChunk();
-                ownIndex = lane.foundIndex();
-                long key = MessageGroupKey.key(ownChunk.group(ownIndex));
-                if (turn.hides(ownChunk, ownIndex)) {
-                    turn.noteHidden();
-                    return false;
-                } else if (lane.firstSkipped(key) == number && admits(consumer, key)) {
-                    return true;
-                }
-            }
-            // The message is offered again after the next change.
-            consumer.dropOffer();
-            offerCount--;
-        }
-        return false;
-    }
-
-    private QueuePriorityLane laneOf(long number) {
-        for (QueuePriorityLane lane : lanes) {
-            if (lane != null && lane.isReady(number) && lane.find(number)) {
-                return lane;
-            }
-        }
-        return null;
-    }
-
-    QueueEntryChunk ownChunk() {
-        return ownChunk;
-    }
-
-    int ownIndex() {
-        return ownIndex;
-    }
-
-    /** Whether the message from {@link #findOwn} precedes the one that a lane found. The lane is null if none did. */
-    boolean isOwnNext(QueuePriorityLane lane, QueueEntryChunk chunk, int index) {
-        if (lane != ownChunk.lane() && ownChunk.lane().hasReturnedBefore(ownChunk.number(ownIndex))) {
-            // An earlier message of the group may have been requeued behind one that is not durable yet.
-            return false;
-        } else if (lane == null || lane == ownChunk.lane()) {
-            return lane == null || ownChunk.number(ownIndex) <= chunk.number(index);
-        }
-        for (int priority = lanes.length - 1; lanes[priority] != lane; priority--) {
-            if (lanes[priority] == ownChunk.lane()) {
-                return true;
-            }
-        }
-        return false;
+    OwnedGroupOffers offers() {
+        return offers;
     }
 
     void beginTurn() {
@@ -536,15 +470,8 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         }
     }
 
-    void dropOffers(QueueConsumer consumer) {
-        while (consumer.firstOffer() != 0) {
-            consumer.dropOffer();
-            offerCount--;
-        }
-    }
-
     void detach(QueueConsumer consumer) {
-        dropOffers(consumer);
+        offers.drop(consumer);
         boolean wasOwner = owners.remove(consumer.groupOwner()) != null;
         if (wasOwner && consumer.inFlightCount() > 0) {
             closedOwners.add(consumer);
