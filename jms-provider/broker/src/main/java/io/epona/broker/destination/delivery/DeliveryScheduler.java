@@ -291,6 +291,7 @@ public final class DeliveryScheduler {
     /** Gives each scheduled queue one turn, and returns whether there is work for another duty cycle. */
     public boolean dispatch() {
         hold.onDutyCycle();
+        removal.releaseGroups();
         if (!journal.mayDeliver()) {
             return false;
         }

@@ -1,6 +1,7 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.PendingGroupReleases;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -17,6 +18,7 @@ public final class MessageRemover {
     private final StorageReleaser storage;
     private final InMemoryMessageStore memory;
     private final NioBuffer view = new NioBuffer();
+    private final PendingGroupReleases groupReleases = new PendingGroupReleases();
     private long removedCount;
 
     public MessageRemover(JournalEffectWriter effects, StorageReleaser storage, InMemoryMessageStore memory) {
@@ -40,6 +42,7 @@ public final class MessageRemover {
     public void remove(MessageQueue queue, QueueEntryChunk chunk, int index, LongArrayList numbers) {
         if (isRecorded(queue, chunk, index)) {
             numbers.addLong(chunk.number(index));
+            groupReleases.onRemoving(queue, chunk, index);
         }
         storage.release(chunk, index);
         queue.remove(chunk, index);
@@ -71,6 +74,11 @@ public final class MessageRemover {
         chunk.setSpilled(index);
         numbers.addLong(chunk.number(index));
         return true;
+    }
+
+    /** Lets the message groups move whose removals have become durable. No removal may be in progress. */
+    void releaseGroups() {
+        groupReleases.release(effects.lastPosition(), effects.durablePosition());
     }
 
     /** The number of messages removed since the broker started. */

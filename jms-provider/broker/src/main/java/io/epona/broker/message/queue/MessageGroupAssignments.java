@@ -12,7 +12,7 @@ import java.util.function.IntPredicate;
 
 /**
  * Assigns the message groups of one queue to consumers. A group belongs to one consumer while that consumer has
- * messages of it in flight. It is blocked while one of its messages awaits redelivery, or the completion of the XA
+ * messages of it in flight, or {@link PendingGroupReleases} of them. It is blocked while one of its messages awaits redelivery, or the completion of the XA
  * branch that consumed it. Messages that cannot be delivered for these reasons are skipped, and revisited when the
  * group is free or its owner can accept more.
  *
@@ -44,6 +44,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     private final QueuePriorityLane[] lanes;
     private final ConsumerDispatcher dispatcher;
+    private final DeliveryBudget budget;
     private final GroupPinBudget.Share pins;
     private final OwnedGroupOffers offers;
     private final Runnable onWork;
@@ -66,18 +67,19 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private boolean hasKeptGroups;
 
     private MessageGroupAssignments(
-            QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, GroupPinBudget budget, Runnable onWork) {
+            QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, QueueMemory memory, Runnable onWork) {
         this.lanes = lanes;
         this.dispatcher = dispatcher;
-        this.pins = budget.newShare();
+        this.budget = memory.deliveryBudget();
+        this.pins = memory.pinBudget().newShare();
         this.offers = new OwnedGroupOffers(lanes, this::admits);
         this.onWork = onWork;
     }
 
     /** Enables message groups for these lanes. */
     static MessageGroupAssignments enable(
-            QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, GroupPinBudget budget, Runnable onWork) {
-        MessageGroupAssignments groups = new MessageGroupAssignments(lanes, dispatcher, budget, onWork);
+            QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, QueueMemory memory, Runnable onWork) {
+        MessageGroupAssignments groups = new MessageGroupAssignments(lanes, dispatcher, memory, onWork);
         dispatcher.setGroups(groups);
         for (QueuePriorityLane lane : lanes) {
             if (lane != null) {
@@ -113,9 +115,9 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         return (long) activeCount * DeliveryBudget.GROUP_BYTES;
     }
 
-    private void countActive(QueueEntryChunk chunk, int change) {
+    private void countActive(int change) {
         activeCount += change;
-        chunk.lane().deliveryBudget().addGroupBytes((long) change * DeliveryBudget.GROUP_BYTES);
+        budget.addGroupBytes((long) change * DeliveryBudget.GROUP_BYTES);
     }
 
     private int owner(int row) {
@@ -334,11 +336,36 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         long group = chunk.group(index);
         long load = group == MessageGroupKey.NONE ? 0 : load(chunk, index);
         if (load != 0) {
-            int row = table.find(MessageGroupKey.key(group));
-            long counts = table.get(row, COUNTS) - load;
-            table.set(row, COUNTS, counts);
-            countActive(chunk, counts == 0 ? -1 : 0);
+            subtract(MessageGroupKey.key(group), load);
             chunk.setGroup(index, MessageGroupKey.withHeld(group, false));
+        }
+    }
+
+    private void subtract(long key, long load) {
+        int row = table.find(key);
+        long counts = table.get(row, COUNTS) - load;
+        table.set(row, COUNTS, counts);
+        countActive(counts == 0 ? -1 : 0);
+    }
+
+    /**
+     * Counts one more message of an active group as in flight, until {@link #release}.
+     *
+     * @return false if it does not, because the queue has no other consumer that the group could move to
+     */
+    boolean retain(long key) {
+        int row = table.find(key);
+        if (dispatcher.attached().size() <= (owners.containsKey(owner(row)) ? 1 : 0)) {
+            return false;
+        }
+        table.set(row, COUNTS, table.get(row, COUNTS) + ONE_IN_FLIGHT);
+        return true;
+    }
+
+    void release(long key) {
+        subtract(key, ONE_IN_FLIGHT);
+        if (dispatcher.groups() == this) {
+            onChanged(key, true);
         }
     }
 
@@ -353,7 +380,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         long counts = row == LongRowHashTable.NOT_FOUND ? 0 : table.get(row, COUNTS);
         boolean isRequeued = row != LongRowHashTable.NOT_FOUND && chunk.state(index) == QueueEntryState.READY;
         if (load != 0) {
-            countActive(chunk, counts == 0 ? 1 : 0);
+            countActive(counts == 0 ? 1 : 0);
             table.set(row, COUNTS, counts + load);
         } else if (isRequeued && (counts == 0 || MessageGroupKey.isFirst(chunk.group(index)))) {
             setOwner(row, owner(row), -Math.abs(assignedGeneration(row)));
@@ -361,7 +388,11 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         if (isRequeued && isSticky() && MessageGroupKey.isClosing(chunk.group(index))) {
             reopen(row);
         }
-        if (hasSkipped() && offer(key) && chunk.state(index) != QueueEntryState.LOCKED) {
+        onChanged(key, chunk.state(index) != QueueEntryState.LOCKED);
+    }
+
+    private void onChanged(long key, boolean mayEnableDelivery) {
+        if (hasSkipped() && offer(key) && mayEnableDelivery) {
             hasNewWork = true;
             onWork.run();
         }

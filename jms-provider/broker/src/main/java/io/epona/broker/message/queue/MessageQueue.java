@@ -374,7 +374,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     void requireGroups() {
         if (dispatcher.groups() == null) {
-            MessageGroupAssignments.enable(lanes, dispatcher, memory.pinBudget(), this::wake);
+            MessageGroupAssignments.enable(lanes, dispatcher, memory, this::wake);
         }
     }
 

@@ -220,8 +220,8 @@ public final class QueueRecovery {
             }
         }
         if (isGrouped && queue.messageCount > 0) {
-            MessageGroupAssignments groups = MessageGroupAssignments.enable(
-                    queue.lanes, queue.dispatcher(), queue.memory.pinBudget(), queue::wake);
+            MessageGroupAssignments groups =
+                    MessageGroupAssignments.enable(queue.lanes, queue.dispatcher(), queue.memory, queue::wake);
             queue.forEachChunk(chunk -> {
                 // Only a message that awaits redelivery blocks its group.
                 if (!chunk.isPagedOut() || chunk.page().summary().deadlines().hasRedelivery()) {

@@ -72,12 +72,16 @@ final class SiteWorld implements AutoCloseable {
 
     /** A cluster also takes the next port. */
     SimulatedBroker newBroker(int port, boolean isCluster) {
+        return newBroker(port, isCluster, 100_000);
+    }
+
+    SimulatedBroker newBroker(int port, boolean isCluster, long diskLatencyNs) {
         JournalConfig.Builder journal = JournalConfig.builder(Path.of("simulated"))
                 .segmentLength(64 * KIB)
                 .writeBufferLength(64 * KIB)
                 .hotTailLength(0)
                 .readCacheLength(256 * KIB);
-        return new SimulatedBroker(scheduler, network, port, SETTINGS, journal, 100_000, isCluster);
+        return new SimulatedBroker(scheduler, network, port, SETTINGS, journal, diskLatencyNs, isCluster);
     }
 
     ClientPlatform newPlatform(int latencyMs) {
