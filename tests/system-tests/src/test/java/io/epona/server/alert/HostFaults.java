@@ -141,8 +141,9 @@ final class HostFaults {
                 lag -> lag.isNaN() || lag == 0);
         deployment.restart();
         DiskDamage.BODY.apply(deployment.serving().file("data"), body);
-        deployment.tryRun("receive queue://" + queue + " --count 1 --timeout 500 --url "
-                + deployment.serving().uri() + "?resumeTimeoutMs=1000");
+        // The consumer stays open, since a busy broker may take long to read the message.
+        JMSContext reader = deployment.connect("app", JMSContext.AUTO_ACKNOWLEDGE);
+        reader.createConsumer(reader.createQueue(queue)).setMessageListener(message -> {});
     }
 
     static void damageOnlyCopy(MonitoredDeployment deployment) throws Exception {
