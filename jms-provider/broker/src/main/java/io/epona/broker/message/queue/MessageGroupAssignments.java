@@ -4,6 +4,7 @@ import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.collections.LongRowHashTable;
 import io.epona.protocol.WrappingCounter;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import io.epona.shaded.org.agrona.collections.Long2LongCounterMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,6 +50,8 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private final OwnedGroupOffers offers;
     private final Runnable onWork;
     private final LongRowHashTable table = new LongRowHashTable(WIDTH);
+    /** By key, how many of a row's in-flight count are {@linkplain #retain retained}; null if none is. */
+    private Long2LongCounterMap retained;
     /** Open consumers that have received grouped messages, by their owner numbers. */
     private final Int2ObjectHashMap<QueueConsumer> owners = new Int2ObjectHashMap<>();
     /** Closed consumers whose sessions still have to settle their messages. */
@@ -315,7 +318,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         long key = MessageGroupKey.key(chunk.group(index));
         if (key != MessageGroupKey.NONE) {
             int row = findOrAdd(key);
-            boolean isAlone = table.get(row, COUNTS) / ONE_IN_FLIGHT == 1;
+            boolean isAlone = presentCounts(row) / ONE_IN_FLIGHT == 1;
             // Two consumers may claim a group: one has acknowledged its messages, and the other has the next ones.
             // Neither receives more until that is resolved.
             int number = numberOf(consumer);
@@ -359,11 +362,24 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
             return false;
         }
         table.set(row, COUNTS, table.get(row, COUNTS) + ONE_IN_FLIGHT);
+        retained = retained == null ? new Long2LongCounterMap(0) : retained;
+        retained.incrementAndGet(key);
         return true;
+    }
+
+    boolean hasRetained() {
+        return retained != null;
+    }
+
+    /** A row's counts of the messages that are still in the queue. */
+    private long presentCounts(int row) {
+        return table.get(row, COUNTS) - (retained == null ? 0 : retained.get(table.get(row, KEY)) * ONE_IN_FLIGHT);
     }
 
     void release(long key) {
         subtract(key, ONE_IN_FLIGHT);
+        retained.decrementAndGet(key);
+        retained = retained.isEmpty() ? null : retained;
         if (dispatcher.groups() == this) {
             onChanged(key, true);
         }
@@ -382,7 +398,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         if (load != 0) {
             countActive(counts == 0 ? 1 : 0);
             table.set(row, COUNTS, counts + load);
-        } else if (isRequeued && (counts == 0 || MessageGroupKey.isFirst(chunk.group(index)))) {
+        } else if (isRequeued && (presentCounts(row) == 0 || MessageGroupKey.isFirst(chunk.group(index)))) {
             setOwner(row, owner(row), -Math.abs(assignedGeneration(row)));
         }
         if (isRequeued && isSticky() && MessageGroupKey.isClosing(chunk.group(index))) {

@@ -21,6 +21,12 @@ public final class PendingGroupReleases {
 
     private long unbatchedCount;
 
+    /** Whether a group of this queue awaits its release. */
+    public static boolean hasAny(MessageQueue queue) {
+        MessageGroupAssignments groups = queue.dispatcher().groups();
+        return groups != null && groups.hasRetained();
+    }
+
     /** Called before a message is removed, if the removal will be journaled. */
     public void onRemoving(MessageQueue queue, QueueEntryChunk chunk, int index) {
         MessageGroupAssignments groups = queue.dispatcher().groups();
