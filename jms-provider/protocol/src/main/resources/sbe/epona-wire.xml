@@ -312,11 +312,11 @@
         <field name="settledTo" id="16" type="int64" sinceVersion="28" />
         <!-- 1: the client expects to close it after one message, and to open another -->
         <field name="shortLived" id="30" type="uint8" sinceVersion="28" />
-        <!-- The held deliveries from this id on are part of a Recover that is unanswered; 0: there is none -->
-        <field name="rolledBackFrom" id="31" type="int64" sinceVersion="29" />
         <group name="held" id="7" dimensionType="groupSizeEncoding">
             <field name="deliveryId" id="1" type="int64" />
             <field name="messageNumber" id="2" type="int64" />
+            <!-- 1: the client will not consume it, and is about to repeat its rollback -->
+            <field name="rolledBack" id="3" type="uint8" sinceVersion="29" />
         </group>
         <data name="destination" id="8" type="shortText" />
         <data name="subscription" id="9" type="shortText" />
@@ -338,6 +338,7 @@
         <group name="held" id="2" dimensionType="groupSizeEncoding">
             <field name="deliveryId" id="1" type="int64" />
             <field name="messageNumber" id="2" type="int64" />
+            <field name="rolledBack" id="3" type="uint8" sinceVersion="29" />
         </group>
     </sbe:message>
     <!-- Reclaimed deliveries that have gone to other consumers -->

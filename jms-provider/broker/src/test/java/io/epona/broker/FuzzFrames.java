@@ -228,7 +228,6 @@ final class FuzzFrames {
                 .shortLived((short) values.random().nextInt(2))
                 .recallable((short) values.random().nextInt(2))
                 .settledTo(values.near(lastDelivery))
-                .rolledBackFrom(values.near(lastDelivery))
                 .heldMore(values.oneIn(20) ? values.number(3) : 0);
         frame.flags()
                 .clear()
@@ -239,7 +238,10 @@ final class FuzzFrames {
         int count = isResumed ? values.random().nextInt(3) : 0;
         OpenConsumerEncoder.HeldEncoder held = frame.heldCount(count);
         for (int i = 0; i < count; i++) {
-            held.next().deliveryId(values.near(lastDelivery)).messageNumber(values.near(lastMessage));
+            held.next()
+                    .deliveryId(values.near(lastDelivery))
+                    .messageNumber(values.near(lastMessage))
+                    .rolledBack((short) values.random().nextInt(2));
         }
         frame.destination(kind == DestinationKind.QUEUE ? messages.queue() : values.name("topic.", 3))
                 .subscription(kind == DestinationKind.QUEUE ? "" : values.name("subscription", 3))
@@ -250,7 +252,11 @@ final class FuzzFrames {
     private byte[] heldMore() {
         HeldMoreEncoder frame =
                 new HeldMoreEncoder().wrapAndApplyHeader(buffer, 0, header).consumer(consumer());
-        frame.heldCount(1).next().deliveryId(values.near(lastDelivery)).messageNumber(values.near(lastMessage));
+        frame.heldCount(1)
+                .next()
+                .deliveryId(values.near(lastDelivery))
+                .messageNumber(values.near(lastMessage))
+                .rolledBack((short) values.random().nextInt(2));
         return end(frame.encodedLength());
     }
 

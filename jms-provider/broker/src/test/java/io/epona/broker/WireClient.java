@@ -192,7 +192,6 @@ public final class WireClient implements AutoCloseable {
                 .shortLived((short) 0)
                 .recallable((short) (isRecallable ? 1 : 0))
                 .settledTo(0)
-                .rolledBackFrom(0)
                 .heldMore(heldMore)
                 .unconfirmed((short) (nextDeliveryId > 1 ? 0 : 1))
                 .priority(0)
@@ -205,7 +204,7 @@ public final class WireClient implements AutoCloseable {
                 .noLocal(source.terms().isNoLocal());
         OpenConsumerEncoder.HeldEncoder group = frame.heldCount(held.length);
         for (long[] delivery : held) {
-            group.next().deliveryId(delivery[0]).messageNumber(delivery[1]);
+            group.next().deliveryId(delivery[0]).messageNumber(delivery[1]).rolledBack((short) 0);
         }
         frame.destination(source.destination())
                 .subscription(source.subscription())
@@ -218,7 +217,7 @@ public final class WireClient implements AutoCloseable {
         frame.wrapAndApplyHeader(buffer, 0, header).consumer(consumer);
         HeldMoreEncoder.HeldEncoder group = frame.heldCount(held.length);
         for (long[] delivery : held) {
-            group.next().deliveryId(delivery[0]).messageNumber(delivery[1]);
+            group.next().deliveryId(delivery[0]).messageNumber(delivery[1]).rolledBack((short) 0);
         }
         return write(frame.encodedLength());
     }

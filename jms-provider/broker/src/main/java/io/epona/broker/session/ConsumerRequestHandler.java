@@ -13,6 +13,7 @@ import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.PendingGroupReleases;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.ReclaimedMessageLocks;
 import io.epona.broker.message.selector.MessageSelector;
@@ -32,6 +33,7 @@ import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.text.StartPosition;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.List;
 import org.agrona.concurrent.EpochClock;
 
 /** Opens and resumes consumers, and deletes durable subscriptions. Event loop only. */
@@ -87,7 +89,6 @@ public final class ConsumerRequestHandler {
      * @param isInUse whether it is resumed, and the application had it before the reconnect
      * @param heldMore how many more unacknowledged deliveries the client lists in subsequent frames
      * @param settledTo the highest of them for which it may have requested a rollback; negative if it does not say
-     * @param rolledBackFrom the id from which on it has certainly requested one; not positive if there is none
      */
     public record OpenRequest(
             long request,
@@ -100,17 +101,19 @@ public final class ConsumerRequestHandler {
             long nextDeliveryId,
             long heldMore,
             long settledTo,
-            long rolledBackFrom,
             String destination,
             String subscription,
             String selector) {}
 
     /**
-     * Opens a consumer.
+     * A delivery that a resuming client holds.
      *
-     * @param held pairs of delivery id and message number that a resuming client claims
+     * @param isRolledBack whether the client will not consume it, and is about to repeat its rollback
      */
-    public void open(BrokerConnection connection, OpenRequest request, LongArrayList held)
+    public record Claim(long deliveryId, long messageNumber, boolean isRolledBack) {}
+
+    /** Opens a consumer. */
+    public void open(BrokerConnection connection, OpenRequest request, List<Claim> held)
             throws RequestRejectedException {
         if (request.nextDeliveryId() > 1) {
             connection.checkMayResumeWork();
@@ -145,18 +148,12 @@ public final class ConsumerRequestHandler {
         // Only a rollback takes from a known consumer what its client still claims.
         long settledTo = request.settledTo() < 0 && known != null ? nextDeliveryId : request.settledTo();
         consumer.claims()
-                .begin(
-                        request.request(),
-                        nextDeliveryId,
-                        countHeld(request, held),
-                        hasReservationEnded,
-                        settledTo,
-                        request.rolledBackFrom());
+                .begin(request.request(), nextDeliveryId, countHeld(request, held), hasReservationEnded, settledTo);
         claim(connection, consumer, held);
     }
 
-    private static long countHeld(OpenRequest request, LongArrayList held) {
-        long count = held.size() / 2 + request.heldMore();
+    private static long countHeld(OpenRequest request, List<Claim> held) {
+        long count = held.size() + request.heldMore();
         if (count > Protocol.MAX_IN_FLIGHT) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
@@ -166,12 +163,8 @@ public final class ConsumerRequestHandler {
         return count;
     }
 
-    /**
-     * Processes a further frame of deliveries that a resuming client claims.
-     *
-     * @param held as in {@link #open}
-     */
-    public void claimMore(BrokerConnection connection, int number, LongArrayList held) {
+    /** Processes a further frame of deliveries that a resuming client claims. */
+    public void claimMore(BrokerConnection connection, int number, List<Claim> held) {
         BrokerConsumer consumer = connection.consumers().find(number);
         if (consumer == null) {
             // The open was rejected or the queue was deleted, and the client has been notified.
@@ -184,14 +177,14 @@ public final class ConsumerRequestHandler {
         claim(connection, consumer, held);
     }
 
-    private void claim(BrokerConnection connection, BrokerConsumer consumer, LongArrayList held) {
+    private void claim(BrokerConnection connection, BrokerConsumer consumer, List<Claim> held) {
         BrokerSession session = consumer.session();
         LongArrayList rejected = new LongArrayList();
-        for (int i = 0; i < held.size(); i += 2) {
-            long number = held.getLong(i + 1);
-            if (!consumer.claims().claim(held.getLong(i), number)
+        for (Claim claim : held) {
+            long number = claim.messageNumber();
+            if (!consumer.claims().claim(claim.deliveryId(), number, claim.isRolledBack())
                     && !branches.holds(session, consumer.queue(), number)) {
-                rejected.addLong(held.getLong(i));
+                rejected.addLong(claim.deliveryId());
                 // The application may have seen it, and its present holder may return it as unseen.
                 if (ReclaimedMessageLocks.isUnflagged(consumer.queue(), number)) {
                     connection.consumedQueues().flagIfReserved(consumer.queue());
@@ -296,10 +289,10 @@ public final class ConsumerRequestHandler {
                 responses.done(connection, request);
             }
         };
-        if (consumer.isActive()) {
+        if (consumer.isActive() && !PendingGroupReleases.hasAny(consumer.queue())) {
             poll(consumer, respond);
         } else {
-            // The consumer becomes active once everything appended so far is durable.
+            // The consumer becomes active, and those groups are released, once everything appended so far is durable.
             responses.whenDurable(() -> poll(consumer, respond));
         }
     }

@@ -22,7 +22,6 @@ final class ResumedDeliveryClaims {
     private long lastClaimedId;
     private long nextId;
     private long settledTo;
-    private long rolledBackFrom;
     private long countedTo;
 
     ResumedDeliveryClaims(BrokerConsumer consumer) {
@@ -38,16 +37,8 @@ final class ResumedDeliveryClaims {
      * @param isOver whether the messages were requeued after the client received them, so that others may have them.
      *     This persists if the connection is lost again before the client has been notified
      * @param newSettledTo the highest id for which the client may have requested a rollback
-     * @param newRolledBackFrom the id from which on it has certainly requested one; not positive if there is none
      */
-    void begin(
-            long newRequest,
-            long nextDeliveryId,
-            long count,
-            boolean isOver,
-            long newSettledTo,
-            long newRolledBackFrom) {
-        rolledBackFrom = newRolledBackFrom > 0 ? newRolledBackFrom : Long.MAX_VALUE;
+    void begin(long newRequest, long nextDeliveryId, long count, boolean isOver, long newSettledTo) {
         settledTo = newSettledTo;
         request = newRequest;
         nextId = nextDeliveryId;
@@ -97,7 +88,7 @@ final class ResumedDeliveryClaims {
      *
      * @return false if another consumer has the message, or may have had it
      */
-    boolean claim(long deliveryId, long messageNumber) {
+    boolean claim(long deliveryId, long messageNumber, boolean isRolledBack) {
         if (remaining == 0) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION,
@@ -116,7 +107,7 @@ final class ResumedDeliveryClaims {
         requeueUnclaimed(deliveryId - 1);
         lastClaimedId = deliveryId;
         remaining--;
-        return lock(deliveryId, messageNumber);
+        return lock(deliveryId, messageNumber, isRolledBack);
     }
 
     /**
@@ -127,7 +118,7 @@ final class ResumedDeliveryClaims {
      *
      * @return false if the client must discard the message
      */
-    private boolean lock(long deliveryId, long messageNumber) {
+    private boolean lock(long deliveryId, long messageNumber, boolean isRolledBack) {
         QueueConsumer holder = consumer.queueConsumer();
         if (consumer.hasSubscriptionEnded() || holder.hasInFlight(deliveryId, messageNumber)) {
             return true;
@@ -142,7 +133,7 @@ final class ResumedDeliveryClaims {
                         || ReclaimedMessageLocks.isGroupElsewhere(holder.queue(), messageNumber, holder))) {
             // Another consumer has taken over the exclusive queue or the message's group.
             return false;
-        } else if (deliveryId >= rolledBackFrom) {
+        } else if (isRolledBack) {
             // If the rollback was executed before a restart, another consumer may have received the message, and is
             // about to claim it. The journal cannot tell, since that delivery does not wait for the rollback's record.
             consumer.flagRolledBack(messageNumber);

@@ -68,8 +68,10 @@ final class WireConsumer {
                     .wrapAndApplyHeader(wire.buffer(), 0, WireConnection.HEADER)
                     .consumer(id);
             HeldMoreEncoder.HeldEncoder group = frame.heldCount(more.size());
-            more.forEach(tag ->
-                    group.next().deliveryId(tag).messageNumber(held.get(tag).messageNumber()));
+            more.forEach(tag -> group.next()
+                    .deliveryId(tag)
+                    .messageNumber(held.get(tag).messageNumber())
+                    .rolledBack((short) 0));
             wire.write(frame.limit());
         }
         return wire.response(request);
@@ -86,7 +88,6 @@ final class WireConsumer {
                 .shortLived((short) (id % 3 == 0 ? 1 : 0))
                 .recallable((short) 0)
                 .settledTo(0)
-                .rolledBackFrom(0)
                 .heldMore(moreCount)
                 .priority(spec.priority())
                 .from(isResumed ? ModelConsumerSpec.NOW : position(spec.fromMs()));
@@ -98,8 +99,10 @@ final class WireConsumer {
                 .shared(spec.kind().isShared())
                 .noLocal(spec.isNoLocal());
         OpenConsumerEncoder.HeldEncoder group = frame.heldCount(tags.size());
-        tags.forEach(
-                tag -> group.next().deliveryId(tag).messageNumber(held.get(tag).messageNumber()));
+        tags.forEach(tag -> group.next()
+                .deliveryId(tag)
+                .messageNumber(held.get(tag).messageNumber())
+                .rolledBack((short) 0));
         return frame.destination(spec.destination().name())
                 .subscription(spec.subscription())
                 .selector(spec.selector().text())

@@ -15,6 +15,7 @@ import io.epona.jms.xa.SessionXaBranches;
 import io.epona.jms.xa.UnpreparedXaWork;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Opens or reopens a session on a link: reports its unacknowledged deliveries, learns which sends the broker has, and
@@ -100,7 +101,8 @@ final class SessionOpener {
             sends.onBrokerRestarted();
         }
         writer.write(openSession);
-        consumers.reopen(isSameIncarnation);
+        consumers.reopen(
+                isSameIncarnation, Stream.concat(transaction.lastRejected().stream(), unprepared.undoneRanges()));
         acknowledgements.reopen();
     }
 

@@ -101,13 +101,6 @@ public final class ConsumerDeliveryTracker {
         return isRecoveryInDoubt || !hasUnacknowledged() ? deliveredTo : firstUnacknowledgedId() - 1;
     }
 
-    /** The lowest id from which on no delivery is acknowledged, so that a rollback includes them all. */
-    long unacknowledgedFrom() {
-        long[] from = {1};
-        delivered.forEachId(id -> from[0] = delivered.isAcknowledged(id) ? Math.max(from[0], id + 1) : from[0]);
-        return from[0];
-    }
-
     /** For {@link SessionConsumerSet#deliverNext}. */
     InboundDelivery deliverNext() {
         InboundDelivery delivery = prefetched.poll();

@@ -9,7 +9,10 @@ import io.epona.protocol.Protocol;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Opens the consumers of a session on a link, and reopens them after a reconnect. Guarded by the session lock. */
 public final class ConsumerOpener {
@@ -98,9 +101,12 @@ public final class ConsumerOpener {
      * Reopens all consumers, reclaiming their unacknowledged deliveries.
      *
      * @param isSameIncarnation whether the broker is the same incarnation that made those deliveries
+     * @param undone deliveries that are marked as acknowledged, but whose transaction is being rolled back
      */
-    public void reopen(boolean isSameIncarnation) {
+    public void reopen(boolean isSameIncarnation, Stream<AckRange> undone) {
         beforeReopen.run();
+        Map<ClientConsumer, List<AckRange>> undoneByConsumer =
+                undone.collect(Collectors.groupingBy(AckRange::consumer));
         for (ClientConsumer consumer : consumers.all()) {
             if (consumer.failure() == null) {
                 ConsumerDeliveryTracker deliveries = consumer.deliveries();
@@ -109,20 +115,37 @@ public final class ConsumerOpener {
                 }
                 // A restarted broker knows nothing of a non-durable subscription's deliveries, and may have reused
                 // their message numbers.
-                open(consumer, true, isSameIncarnation || consumer.spec().survivesRestart());
+                boolean isHolding = isSameIncarnation || consumer.spec().survivesRestart();
+                open(
+                        consumer,
+                        true,
+                        isHolding
+                                ? held(deliveries, undoneByConsumer.getOrDefault(consumer, List.of()))
+                                : DeliveriesReclaimedOnResume.NONE);
             }
         }
     }
 
+    private DeliveriesReclaimedOnResume held(ConsumerDeliveryTracker deliveries, List<AckRange> undone) {
+        DeliveriesReclaimedOnResume held = deliveries.toReclaim();
+        undone.forEach(range -> held.markRolledBack(range.from(), range.to()));
+        for (int i = 0; flow.isRecoveryInDoubt() && i < held.count(); i++) {
+            if (deliveries.isUnacknowledged(held.id(i))) {
+                held.markRolledBack(held.id(i), held.id(i));
+            }
+        }
+        return held;
+    }
+
     /** Opens a new consumer. */
     void open(ClientConsumer consumer) {
-        open(consumer, false, true);
+        open(consumer, false, consumer.deliveries().toReclaim());
         if (consumer.isShortLived()) {
             flow.grantSingle(consumer);
         }
     }
 
-    private void open(ClientConsumer consumer, boolean isResumed, boolean isHolding) {
+    private void open(ClientConsumer consumer, boolean isResumed, DeliveriesReclaimedOnResume held) {
         assert lock.isHeld();
         RequestsAwaitingResponse.Request request = consumer.openRequest();
         if (request == null || request.isComplete()) {
@@ -130,8 +153,6 @@ public final class ConsumerOpener {
             consumer.openWith(request);
         }
         pending.add(consumer);
-        DeliveriesReclaimedOnResume held =
-                isHolding ? consumer.deliveries().toReclaim() : DeliveriesReclaimedOnResume.NONE;
         DeliveriesReclaimedOnResume.Piece piece = held.first(PIECE_COUNT);
         writer.write(SessionRequestEncoder.openConsumer(
                 request.number(), sessionNumber, consumer, uri, isResumed, piece, flow.isRecoveryInDoubt()));

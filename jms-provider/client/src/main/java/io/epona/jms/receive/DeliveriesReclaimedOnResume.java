@@ -1,11 +1,15 @@
 package io.epona.jms.receive;
 
+import java.util.Arrays;
+import java.util.BitSet;
+
 /** A snapshot of the deliveries that a consumer reclaims on a resume, in id order. It is sent in one or more frames. */
 final class DeliveriesReclaimedOnResume {
     static final DeliveriesReclaimedOnResume NONE = new DeliveriesReclaimedOnResume(0);
 
     private final long[] ids;
     private final long[] messageNumbers;
+    private final BitSet rolledBack = new BitSet();
     private int count;
 
     DeliveriesReclaimedOnResume(int capacity) {
@@ -21,6 +25,18 @@ final class DeliveriesReclaimedOnResume {
 
     void add(InboundDelivery delivery) {
         add(delivery.id(), delivery.messageNumber());
+    }
+
+    /** Marks the deliveries in this inclusive range of ids as ones that the client will not consume. */
+    void markRolledBack(long from, long to) {
+        int found = Arrays.binarySearch(ids, 0, count, from);
+        for (int i = found < 0 ? -found - 1 : found; i < count && ids[i] <= to; i++) {
+            rolledBack.set(i);
+        }
+    }
+
+    boolean isRolledBack(int index) {
+        return rolledBack.get(index);
     }
 
     int count() {

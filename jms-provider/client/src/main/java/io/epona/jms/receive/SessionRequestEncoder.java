@@ -91,7 +91,6 @@ public final class SessionRequestEncoder {
         SubscriptionOptions options = spec.options();
         long nextDeliveryId = consumer.deliveries().nextId();
         long settledTo = consumer.deliveries().settledTo(isRecoveryInDoubt);
-        long rolledBackFrom = isRecoveryInDoubt ? consumer.deliveries().unacknowledgedFrom() : 0;
         byte[] selector = spec.selector().getBytes(StandardCharsets.UTF_8);
         int maxLength = FIXED_LENGTH + 2 * Protocol.MAX_NAME_LENGTH + HELD_LENGTH * held.count() + selector.length;
         return new OutgoingFrame(maxLength, (buffer, offset, header) -> {
@@ -104,7 +103,6 @@ public final class SessionRequestEncoder {
                     .heldMore(held.countBehind())
                     .recallable((short) 1)
                     .settledTo(settledTo)
-                    .rolledBackFrom(rolledBackFrom)
                     .shortLived((short) (consumer.isShortLived() ? 1 : 0))
                     .unconfirmed((short) (consumer.state() == ClientConsumer.State.OPENING ? 1 : 0))
                     .priority(uri.option(UriOption.CONSUMER_PRIORITY))
@@ -122,7 +120,8 @@ public final class SessionRequestEncoder {
             for (int i = held.from(); i < held.to(); i++) {
                 group.next()
                         .deliveryId(held.all().id(i))
-                        .messageNumber(held.all().messageNumber(i));
+                        .messageNumber(held.all().messageNumber(i))
+                        .rolledBack((short) (held.all().isRolledBack(i) ? 1 : 0));
             }
             open.destination(spec.destination())
                     .subscription(spec.subscription())
@@ -140,7 +139,8 @@ public final class SessionRequestEncoder {
             for (int i = held.from(); i < held.to(); i++) {
                 group.next()
                         .deliveryId(held.all().id(i))
-                        .messageNumber(held.all().messageNumber(i));
+                        .messageNumber(held.all().messageNumber(i))
+                        .rolledBack((short) (held.all().isRolledBack(i) ? 1 : 0));
             }
             return Protocol.HEADER_LENGTH + more.encodedLength();
         });

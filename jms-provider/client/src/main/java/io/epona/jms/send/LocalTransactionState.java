@@ -1,6 +1,7 @@
 package io.epona.jms.send;
 
 import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.jms.receive.AckRange;
 import io.epona.jms.receive.ClientConsumer;
 import io.epona.jms.receive.ConsumerOpener;
 import io.epona.jms.receive.DeliveryLostInOutage;
@@ -21,6 +22,7 @@ public final class LocalTransactionState {
     private ErrorCodeAndText rollbackCause;
 
     private boolean hasRejectedCommit;
+    private List<AckRange> lastRejected = List.of();
 
     public LocalTransactionState(SendFlowControlWindow sends, SessionConsumerSet consumers, ConsumerOpener opener) {
         this.sends = sends;
@@ -92,19 +94,20 @@ public final class LocalTransactionState {
 
     /** A commit that was sent. */
     public final class Commit {
-        private final long sequence;
+        private final UnconfirmedSendOrCommit.Commit sent;
         private ErrorCodeAndText rejection;
 
-        private Commit(long sequence) {
-            this.sequence = sequence;
+        private Commit(UnconfirmedSendOrCommit.Commit sent) {
+            this.sent = sent;
         }
 
         /** Blocks until the broker has responded, and returns why it has failed, or null. Several threads may ask. */
         public ErrorCodeAndText await() throws JMSException {
-            ErrorCodeAndText taken = sends.awaitOutcome(sequence, "commit");
+            ErrorCodeAndText taken = sends.awaitOutcome(sent.settledBy(), "commit");
             if (taken != null) {
                 rejection = taken;
                 hasRejectedCommit = true;
+                lastRejected = sent.ranges();
             }
             return rejection;
         }
@@ -113,6 +116,11 @@ public final class LocalTransactionState {
     /** Whether a commit was rejected since the last {@link #reset}. Its deliveries are still marked as acknowledged. */
     public boolean hasRejectedCommit() {
         return hasRejectedCommit;
+    }
+
+    /** The deliveries of the last commit that was rejected. Its rollback may be over. */
+    public List<AckRange> lastRejected() {
+        return lastRejected;
     }
 
     /** The exception for a commit that was rolled back. */

@@ -288,12 +288,12 @@ public final class SendFlowControlWindow {
         return creditBytes > 0;
     }
 
-    /** Sends the commit and returns its sequence. */
-    public long commit(SessionConsumerSet consumers) {
+    /** Sends the commit. */
+    UnconfirmedSendOrCommit.Commit commit(SessionConsumerSet consumers) {
         consumers.acknowledgeDelivered();
         UnconfirmedSendOrCommit.Commit commit = log.addCommit(consumers.sendAcknowledgements());
         write(commit, true);
-        return commit.settledBy();
+        return commit;
     }
 
     /** Acknowledges a single delivery as a commit, and returns its sequence. */

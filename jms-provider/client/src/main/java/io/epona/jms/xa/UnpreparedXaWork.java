@@ -1,5 +1,6 @@
 package io.epona.jms.xa;
 
+import io.epona.jms.receive.AckRange;
 import io.epona.jms.receive.DeliveryLostInOutage;
 import io.epona.jms.send.LocalTransactionState;
 import io.epona.jms.send.ResendBufferArena;
@@ -17,6 +18,7 @@ import io.epona.protocol.UriOption;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The XA work of a session that is not yet prepared: the current part and the ended ones, with their sends. It is kept
@@ -151,6 +153,11 @@ public final class UnpreparedXaWork {
     }
 
     // Called while the session is reopened on a new link; lock held
+
+    /** The deliveries of the branches that are being rolled back. */
+    public Stream<AckRange> undoneRanges() {
+        return undone.all().flatMap(part -> part.ranges().stream());
+    }
 
     /**
      * Called when a message that the application has received went to another consumer.

@@ -246,7 +246,6 @@ final class CoreFrameWriter {
                 .shortLived((short) 0)
                 .recallable(flag(false))
                 .settledTo(0)
-                .rolledBackFrom(0)
                 .priority(OpenConsumerEncoder.priorityNullValue())
                 .from(OpenConsumerEncoder.fromNullValue());
         frame.flags()

@@ -282,12 +282,12 @@ public final class ClientRequestDecoder {
         long nextDeliveryId = frame.nextDeliveryId();
         boolean namesAll = frame.heldMore() == OpenConsumerDecoder.heldMoreNullValue();
         long more = namesAll ? 0 : frame.heldMore();
-        LongArrayList held = new LongArrayList();
+        List<ConsumerRequestHandler.Claim> held = new ArrayList<>();
         OpenConsumerDecoder.HeldDecoder deliveries = frame.held();
         checkHeldCount(deliveries.count());
         for (OpenConsumerDecoder.HeldDecoder delivery : deliveries) {
-            held.addLong(delivery.deliveryId());
-            held.addLong(delivery.messageNumber());
+            held.add(new ConsumerRequestHandler.Claim(
+                    delivery.deliveryId(), delivery.messageNumber(), delivery.rolledBack() == 1));
         }
         String destination = frame.destination();
         String subscription = frame.subscription();
@@ -304,7 +304,6 @@ public final class ClientRequestDecoder {
                     nextDeliveryId,
                     more,
                     frame.settledTo(),
-                    frame.rolledBackFrom(),
                     destination,
                     subscription,
                     selector);
@@ -325,12 +324,12 @@ public final class ClientRequestDecoder {
 
     private void holdMore(BrokerConnection connection, HeldMoreDecoder frame) {
         int consumer = (int) frame.consumer();
-        LongArrayList held = new LongArrayList();
+        List<ConsumerRequestHandler.Claim> held = new ArrayList<>();
         HeldMoreDecoder.HeldDecoder deliveries = frame.held();
         checkHeldCount(deliveries.count());
         for (HeldMoreDecoder.HeldDecoder delivery : deliveries) {
-            held.addLong(delivery.deliveryId());
-            held.addLong(delivery.messageNumber());
+            held.add(new ConsumerRequestHandler.Claim(
+                    delivery.deliveryId(), delivery.messageNumber(), delivery.rolledBack() == 1));
         }
         consumerRequests.claimMore(connection, consumer, held);
     }

@@ -103,6 +103,8 @@ public final class RedeliveryHandler implements QueueEntryVisitor {
     public void flag(MessageQueue in, long messageNumber) {
         if (ReclaimedMessageLocks.isUnflagged(in, messageNumber)) {
             begin(in, RedeliveryCause.INTERRUPTED);
+            // It must not expire here, since a consumer that has yet to resume may hold it.
+            nowMs = 0;
             ReclaimedMessageLocks.lockHeld(in, messageNumber, this);
             endBatch();
             delays.end();
