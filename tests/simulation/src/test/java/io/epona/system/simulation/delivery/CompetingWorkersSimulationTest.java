@@ -11,6 +11,7 @@ import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedProcess;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
+import jakarta.jms.Connection;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -147,11 +148,15 @@ class CompetingWorkersSimulationTest {
                 }
                 case 5 -> {
                     SimulatedProcess crashing = new SimulatedProcess(world.scheduler());
+                    List<Connection> connected = new ArrayList<>();
                     Coroutine.start(crashing, "main", () -> {
-                        Jobs.open(world.connection(crashing, "").createSession(Session.CLIENT_ACKNOWLEDGE))
+                        connected.add(world.connection(crashing, ""));
+                        Jobs.open(connected.get(0).createSession(Session.CLIENT_ACKNOWLEDGE))
                                 .receive(100);
                         world.network().kill(crashing, false);
                     });
+                    // A first connect is not retried, so the next fault must not come before it.
+                    Coroutine.await(() -> !connected.isEmpty());
                 }
                 default -> pass(1);
             }
