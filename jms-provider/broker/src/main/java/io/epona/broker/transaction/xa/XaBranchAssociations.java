@@ -19,6 +19,7 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.XidFormat;
 import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.reason.RejectionKind;
 import io.epona.protocol.wire.BranchEnd;
@@ -413,6 +414,10 @@ public final class XaBranchAssociations {
         leave(session);
         for (XaBranch branch : store.all().toArray(new XaBranch[0])) {
             if (branch.isActive() && branch.involves(session.producerId())) {
+                if (XidFormat.isCrossShard(branch.xid())) {
+                    // Only a commit creates such a branch, so the application has not failed at its messages.
+                    branch.work().markUncounted();
+                }
                 rollBack(branch, XAException.XA_RBCOMMFAIL, "connection of a participating session was closed");
             }
         }

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -51,11 +52,19 @@ class PoisonMessageSimulationTest {
 
     @TestFactory
     Stream<DynamicTest> shouldDeadLetterThePoisonMessagesAndNoOthers() {
-        return SeedTests.of(Seeds.soakOr(Seeds.series(Style.values().length, 60)), seed -> {
-            try (DeliveryFixture world = new DeliveryFixture(seed)) {
-                world.run(new Trial(world, Style.values()[Math.floorMod(seed, Style.values().length)])::check);
-            }
-        });
+        return SeedTests.of(Seeds.soakOr(Seeds.series(Style.values().length, 60)), PoisonMessageSimulationTest::run);
+    }
+
+    /** With this seed, the worker crashes twice while another thread commits a healthy job on several shards. */
+    @Test
+    void shouldNotCountACommitThatACrashInterrupts() {
+        run(Seeds.fixed(599_417_752_322L));
+    }
+
+    private static void run(long seed) {
+        try (DeliveryFixture world = new DeliveryFixture(seed)) {
+            world.run(new Trial(world, Style.values()[Math.floorMod(seed, Style.values().length)])::check);
+        }
     }
 
     private static final class Trial {
