@@ -50,7 +50,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private final OwnedGroupOffers offers;
     private final Runnable onWork;
     private final LongRowHashTable table = new LongRowHashTable(WIDTH);
-    /** By key, how many of a row's in-flight count are {@linkplain #retain retained}; null if none is. */
+    /** By key, how many of a row's in-flight count are {@linkplain #retain retained}; may be null. */
     private Long2LongCounterMap retained;
     /** Open consumers that have received grouped messages, by their owner numbers. */
     private final Int2ObjectHashMap<QueueConsumer> owners = new Int2ObjectHashMap<>();
@@ -368,7 +368,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     }
 
     boolean hasRetained() {
-        return retained != null;
+        return retained != null && !retained.isEmpty();
     }
 
     /** A row's counts of the messages that are still in the queue. */
@@ -379,7 +379,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     void release(long key) {
         subtract(key, ONE_IN_FLIGHT);
         retained.decrementAndGet(key);
-        retained = retained.isEmpty() ? null : retained;
+        retained = retained.isEmpty() && retained.capacity() > table.capacity() ? null : retained;
         if (dispatcher.groups() == this) {
             onChanged(key, true);
         }
