@@ -13,9 +13,9 @@ import java.util.function.IntPredicate;
 
 /**
  * Assigns the message groups of one queue to consumers. A group belongs to one consumer while that consumer has
- * messages of it in flight, or {@link PendingGroupReleases} of them. It is blocked while one of its messages awaits redelivery, or the completion of the XA
- * branch that consumed it. Messages that cannot be delivered for these reasons are skipped, and revisited when the
- * group is free or its owner can accept more.
+ * messages of it in flight, or {@link PendingGroupReleases} of them. It is blocked while one of its messages awaits
+ * redelivery, or the completion of the XA branch that consumed it. Messages that cannot be delivered for these reasons
+ * are skipped, and revisited when the group is free or its owner can accept more.
  *
  * <p>The table has a row for each group with in-flight or blocking messages. Rows of other groups are kept while there
  * is room, so that a group usually returns to its previous consumer.

@@ -5,9 +5,9 @@ import io.epona.protocol.transport.ChunkedQueue;
 import io.epona.shaded.org.agrona.collections.LongArrayQueue;
 
 /**
- * Keeps a message group with its owner until the removal of its messages is durable. Otherwise: 1. One consumer
- * acknowledges a message, and another receives the group's next one. 2. A crash loses the acknowledgement, and the first
- * consumer does not return. 3. The earlier message is redelivered after the later one. Event loop only.
+ * Keeps a message group with its owner until the removal of its messages is durable. Otherwise, another consumer could
+ * receive the group's next message, and a crash could then lose the acknowledgement of the earlier one. If the first
+ * consumer did not return, the earlier message would be redelivered after the later one. Event loop only.
  */
 public final class PendingGroupReleases {
     /** The queue of keys does not shrink, so a larger one is replaced once it is empty. */
