@@ -181,7 +181,7 @@ final class ConsumerDispatcher {
             consumer.restrict(filter);
             addCursor(consumer);
             if (groups != null) {
-                groups.offers().drop(consumer);
+                groups.offers().dropAll(consumer.offers());
             }
         }
         for (QueuePriorityLane lane : lanes) {
@@ -441,7 +441,7 @@ final class ConsumerDispatcher {
     /** Dispatch with message groups: the next message may have to go to another consumer, or be skipped. */
     private boolean dispatchGrouped(QueueDispatchTurn turn, QueueConsumer consumer) {
         while (!turn.isOver()) {
-            boolean hasOwn = groups.offers().find(turn, consumer);
+            boolean hasOwn = groups.findOwn(turn, consumer);
             QueuePriorityLane lane = turn.isExhausted() ? null : turn.laneWithReady(lanes);
             if (lane == null) {
                 turn.noteExhausted();
@@ -552,7 +552,7 @@ final class ConsumerDispatcher {
             return false;
         }
         // A message that was skipped, and is now offered to the consumer, comes first.
-        return groups == null || consumer.firstOffer() == 0 && groups.pickConsumer(chunk, index, first()) == consumer;
+        return groups == null || consumer.offers().isEmpty() && groups.pickConsumer(chunk, index, first()) == consumer;
     }
 
     /**
@@ -562,7 +562,7 @@ final class ConsumerDispatcher {
     private void skipTooLong(QueueConsumer consumer, int length) {
         removeCursor(consumer);
         if (groups != null) {
-            groups.offers().drop(consumer);
+            groups.offers().dropAll(consumer.offers());
         }
         consumer.skipTooLong(length, restriction);
         addCursor(consumer);

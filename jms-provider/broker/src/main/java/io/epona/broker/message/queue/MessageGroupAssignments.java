@@ -75,7 +75,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         this.dispatcher = dispatcher;
         this.budget = memory.deliveryBudget();
         this.pins = memory.pinBudget().newShare();
-        this.offers = new OwnedGroupOffers(lanes, this::admits);
+        this.offers = new OwnedGroupOffers(lanes);
         this.onWork = onWork;
     }
 
@@ -475,13 +475,24 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         } else if (owner.isSelective()) {
             return owner.cursor().offerSkipped(key);
         }
-        return offers.offer(owner, key);
+        return offers.offer(owner.offers(), key);
     }
 
     /** Skips a message that cannot be delivered now, and moves its lane's cursor past it. */
     void skip(QueueEntryChunk chunk, int index) {
         chunk.lane().skip(chunk, index);
         offer(MessageGroupKey.key(chunk.group(index)));
+    }
+
+    /** Finds an offered message that the consumer may receive now; {@link #offers} then identifies it. */
+    boolean findOwn(QueueDispatchTurn turn, QueueConsumer consumer) {
+        while (offers.find(turn, consumer.offers())) {
+            if (admits(consumer, offers.foundKey())) {
+                return true;
+            }
+            offers.dropFirst(consumer.offers());
+        }
+        return false;
     }
 
     OwnedGroupOffers offers() {
@@ -518,7 +529,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     }
 
     void detach(QueueConsumer consumer) {
-        offers.drop(consumer);
+        offers.dropAll(consumer.offers());
         boolean wasOwner = owners.remove(consumer.groupOwner()) != null;
         if (wasOwner && consumer.inFlightCount() > 0) {
             closedOwners.add(consumer);

@@ -1,36 +1,37 @@
 package io.epona.broker.message.queue;
 
 import io.epona.broker.message.MessageGroupKey;
+import io.epona.broker.message.MessageNumbers;
+import io.epona.broker.message.collections.LongHeap;
 
 /**
  * Offers the skipped messages of a queue's groups to the consumers that own these groups, and finds them again when
- * such a consumer has its turn.
+ * such a consumer has its turn. Each consumer keeps its offers in a heap.
  */
 final class OwnedGroupOffers {
+    /** An offer has the rank of its priority above its message number, so that offers sort in the order of delivery. */
+    private static final int RANK_SHIFT = MessageNumbers.BITS;
+
+    private static final long NUMBER_MASK = (1L << RANK_SHIFT) - 1;
+
     private final QueuePriorityLane[] lanes;
-    private final Admission admission;
     private int count;
     private QueueEntryChunk foundChunk;
     private int foundIndex;
 
-    interface Admission {
-        /** Whether the consumer may receive a message of the group now. */
-        boolean admits(QueueConsumer consumer, long key);
-    }
-
-    OwnedGroupOffers(QueuePriorityLane[] lanes, Admission admission) {
+    OwnedGroupOffers(QueuePriorityLane[] lanes) {
         this.lanes = lanes;
-        this.admission = admission;
     }
 
     /** Offers the group's first skipped message of each priority. Returns whether there is any. */
-    boolean offer(QueueConsumer owner, long key) {
+    boolean offer(LongHeap offers, long key) {
         boolean isOffered = false;
         for (int priority = 0; priority < lanes.length; priority++) {
             long number = lanes[priority] == null ? 0 : lanes[priority].firstSkipped(key);
             if (number != 0) {
+                assert number <= NUMBER_MASK;
                 isOffered = true;
-                count += owner.offer(priority, number) ? 1 : 0;
+                count += offers.add((long) (lanes.length - priority) << RANK_SHIFT | number) ? 1 : 0;
             }
         }
         return isOffered;
@@ -41,25 +42,22 @@ final class OwnedGroupOffers {
         return count == 0;
     }
 
-    /** Finds a message offered to the consumer; {@link #foundChunk} and {@link #foundIndex} then identify it. */
-    boolean find(QueueDispatchTurn turn, QueueConsumer consumer) {
-        while (consumer.firstOffer() != 0) {
-            long number = consumer.firstOffer();
+    /** Finds the first offer that is still valid; {@link #foundChunk} and {@link #foundIndex} then identify it. */
+    boolean find(QueueDispatchTurn turn, LongHeap offers) {
+        while (!offers.isEmpty()) {
+            long number = offers.peek() & NUMBER_MASK;
             QueuePriorityLane lane = laneOf(number);
             if (lane != null) {
                 foundChunk = lane.foundChunk();
                 foundIndex = lane.foundIndex();
-                long key = MessageGroupKey.key(foundChunk.group(foundIndex));
                 if (turn.hides(foundChunk, foundIndex)) {
                     turn.noteHidden();
                     return false;
-                } else if (lane.firstSkipped(key) == number && admission.admits(consumer, key)) {
+                } else if (lane.firstSkipped(foundKey()) == number) {
                     return true;
                 }
             }
-            // The message is offered again after the next change.
-            consumer.dropOffer();
-            count--;
+            dropFirst(offers);
         }
         return false;
     }
@@ -81,6 +79,10 @@ final class OwnedGroupOffers {
         return foundIndex;
     }
 
+    long foundKey() {
+        return MessageGroupKey.key(foundChunk.group(foundIndex));
+    }
+
     /** Whether the message from {@link #find} precedes the one that a lane found. The lane is null if none did. */
     boolean isFoundNext(QueuePriorityLane lane, QueueEntryChunk chunk, int index) {
         if (lane != foundChunk.lane() && foundChunk.lane().hasReturnedBefore(foundChunk.number(foundIndex))) {
@@ -97,10 +99,15 @@ final class OwnedGroupOffers {
         return false;
     }
 
-    void drop(QueueConsumer consumer) {
-        while (consumer.firstOffer() != 0) {
-            consumer.dropOffer();
-            count--;
+    /** The message is offered again after the next change of its group. */
+    void dropFirst(LongHeap offers) {
+        offers.removeFirst();
+        count--;
+    }
+
+    void dropAll(LongHeap offers) {
+        while (!offers.isEmpty()) {
+            dropFirst(offers);
         }
     }
 }

@@ -1,6 +1,5 @@
 package io.epona.broker.message.queue;
 
-import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.collections.LongHeap;
 import io.epona.broker.message.collections.RoundRobinLine;
 import io.epona.broker.message.recall.ConsumerDemand;
@@ -18,11 +17,6 @@ import java.util.TreeMap;
 
 /** A consumer attached to a queue: its flow-control credit and its in-flight messages. */
 public final class QueueConsumer extends RoundRobinLine.Member implements TrackedConsumer {
-    /** An offer has the rank of its priority above its message number, so that offers sort in the order of delivery. */
-    private static final int OFFER_RANK_SHIFT = MessageNumbers.BITS;
-
-    private static final long OFFER_NUMBER_MASK = (1L << OFFER_RANK_SHIFT) - 1;
-
     /**
      * A consumer that has granted no credit for this long is no longer fast, and may be slow with the next messages.
      */
@@ -63,7 +57,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     /** The consumer's number in the group table; 0 until it owns a group. */
     private int groupOwner;
-    /** Numbers of the next skipped messages of the groups that it owns; null until the first one. */
+    /** Null until it is needed, which is only in a queue with message groups. */
     private LongHeap offers;
 
     private boolean isLoading;
@@ -535,22 +529,12 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         groupOwner = number;
     }
 
-    /** Offers a skipped message of a group that the consumer owns. Returns false if it was already offered. */
-    boolean offer(int priority, long number) {
-        assert number <= OFFER_NUMBER_MASK;
+    /** The next skipped messages of the groups that the consumer owns. Only {@link OwnedGroupOffers} changes them. */
+    LongHeap offers() {
         if (offers == null) {
             offers = new LongHeap();
         }
-        return offers.add((long) (MessageQueue.PRIORITIES - priority) << OFFER_RANK_SHIFT | number);
-    }
-
-    /** The number of the first offered message in the order of delivery, or 0. */
-    long firstOffer() {
-        return offers == null || offers.isEmpty() ? 0 : offers.peek() & OFFER_NUMBER_MASK;
-    }
-
-    void dropOffer() {
-        offers.removeFirst();
+        return offers;
     }
 
     public ConsumerDeliverySender sender() {
