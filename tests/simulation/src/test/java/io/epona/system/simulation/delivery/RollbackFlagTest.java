@@ -123,6 +123,7 @@ class RollbackFlagTest {
             MessageConsumer consumer = consumer(session);
             assertNotNull(consumer.receive());
             world.fill("other", 1);
+            pass(1_000);
             world.broker().setWriterDelay(VirtualScheduler.ms(80));
             for (int i = 0; i < 2; i++) {
                 Coroutine worker = Coroutine.start(
