@@ -197,6 +197,12 @@ class CoreSimulationTest {
     }
 
     @Test
+    @Full
+    void shouldReplayScheduledMessagesThatArrivedWhileNumbersWereAheadOfTheClock() {
+        check.run(35_239_890_053L);
+    }
+
+    @Test
     @Extended
     void shouldRepeatATrialExactlyFromItsSeed() {
         for (long seed = 1; seed <= 5; seed++) {

@@ -83,6 +83,10 @@ final class FaultSteps {
     private static void passSkipsOfCrash(TrialContext trial) {
         for (int i = 0; i < MAX_RECOVERIES; i++) {
             trial.verify();
+            if (trial.has(ModelTestFeature.SCHEDULES)) {
+                // The numbers of scheduled messages may be ahead of this time, so it is no exact bound for a replay.
+                trial.ticksMs.remove(trial.ticksMs.size() - 1);
+            }
             long nowMs = trial.faults.nowMs() + 60_000;
             trial.ticksMs.add(nowMs);
             setClock(trial, nowMs);
