@@ -49,6 +49,8 @@ final class ScrapedBroker {
         disk = new FaultyDisk(directory);
         clock = ShiftedWallClock.create(directory).orElseThrow();
         set("data", file("data")).set("journal.segmentLength", "1MB").set("limits.heap", "8MB");
+        // A scrub would cache the intact record before a test damages its file.
+        set("journal.scrubRate", 0);
         set("port", port).set("stomp.port", stompPort).set("http.port", -1);
         set("probe.port", probePort).set("probe.metrics", true);
         set("tls.port", Ports.next()).set("tls.certificate", Files.copy(certificate, file("broker.pem")));
