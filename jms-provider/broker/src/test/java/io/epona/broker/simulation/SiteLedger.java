@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /**
  * Knows what each site's journal may contain, and what the primary's did at each mark. A transaction whose outcome is
@@ -21,6 +22,9 @@ final class SiteLedger {
 
     /** Empty for a site that follows. */
     private final Map<SimulatedSite, Set<Contents>> atSites = new HashMap<>();
+
+    /** The sequence of each site's last mark before its current step, which may write several marks. */
+    private final Map<SimulatedSite, Long> lastSequences = new HashMap<>();
 
     /**
      * A broker's state.
@@ -65,15 +69,19 @@ final class SiteLedger {
 
     private void observe(SimulatedSite site) {
         SiteStatus status = site.status();
+        MarkId mark = status.mark();
         if (status.role() == SiteRole.SEEDING || status.role() == SiteRole.STANDBY) {
             set(site, Set.of());
         } else if (status.role() == SiteRole.PRIMARY) {
             if (at(site).isEmpty()) {
-                assertTrue(atMarks.containsKey(status.mark()), () -> "no primary has written the mark: " + status);
-                set(site, atMarks.get(status.mark()));
+                assertTrue(atMarks.containsKey(mark), () -> "no primary has written the mark: " + status);
+                set(site, atMarks.get(mark));
             }
-            atMarks.putIfAbsent(status.mark(), at(site));
+            atMarks.putIfAbsent(mark, at(site));
+            LongStream.range(lastSequences.getOrDefault(site, 0L) + 1, mark.sequence())
+                    .forEach(earlier -> atMarks.putIfAbsent(new MarkId(earlier, mark.incarnation()), at(site)));
         }
+        lastSequences.put(site, mark.sequence());
     }
 
     Set<Contents> at(SimulatedSite site) {
