@@ -34,6 +34,8 @@ public final class SimulationLog extends AppenderBase<ILoggingEvent> implements 
 
     public SimulationLog(Level level, Consumer<String> lines) {
         this.lines = lines;
+        // Lines that were logged earlier must not reach this appender.
+        AsyncLogger.flush();
         start();
         logger.addAppender(this);
         logger.setAdditive(false);
