@@ -27,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes whose files are damaged, outdated or foreign. */
 @Extended
@@ -151,25 +153,35 @@ class ResyncTest {
         assertEquals(List.of("the-first", "second"), cluster.browse());
     }
 
-    /** No term tells the two histories apart, so the node that cannot follow asks the leader for its last entry. */
-    @Test
-    void shouldKeepCommittedDataOfATermThatTheQuorumHasUsedAgain() throws Exception {
+    /**
+     * No term tells the two histories apart, so the node that cannot follow asks the leader for its last entry. A
+     * former leader knows only an earlier boundary, which both histories may have, so the quorum writes past its log.
+     */
+    @ParameterizedTest(name = "wasLeader={0}")
+    @ValueSource(booleans = {false, true})
+    void shouldKeepCommittedDataOfATermThatTheQuorumHasUsedAgain(boolean wasLeader) throws Exception {
+        String longText = "x".repeat(4096);
+        String forgotten = wasLeader ? "forgotten, too" : longText;
         cluster.stop(second, first, leader);
-        LocalCluster.copy(cluster.data(first), directory.resolve("backup"));
+        for (int node : List.of(leader, first)) {
+            LocalCluster.copy(cluster.data(node), directory.resolve("backup" + node));
+        }
         cluster.start(leader, first);
-        cluster.send("forgotten", "forgotten, too");
-        awaitJournal(leader);
+        cluster.send("forgotten", forgotten);
+        int diverged = (cluster.awaitHealthy() == leader) == wasLeader ? leader : first;
+        int restored = diverged == leader ? first : leader;
+        awaitJournal(diverged);
         long term = awaitTerm(leader, first);
-        cluster.stop(leader, first);
-        NodeDataDirectories.delete(cluster.data(first));
-        Files.move(directory.resolve("backup"), cluster.data(first));
-        Files.delete(cluster.data(first).resolve("cluster/node"));
-        startFromTerm(term, first, second);
-        cluster.send("later");
+        cluster.stop(diverged, restored);
+        NodeDataDirectories.delete(cluster.data(restored));
+        Files.move(directory.resolve("backup" + restored), cluster.data(restored));
+        Files.delete(cluster.data(restored).resolve("cluster/node"));
+        startFromTerm(term, restored, second);
+        cluster.send(wasLeader ? longText : "later");
 
-        cluster.start(leader);
+        cluster.start(diverged);
 
-        assertDiverged(leader, List.of("the-first", "forgotten", "forgotten, too"));
+        assertDiverged(diverged, List.of("the-first", "forgotten", forgotten));
     }
 
     /** As when a virtual machine is rolled back, which no file shows. */
