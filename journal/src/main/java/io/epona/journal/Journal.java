@@ -1,6 +1,7 @@
 package io.epona.journal;
 
 import io.epona.journal.JournalSegment.SegmentRecords;
+import io.epona.journal.job.BackgroundJobs;
 import io.epona.journal.timing.DurationHistogram;
 import java.util.function.LongConsumer;
 import org.agrona.MutableDirectBuffer;
@@ -142,6 +143,12 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
      */
     default void onDamage(LongConsumer listener) {
         // A journal without files has no damage.
+    }
+
+    /** The failures of the journal's own background jobs, and of its owner's. Any thread. */
+    default BackgroundJobs jobs() {
+        // No job fails on a journal without files.
+        return new BackgroundJobs(() -> 0);
     }
 
     /** Whether other nodes keep replicas of the records. */

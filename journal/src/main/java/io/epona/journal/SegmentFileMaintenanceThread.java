@@ -4,6 +4,7 @@ import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.WriteFailureClassifier;
+import io.epona.journal.job.BackgroundJobs;
 import io.epona.journal.segment.BackgroundSegmentFsyncs;
 import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.JournalCapacity;
@@ -57,6 +58,7 @@ final class SegmentFileMaintenanceThread {
     private final BackgroundSegmentFsyncs fsyncs;
     private final VolumeLoad load;
     private final BackgroundIoLimiter limiter;
+    private final BackgroundJobs jobs;
 
     private volatile Runnable syncRequested = () -> {};
     private volatile long requestedPosition;
@@ -97,6 +99,7 @@ final class SegmentFileMaintenanceThread {
         this.threading = threading;
         syncedPosition = journal.endPosition();
         syncedGroupsPosition = syncedPosition;
+        jobs = new BackgroundJobs(threading.clock());
         load = new VolumeLoad(threading.clock());
         limiter = new BackgroundIoLimiter(load::isBusy);
         fsyncs = new BackgroundSegmentFsyncs(directory, load, threading, this::poll);
@@ -173,6 +176,10 @@ final class SegmentFileMaintenanceThread {
         } catch (IOException e) {
             return 0;
         }
+    }
+
+    BackgroundJobs jobs() {
+        return jobs;
     }
 
     VolumeLoad load() {

@@ -5,6 +5,7 @@ import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.job.BackgroundJobs;
 import io.epona.journal.segment.JournalCapacity;
 import io.epona.journal.segment.JournalDamageMonitor;
 import io.epona.journal.segment.JournalRecordFormat;
@@ -417,6 +418,11 @@ public final class SegmentJournal implements Journal {
     @Override
     public void onDamage(LongConsumer listener) {
         damage.listen(listener);
+    }
+
+    @Override
+    public BackgroundJobs jobs() {
+        return maintenance.jobs();
     }
 
     /** The damage that the owner has read. */

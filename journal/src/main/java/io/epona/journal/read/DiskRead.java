@@ -17,6 +17,7 @@ public final class DiskRead {
     private int length;
     private Throwable failure;
     private long spentNs;
+    private long endedNs;
     private boolean isDone;
 
     /** Null unless the read is awaited. */
@@ -56,7 +57,8 @@ public final class DiskRead {
         } catch (IOException | RuntimeException | OutOfMemoryError | InternalError e) {
             failure = e;
         }
-        spentNs = nanoTime.getAsLong() - startNs;
+        endedNs = nanoTime.getAsLong();
+        spentNs = endedNs - startNs;
         onEnded.accept(this);
     }
 
@@ -72,6 +74,11 @@ public final class DiskRead {
     /** Null unless the read is done and has failed. */
     Throwable failure() {
         return isDone ? failure : null;
+    }
+
+    /** Whether the read is done, and failed longer ago than this. */
+    boolean hasFailedBefore(long ageNs) {
+        return failure() != null && nanoTime.getAsLong() - endedNs > ageNs;
     }
 
     long spentNs() {

@@ -2,6 +2,7 @@ package io.epona.journal.read;
 
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.job.JobRetry;
 import io.epona.journal.segment.SegmentHeader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -34,6 +36,9 @@ public final class ReadCache {
 
     /** How often a page is read before its failure is reported. Only the first attempt is shared with neighbours. */
     private static final int MAX_ATTEMPTS = 3;
+
+    /** An older failure says nothing about the disk as it is now. This is less than the pause of a failed job. */
+    private static final long FAILURE_VALIDITY_NS = TimeUnit.MILLISECONDS.toNanos(JobRetry.MIN_PAUSE_MS / 2);
 
     private final StorageDirectory directory;
     private final PendingReads reads;
@@ -79,9 +84,10 @@ public final class ReadCache {
             return (int) (end - start);
         }
 
-        /** Whether its bytes are, or will be, valid up to a position or its own end. */
+        /** Whether its bytes, or its failure, are or will be valid up to a position or its own end. */
         boolean isValidTo(long position) {
-            return Math.min(end, position) <= validEnd;
+            return Math.min(end, position) <= validEnd
+                    && !(attempt == MAX_ATTEMPTS && read.hasFailedBefore(FAILURE_VALIDITY_NS));
         }
     }
 
@@ -114,6 +120,10 @@ public final class ReadCache {
                 extent = request(segmentBase, at, extent.attempt + 1);
             }
             isLoaded &= reads.await(extent.read);
+            if (extent.attempt == MAX_ATTEMPTS && (!extent.read.isDone() || extent.read.failure() != null)) {
+                // The failure of a last attempt could expire while later pages are awaited, and so on for ever.
+                break;
+            }
             at = extent.end;
         }
         return isLoaded;

@@ -343,7 +343,7 @@ final class CoreComponents {
         journalRetention.keepFor(
                 indexedJournal.pins()::oldest, state.site(), state.large(), state.history(), retention);
         JournalCompactor compactor = new JournalCompactor(
-                journal, state, storage, recorded, journalRetention, settings.heapBudget(), loop::nanoTime, clock);
+                journal, state, storage, recorded, journalRetention, settings.heapBudget(), loop, clock);
         BacklogSorter sorter = new BacklogSorter(journal, state, compactor, settings.heapBudget(), loop, clock);
         return new JournalMaintenance(
                 settings,

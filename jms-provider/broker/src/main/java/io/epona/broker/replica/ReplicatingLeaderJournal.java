@@ -13,6 +13,7 @@ import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.SegmentJournal;
+import io.epona.journal.job.BackgroundJobs;
 import io.epona.journal.timing.DurationHistogram;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -455,6 +456,11 @@ final class ReplicatingLeaderJournal implements Journal {
     @Override
     public void onDamage(LongConsumer onDamaged) {
         journal.onDamage(onDamaged);
+    }
+
+    @Override
+    public BackgroundJobs jobs() {
+        return journal.jobs();
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.RewriteBudget;
 import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -216,7 +217,7 @@ public final class DestinationRetention implements HistoryArchiver {
         if (pass == null && (archive.isEmpty() || !beginPass(isDiskFilling))) {
             return archive.isEmpty();
         }
-        if (!pass.step(appendLimit, copiedLength, scanLength)) {
+        if (!stepPass(appendLimit, copiedLength)) {
             if (pass.isAwaitingRead()) {
                 onCold.run();
             }
@@ -227,6 +228,16 @@ public final class DestinationRetention implements HistoryArchiver {
             pass = null;
         }
         return pass != null;
+    }
+
+    /** A scan that has failed may have lost its place, so the next attempt is a new pass, as after a crash. */
+    private boolean stepPass(long appendLimit, long copiedLength) {
+        try {
+            return pass.step(appendLimit, copiedLength, scanLength);
+        } catch (JournalFailedException e) {
+            pass = null;
+            throw e;
+        }
     }
 
     private void forgetDroppedPass() {

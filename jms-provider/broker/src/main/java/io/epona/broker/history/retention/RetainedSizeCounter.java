@@ -10,7 +10,7 @@ import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.broker.storage.index.JournalReadBudget;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
-import io.epona.logging.AsyncLogger;
+import io.epona.journal.job.JobRetry;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /**
@@ -21,8 +21,6 @@ import io.epona.shaded.org.agrona.collections.LongArrayList;
  * failover, those that a destination had before it was given retention, and those of an exceptionally long duty cycle.
  */
 final class RetainedSizeCounter {
-    private static final AsyncLogger LOGGER = AsyncLogger.of(RetainedSizeCounter.class);
-
     /** How many messages are noted between two steps. */
     static final int NOTED_LIMIT = 64 * 1024;
 
@@ -31,8 +29,6 @@ final class RetainedSizeCounter {
 
     /** How long after new messages an idle broker runs a duty cycle, in which compaction sees the new sizes. */
     private static final long WAKE_MS = 1_000;
-
-    private static final long RETRY_MS = 10_000;
 
     private final MessageHistoryMetadata history;
     private final MessageNumberSequence numbers;
@@ -43,6 +39,7 @@ final class RetainedSizeCounter {
     private final BrokerEventLoop loop;
     private final JournalReadBudget budget = new JournalReadBudget();
     private final Runnable requestCycle;
+    private final JobRetry retry;
 
     /** The destination, number and length of each message that was appended since the last step. */
     private final LongArrayList noted = new LongArrayList();
@@ -54,8 +51,8 @@ final class RetainedSizeCounter {
     private JournalMessageScanner scanner;
 
     private long scannedUpTo;
+    private boolean hasScanFailed;
     private boolean isWakeScheduled;
-    private boolean isPaused;
 
     RetainedSizeCounter(
             MessageHistoryMetadata history,
@@ -71,6 +68,7 @@ final class RetainedSizeCounter {
         this.policies = policies;
         this.loop = loop;
         this.requestCycle = loop::requestCycle;
+        this.retry = journal.jobs().newRetry("retention");
     }
 
     /** The position before which all messages are counted. */
@@ -101,12 +99,15 @@ final class RetainedSizeCounter {
         } else if (archive.countedUpTo() >= notedAfter) {
             scanner = null;
             countNoted();
-        } else if (!isPaused) {
+        } else if (!retry.isPaused()) {
             scan(length);
+        }
+        if (scanner == null) {
+            retry.onSuccess();
         }
         noted.clear();
         notedAfter = archive.isEmpty() ? NOT_NOTING : numbers.last();
-        return scanner != null && !isPaused && !budget.isAwaitingRead();
+        return scanner != null && !retry.isPaused() && !budget.isAwaitingRead();
     }
 
     private void countNoted() {
@@ -133,7 +134,8 @@ final class RetainedSizeCounter {
     private void scan(int length) {
         // Compaction may drop the start of a large transaction that is counted, while the scan is still in it.
         boolean isDropped = scanner != null && (position() < journal.oldestPosition() || scanner.isLost());
-        if (scanner == null || isDropped || scannedUpTo != archive.countedUpTo()) {
+        if (scanner == null || hasScanFailed || isDropped || scannedUpTo != archive.countedUpTo()) {
+            hasScanFailed = false;
             scannedUpTo = archive.countedUpTo();
             scanner = JournalMessageScanner.ofAllAppended(indexedJournal, history, scannedUpTo);
         }
@@ -158,23 +160,15 @@ final class RetainedSizeCounter {
             // The scan has reported and skipped any damage. One that has returned from a commit to the dropped start of
             // its transaction is replaced in the next step.
             if (!e.isDamage() && !scanner.isLost()) {
-                pause(e);
+                // The scanner stays during the pause, since its position keeps the segment from being dropped
+                // uncounted.
+                hasScanFailed = true;
+                retry.pauseAfter(e, loop::schedule);
             }
         } finally {
             scanner.close();
         }
         archive.setCountedUpTo(scannedUpTo);
         scanner = isComplete ? null : scanner;
-    }
-
-    /** A segment that cannot be read may become readable again, and must not be dropped uncounted. */
-    private void pause(JournalFailedException e) {
-        LOGGER.error("retained messages cannot be counted, the log will grow: cause={}", e.getMessage());
-        isPaused = true;
-        loop.schedule(RETRY_MS, () -> {
-            isPaused = false;
-            scanner = null;
-            loop.requestCycle();
-        });
     }
 }

@@ -5,6 +5,7 @@ import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.StorageReleaser;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.recovery.compaction.SegmentCopier.Progress;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.body.ExternalBodyStore;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
@@ -20,11 +21,11 @@ import io.epona.broker.storage.site.SiteStore;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
+import io.epona.journal.job.JobRetry;
 import io.epona.journal.timing.FlightRecorderDetector;
 import io.epona.logging.AsyncLogger;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /**
@@ -96,7 +97,8 @@ public final class JournalCompactor {
     private final DestinationRegistry destinations;
     private final List<JournaledState> recorded;
     private final JournalRetention retention;
-    private final LongSupplier nanoTime;
+    private final BrokerEventLoop loop;
+    private final JobRetry retry;
     private final JournalEffectWriter effects;
     private final ExpectedJournalStart logStart;
     private final SiteStore site;
@@ -127,7 +129,6 @@ public final class JournalCompactor {
     private long seenLive;
     private long writtenAfterStep;
     private long liveAfterStep;
-    private boolean isSuspended;
     /** Whether only damaged messages remain in the segment. */
     private boolean isAwaitingQuarantine;
 
@@ -158,9 +159,9 @@ public final class JournalCompactor {
             List<JournaledState> recorded,
             JournalRetention retention,
             long heapBudget,
-            LongSupplier nanoTime,
+            BrokerEventLoop loop,
             EpochClock clock) {
-        this.nanoTime = nanoTime;
+        this.loop = loop;
         this.retention = retention;
         this.journal = journal;
         this.storage = storage;
@@ -169,6 +170,7 @@ public final class JournalCompactor {
         this.router = state.router();
         this.destinations = state.destinations();
         this.recorded = recorded;
+        retry = journal.jobs().newRetry("compaction");
         effects = state.effects();
         logStart = state.logStart();
         site = state.site();
@@ -208,7 +210,7 @@ public final class JournalCompactor {
         liveAfterStep = journal.liveLength();
         reserveRoomForState();
         long copied = !copier.isOpen() ? 0 : Math.min(copiedLength, segmentEnd - journal.oldestPosition());
-        boolean isPaced = pass.pacesReserve() && !isSuspended && (copier.isOpen() || isNeeded());
+        boolean isPaced = pass.pacesReserve() && !retry.isPaused() && (copier.isOpen() || isNeeded());
         reserve.onCompactionStep(copied, isPaced ? pass.withheldLength(journal.oldestPosition() + copied) : 0);
         return isMoreDue;
     }
@@ -235,7 +237,7 @@ public final class JournalCompactor {
 
     /** Whether more garbage is harmless: the disk has room for it, and nothing keeps compaction from freeing it. */
     boolean acceptsGarbage() {
-        return !isSuspended
+        return !retry.isFailing()
                 && !isAwaitingQuarantine
                 && !retention.hasReaders()
                 && pass.hasAmpleRoom(passLength() / SORT_ROOM_DIVISOR);
@@ -258,7 +260,7 @@ public final class JournalCompactor {
         isAwaitingRead = false;
         isYielding = false;
         long backlogLimit = pass.isBehind() ? CATCH_UP_BACKLOG_LIMIT : BACKLOG_LIMIT;
-        if (isSuspended || journal.appendPosition() - journal.durablePosition() > backlogLimit) {
+        if (retry.isPaused() || journal.appendPosition() - journal.durablePosition() > backlogLimit) {
             return false;
         }
         finishDamagedSegment();
@@ -271,41 +273,46 @@ public final class JournalCompactor {
             isOutOfRoom = true;
             return false;
         }
-        try {
-            long before = journal.appendPosition();
-            long writtenBefore = effects.writtenLength();
-            boolean isDone = copyLiveMessages(before + limit)
-                    && bodyCompactor.step(before + limit, this::hasRoomFor, () -> isAwaitingRead = true)
-                    && (logStart.isDropped(segmentEnd)
-                            || hasRoomFor(history.archive().maxTruncationLength()))
-                    && fetchForDrop()
-                    && retention.archiveOldest(
-                            before + limit,
-                            copiedLength + journal.appendPosition() - before,
-                            () -> isAwaitingRead = true)
-                    && (logStart.isDropped(segmentEnd) || rewriteState());
-            copiedLength += journal.appendPosition() - before;
-            journal.discountCopies(journal.appendPosition() - before);
-            copiedRecordsLength += effects.writtenLength() - writtenBefore;
-            if (event != null) {
-                event.addCopied(journal.appendPosition() - before);
-            }
-            if (isDone) {
-                drop();
-            }
-            unspentLength = isAwaitingRead ? before + limit - journal.appendPosition() : 0;
-            seenAppended += journal.appendPosition() - before;
-        } catch (JournalFailedException e) {
-            // An unreadable segment must not be dropped, since it may become readable again. The broker keeps running.
-            isSuspended = true;
-            LOGGER.error(
-                    "compaction suspended, the log will grow: position={} cause={}", copier.position(), e.toString());
+        long before = journal.appendPosition();
+        long writtenBefore = effects.writtenLength();
+        boolean isDone = copyOldest(before + limit);
+        copiedLength += journal.appendPosition() - before;
+        journal.discountCopies(journal.appendPosition() - before);
+        copiedRecordsLength += effects.writtenLength() - writtenBefore;
+        if (event != null) {
+            event.addCopied(journal.appendPosition() - before);
         }
-        return !isSuspended
+        if (isDone) {
+            drop();
+        }
+        unspentLength = isAwaitingRead ? before + limit - journal.appendPosition() : 0;
+        seenAppended += journal.appendPosition() - before;
+        return !retry.isPaused()
                 && !isAwaitingQuarantine
                 && !isOutOfRoom
                 && !isAwaitingRead
                 && (copier.isOpen() || isNeeded());
+    }
+
+    /**
+     * Continues to copy what is needed of the oldest segment, and returns whether it may be dropped. After a failed read,
+     * a later step continues with the same record.
+     */
+    private boolean copyOldest(long appendLimit) {
+        long before = journal.appendPosition();
+        try {
+            return copyLiveMessages(appendLimit)
+                    && bodyCompactor.step(appendLimit, this::hasRoomFor, () -> isAwaitingRead = true)
+                    && (logStart.isDropped(segmentEnd)
+                            || hasRoomFor(history.archive().maxTruncationLength()))
+                    && fetchForDrop()
+                    && retention.archiveOldest(
+                            appendLimit, copiedLength + journal.appendPosition() - before, () -> isAwaitingRead = true)
+                    && (logStart.isDropped(segmentEnd) || rewriteState());
+        } catch (JournalFailedException e) {
+            retry.pauseAfter(e, loop::schedule);
+            return false;
+        }
     }
 
     /** The newest segment cannot be dropped, and an idle broker would never fill it. */
@@ -459,8 +466,8 @@ public final class JournalCompactor {
                     "segment is still referenced, but no live message was found in it: end=" + segmentEnd);
         }
         isAwaitingQuarantine = true;
-        if (reportedNs == 0 || nanoTime.getAsLong() - reportedNs >= REPORT_PAUSE_NS) {
-            reportedNs = nanoTime.getAsLong();
+        if (reportedNs == 0 || loop.nanoTime() - reportedNs >= REPORT_PAUSE_NS) {
+            reportedNs = loop.nanoTime();
             copier.damaged().forEachOrderedLong(reports::report);
         }
     }
@@ -497,6 +504,7 @@ public final class JournalCompactor {
         droppedPosition = journal.appendPosition();
         pass.onDropped(length - copiedLength, copiedRecordsLength - length);
         copier.close();
+        retry.onSuccess();
         if (event != null) {
             event.end(journal.logLength());
         }

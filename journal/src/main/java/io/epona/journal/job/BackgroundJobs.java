@@ -1,0 +1,31 @@
+package io.epona.journal.job;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The lasting failures of the background jobs that work on one journal. The journal holds them, because a follower and a
+ * standby have no serving broker that could. Any thread.
+ */
+public final class BackgroundJobs {
+    private final LongSupplier nanoTime;
+    private final Map<String, String> causes = new ConcurrentSkipListMap<>();
+
+    public BackgroundJobs(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** @param job its name in the log and in {@link #failures}; no other running job has it */
+    public JobRetry newRetry(String job) {
+        return new JobRetry(job, nanoTime, causes);
+    }
+
+    /** The jobs that keep failing, each with its last cause; empty if there are none. Never blocks. */
+    public String failures() {
+        return causes.entrySet().stream()
+                .map(each -> each.getKey() + " (" + each.getValue() + ")")
+                .collect(Collectors.joining(", "));
+    }
+}
