@@ -415,7 +415,7 @@ final class CoreComponents {
         ReportComponents reports =
                 new ReportComponents(state, deliveries, connections, indexedJournal, catchUp, settings, access, clock);
         reports.addBrokerReports(flow, leadership, new SiteReport(site));
-        reports.addLatencyReports(loop);
+        reports.addLatencyReports(loop, () -> dutyCycle.maintenance().sorter().copiedLength());
         reports.addDestinationReports(scheduler);
         reports.addShardReports(shardMaps, shardConnections(), moves.progress::rows);
         return reports.handler()

@@ -10,9 +10,12 @@ import io.epona.journal.Journal;
 import io.epona.journal.JournalCursor;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.SegmentJournal;
+import io.epona.protocol.wire.InspectedDecoder;
 import io.epona.testing.Extended;
 import io.epona.testing.Seeds;
 import io.epona.testing.driver.ModelDestinationName;
+import io.epona.testing.driver.ModelMessage;
+import io.epona.testing.driver.ModelMessageProperties;
 import io.epona.testing.driver.ModelSelector;
 import io.epona.testing.driver.RestartKind;
 import java.util.ArrayList;
@@ -109,11 +112,26 @@ class BacklogCompactionTest {
 
         sort();
         assertSorted(COUNT);
+        assertTrue(reportedSortedBytes() >= COUNT * LENGTH);
         disk.kill();
         sort();
 
         assertEquals(0, broker.core().sorter().copiedLength());
         disk.assertLedgerBalances();
+    }
+
+    private long reportedSortedBytes() {
+        WireConnection.Frame frame =
+                new WireAdmin(disk.simulation()).inspect("waits", "", 0).accepted();
+        InspectedDecoder page = new InspectedDecoder().wrapAndApplyHeader(frame.buffer(), 0, frame.header());
+        List<String> columns = new ArrayList<>();
+        page.columns().forEach(column -> columns.add(column.name()));
+        List<Long> numbers = new ArrayList<>();
+        page.cells().forEach(cell -> {
+            numbers.add(cell.number());
+            cell.text();
+        });
+        return numbers.get(columns.indexOf("sortedBytes"));
     }
 
     static LongStream seeds() {
@@ -266,6 +284,77 @@ class BacklogCompactionTest {
         for (int round = 0; round < 2; round++) {
             QUEUES.forEach(queue -> disk.send(List.of(queue), 40, LENGTH));
         }
+
+        sort();
+
+        assertEquals(List.of(), copies());
+    }
+
+    private static ModelMessage with(ModelMessage message, int priority, long expirationMs, String color) {
+        var properties = new ModelMessageProperties(null, null, color, null);
+        return new ModelMessage(
+                message.id(), message.destination(), true, priority, 0, expirationMs, properties, message.body());
+    }
+
+    @ParameterizedTest(name = "{0} queues")
+    @ValueSource(ints = {1, 3})
+    void shouldLeaveQueuesWhosePrioritiesAreMixed(int queueCount) {
+        start(Seeds.any(), 40, false);
+        disk.vary((number, message) -> with(message, number % 10, 0, ""));
+        disk.send(QUEUES.subList(0, queueCount), COUNT, LENGTH);
+
+        sort();
+
+        assertEquals(List.of(), copies());
+    }
+
+    @Test
+    void shouldSortWholeQueuesThatHaveSomeUrgentMessages() {
+        start(Seeds.any(), 40, false);
+        disk.vary((number, message) -> with(message, number % 7 == 0 ? 9 : 4, 0, ""));
+        disk.send(QUEUES, COUNT, LENGTH);
+
+        sort();
+
+        assertSorted(COUNT);
+    }
+
+    @Test
+    void shouldLeaveASubscriptionThatSelectsAFewMessagesOfEachBatch() {
+        start(Seeds.any(), 40, false);
+        ModelDestinationName topic = ModelDestinationName.topic("events");
+        disk.subscribe(topic, 1, ModelSelector.RED);
+        disk.retain(topic);
+        disk.vary((number, message) -> with(message, 4, 0, number % 5 == 0 ? "red" : "blue"));
+        disk.send(List.of(topic), 2 * COUNT, LENGTH);
+
+        sort();
+
+        assertEquals(0, broker.core().sorter().copiedLength());
+    }
+
+    @Test
+    void shouldLeaveAQueueWhoseMessagesAreSeparatedOnlyByThoseThatExpireSoon() {
+        start(Seeds.any(), 80, false);
+        long soonMs = disk.simulation().nowMs() + 50_000;
+        disk.vary((number, message) -> with(message, 4, number % 5 == 0 ? 0 : soonMs, ""));
+        // Another queue's messages widen the span of each chunk, so that its entries are examined.
+        for (int i = 0; i < 4; i++) {
+            disk.send(List.of(QUEUES.get(0)), COUNT / 4, LENGTH);
+            disk.send(List.of(STREAM), 8, SEGMENT_LENGTH / 2);
+        }
+
+        sort();
+
+        assertEquals(List.of(), copies());
+    }
+
+    @Test
+    void shouldLeaveScatteredMessagesThatExpireSoon() {
+        start(Seeds.any(), 40, false);
+        long soonMs = disk.simulation().nowMs() + 50_000;
+        disk.vary((number, message) -> with(message, 4, soonMs, ""));
+        disk.send(QUEUES, COUNT, LENGTH);
 
         sort();
 

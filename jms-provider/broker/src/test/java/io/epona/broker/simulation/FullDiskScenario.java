@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.agrona.concurrent.EpochClock;
 
@@ -56,6 +57,7 @@ final class FullDiskScenario {
     private int lastConsumer;
     private int lastQueue;
     private long expirationMs;
+    private BiFunction<Integer, ModelMessage, ModelMessage> variation = (number, message) -> message;
 
     FullDiskScenario(long seed, int segments) {
         this(seed, segments, false);
@@ -125,10 +127,17 @@ final class FullDiskScenario {
         simulation.broker.cluster().setMemberBehind(isBehind);
     }
 
+    /** Changes the messages that are sent from now on, given their numbers. */
+    void vary(BiFunction<Integer, ModelMessage, ModelMessage> newVariation) {
+        variation = newVariation;
+    }
+
     private ModelMessage message(ModelDestinationName destination, int length) {
         SeededTestMessageBody body = new SeededTestMessageBody(1, length);
-        return new ModelMessage(
-                "m" + ++lastMessage, destination, true, 4, 0, expirationMs, ModelMessageProperties.NONE, body);
+        String id = "m" + ++lastMessage;
+        return variation.apply(
+                lastMessage,
+                new ModelMessage(id, destination, true, 4, 0, expirationMs, ModelMessageProperties.NONE, body));
     }
 
     /** Sends one message to each destination in turn, and returns whether all were accepted. */
@@ -190,11 +199,14 @@ final class FullDiskScenario {
     }
 
     void subscribe(ModelDestinationName topic, int count) {
+        subscribe(topic, count, ModelSelector.ALL);
+    }
+
+    void subscribe(ModelDestinationName topic, int count, ModelSelector selector) {
         for (int i = 0; i < count; i++) {
             ModelConsumerSpec.Kind kind = ModelConsumerSpec.Kind.SHARED_DURABLE;
             String name = topic.name() + i;
-            clients.open(
-                    new ModelConsumerSpec(++lastConsumer, PLAIN, topic, ModelSelector.ALL, kind, name, false, 0, 0));
+            clients.open(new ModelConsumerSpec(++lastConsumer, PLAIN, topic, selector, kind, name, false, 0, 0));
             clients.close(lastConsumer, List.of());
         }
     }

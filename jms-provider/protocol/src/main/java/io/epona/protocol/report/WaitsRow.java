@@ -33,5 +33,10 @@ public record WaitsRow(
         long durablePosition,
 
         @Metric(name = "journal_pending_bytes", help = "Size of the records that wait for the disk, or for a quorum")
-        long pendingBytes)
+        long pendingBytes,
+
+        @Metric(
+                name = "journal_sorted_bytes_total",
+                help = "Bytes that the broker has copied within the journal in order to sort backlogs")
+        long sortedBytes)
         implements Row {}

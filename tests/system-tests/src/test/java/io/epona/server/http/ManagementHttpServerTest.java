@@ -60,6 +60,7 @@ class ManagementHttpServerTest {
                     "epona_received_messages_total 1.0",
                     "epona_journal_read_seconds_count 0",
                     "epona_journal_cache_misses_total 0.0",
+                    "epona_journal_sorted_bytes_total 0.0",
                     "# TYPE epona_event_loop_longest_stall_seconds gauge",
                     "# TYPE epona_sync_seconds histogram",
                     "epona_sync_seconds_bucket{le=\"+Inf\"} 0")) {

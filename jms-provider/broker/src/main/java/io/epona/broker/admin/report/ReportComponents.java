@@ -30,6 +30,7 @@ import io.epona.protocol.report.WaitsRow;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.agrona.concurrent.EpochClock;
 
 /** Wires the reports to the parts of the broker that they read. It is not used once the broker serves. */
@@ -103,7 +104,7 @@ public final class ReportComponents {
         handler.with(ReportType.PROMOTION, new PromotionReport(state.site()::state));
     }
 
-    public void addLatencyReports(BrokerEventLoop loop) {
+    public void addLatencyReports(BrokerEventLoop loop, LongSupplier sortedLength) {
         JournalReads reads = journal.journal().reads();
         handler.with(ReportType.SYNCS, new LatencyHistogramReport(journal.journal()::syncTimes));
         handler.with(
@@ -116,7 +117,13 @@ public final class ReportComponents {
             long durablePosition = journal.journal().durablePosition();
             long pendingBytes = journal.journal().appendPosition() - durablePosition;
             page.add(new WaitsRow(
-                    read.times().sumNs(), read.readBytes(), read.missCount(), stallMs, durablePosition, pendingBytes));
+                    read.times().sumNs(),
+                    read.readBytes(),
+                    read.missCount(),
+                    stallMs,
+                    durablePosition,
+                    pendingBytes,
+                    sortedLength.getAsLong()));
         });
     }
 

@@ -193,6 +193,11 @@ public final class QueueEntryChunk extends DeadlineHeap.Node {
         return highestPosition;
     }
 
+    /** The priority of its messages. */
+    public int priority() {
+        return lane.priority();
+    }
+
     QueuePriorityLane lane() {
         return lane;
     }

@@ -1,6 +1,7 @@
 package io.epona.broker.recovery.compaction;
 
 import io.epona.broker.destination.DestinationRegistry;
+import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -14,14 +15,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.agrona.concurrent.EpochClock;
 
 /**
  * Finds the segments that are worth sorting, from the positions in the queues' entries. It examines each entry
  * of a <i>standing</i> backlog, one that will not be consumed soon, once. Event loop only.
  *
- * <p>A <i>run</i> is a series of a lane's messages that lie close enough to share a read. It is <i>scattered</i> if it
+ * <p>A <i>run</i> is a series of a queue's messages that lie close enough to share a read. It is <i>scattered</i> if it
  * is short, and the next runs are near enough for the {@link SortBuffer} to join them.
+ *
+ * <p>Sorting moves whole records, and a batch record may mix priorities, or the messages of several selectors. So the
+ * survey judges a queue by the priority that has most of its bytes, and leaves out subscriptions with a selector.
  */
 final class ScatterSurvey {
     /** Messages are left alone if they expire within this time, or if their queue drains within it. */
@@ -41,6 +47,8 @@ final class ScatterSurvey {
 
     private static final int MIN_TOTAL_DIVISOR = 4;
 
+    private static final int MIXED = -1;
+
     private final Journal journal;
     private final DestinationRegistry destinations;
     private final MessageHistoryMetadata history;
@@ -50,9 +58,6 @@ final class ScatterSurvey {
 
     /** The size of the scattered runs, by the base position of their segment. */
     private final TreeMap<Long, Long> segments = new TreeMap<>();
-
-    /** By topic, the message count of its longest subscription. */
-    private final Map<String, Long> longestCounts = new HashMap<>();
 
     private Map<MessageQueue, Backlog> backlogs = new HashMap<>();
 
@@ -64,20 +69,18 @@ final class ScatterSurvey {
 
     private static final class Backlog {
         private final MessageQueue queue;
-        private final Lane[] lanes = new Lane[MessageQueue.PRIORITIES];
         private long removedCount;
+        private int priority;
         private boolean isScattered;
+
+        // The last message that was examined, and the current run
+        private long number;
+        private long runStart;
+        private long runLength;
 
         Backlog(MessageQueue queue) {
             this.queue = queue;
         }
-    }
-
-    /** How far a lane has been examined, and its current run. */
-    private static final class Lane {
-        private long number;
-        private long runStart;
-        private long runLength;
     }
 
     ScatterSurvey(Journal journal, BrokerState state, EpochClock clock, int bufferCapacity) {
@@ -107,27 +110,36 @@ final class ScatterSurvey {
         backlogs = new HashMap<>();
         unexamined.clear();
         isAnyDraining = false;
-        longestCounts.clear();
         destinations.durableQueues().forEach(queue -> {
-            if (queue.byteCount() >= journal.segmentLength() / MIN_BACKLOG_DIVISOR) {
-                Backlog backlog = previous.get(queue);
-                if (backlog != null
-                        && (queue.removedCount() - backlog.removedCount) * SOON_MS / elapsedMs < queue.messageCount()) {
-                    unexamined.add(backlog);
-                } else {
-                    isAnyDraining |= backlog != null;
-                    backlog = new Backlog(queue);
-                }
-                backlog.removedCount = queue.removedCount();
-                backlogs.put(queue, backlog);
-                if (queue.fullName().isTopic()) {
-                    longestCounts.merge(queue.fullName().destination(), queue.messageCount(), Math::max);
-                }
+            if (!queue.fullName().isTopic()) {
+                watch(queue, previous.get(queue), elapsedMs);
             }
         });
+        for (DurableSubscription subscription : destinations.subscriptions()) {
+            if (subscription.definition().selector() == null) {
+                watch(subscription.queue(), previous.get(subscription.queue()), elapsedMs);
+            }
+        }
         segments.headMap(hasScattered() ? journal.oldestPosition() : Long.MAX_VALUE)
                 .clear();
         return unexamined.size() < backlogs.size();
+    }
+
+    /** @param known null if the last review has not watched the queue */
+    private void watch(MessageQueue queue, Backlog known, long elapsedMs) {
+        if (queue.byteCount() < journal.segmentLength() / MIN_BACKLOG_DIVISOR) {
+            return;
+        }
+        Backlog backlog = known;
+        if (known != null && (queue.removedCount() - known.removedCount) * SOON_MS / elapsedMs < queue.messageCount()) {
+            known.priority = mainPriority(queue);
+            unexamined.add(known);
+        } else {
+            isAnyDraining |= known != null;
+            backlog = new Backlog(queue);
+        }
+        backlog.removedCount = queue.removedCount();
+        backlogs.put(queue, backlog);
     }
 
     /** Whether the last review found a backlog that is being drained, whose consumers may need the disk for reads. */
@@ -157,9 +169,7 @@ final class ScatterSurvey {
     /** Examines some entries. After the last ones, returns the segments to sort, oldest first, if they are enough. */
     List<Long> step(QueueScanBudget budget) {
         while (isStepDue()) {
-            for (int priority = 0; priority < MessageQueue.PRIORITIES; priority++) {
-                examine(unexamined.element(), priority, budget);
-            }
+            examine(unexamined.element(), budget);
             if (budget.isSpent()) {
                 return List.of();
             }
@@ -175,24 +185,34 @@ final class ScatterSurvey {
         return dense;
     }
 
-    private void examine(Backlog backlog, int priority, QueueScanBudget budget) {
+    private void examine(Backlog backlog, QueueScanBudget budget) {
         budget.chargeEntry();
-        Lane lane = backlog.lanes[priority] == null ? new Lane() : backlog.lanes[priority];
-        QueueEntryChunk chunk = backlog.queue.chunkBeyond(priority, lane.number);
+        int priority = backlog.priority;
+        QueueEntryChunk chunk = priority == MIXED ? null : backlog.queue.chunkBeyond(priority, backlog.number);
         while (chunk != null && !budget.isSpent()) {
             budget.chargeEntry();
-            backlog.lanes[priority] = lane;
-            if (!tryExamine(backlog, lane, chunk, budget)) {
+            if (!tryExamine(backlog, chunk, budget)) {
                 budget.awaitRead();
                 return;
             }
-            lane.number = chunk.lastNumber();
-            chunk = backlog.queue.chunkAfter(priority, lane.number);
+            backlog.number = chunk.lastNumber();
+            chunk = backlog.queue.chunkAfter(priority, backlog.number);
         }
     }
 
+    /** The priority that has at least half of a queue's bytes, or {@link #MIXED}. */
+    private static int mainPriority(MessageQueue queue) {
+        long[] lengths = new long[MessageQueue.PRIORITIES];
+        queue.forEachChunk(chunk -> lengths[chunk.priority()] += chunk.retainedBytes());
+        long total = LongStream.of(lengths).sum();
+        return IntStream.range(0, lengths.length)
+                .filter(priority -> 2 * lengths[priority] >= total)
+                .findFirst()
+                .orElse(MIXED);
+    }
+
     /** Pages a chunk in only if it may be scattered. Returns false if a read has to end first. */
-    private boolean tryExamine(Backlog backlog, Lane lane, QueueEntryChunk chunk, QueueScanBudget budget) {
+    private boolean tryExamine(Backlog backlog, QueueEntryChunk chunk, QueueScanBudget budget) {
         if (chunk.liveCount() == 0
                 || chunk.highestPosition() - chunk.lowestPosition() <= MAX_SPAN_FACTOR * chunk.retainedBytes()) {
             return true;
@@ -204,38 +224,33 @@ final class ScatterSurvey {
         } else if (!chunk.fetch()) {
             return false;
         }
-        examineEntries(backlog, lane, chunk, budget);
+        examineEntries(backlog, chunk, budget);
         return true;
     }
 
-    private void examineEntries(Backlog backlog, Lane lane, QueueEntryChunk chunk, QueueScanBudget budget) {
+    private void examineEntries(Backlog backlog, QueueEntryChunk chunk, QueueScanBudget budget) {
         long soonMs = clock.time() + SOON_MS;
-        // Shared records are sorted with the longest subscription, which does little for a much shorter one.
-        boolean isMinor = backlog.queue.messageCount()
-                < longestCounts.getOrDefault(backlog.queue.fullName().destination(), 0L) / 2;
         chunk.forEachLive(index -> {
             budget.chargeEntry();
             long position = chunk.position(index);
-            int shares = QueueEntryAttributes.shares(chunk.traits(index));
-            if (isMinor && shares > 1
-                    || chunk.number(index) <= lane.number
-                    || position < 0
-                    || chunk.isExpired(index, soonMs)) {
+            if (chunk.number(index) <= backlog.number || position < 0) {
                 return;
             }
-            long distance = position - lane.runStart;
-            if (distance < 0 || distance > MAX_SPAN_FACTOR * lane.runLength) {
+            long distance = position - backlog.runStart;
+            if (distance < 0 || distance > MAX_SPAN_FACTOR * backlog.runLength) {
+                // A message that expires soon is no reason to sort. It is no gap either, since it would be copied too.
                 if (distance > 0
                         && distance <= maxRunDistance
-                        && lane.runLength > 0
-                        && lane.runLength < SHORT_RUN_LENGTH) {
+                        && backlog.runLength > 0
+                        && backlog.runLength < SHORT_RUN_LENGTH
+                        && !chunk.isExpired(index, soonMs)) {
                     backlog.isScattered = true;
-                    add(position, lane.runLength / shares);
+                    add(position, backlog.runLength / QueueEntryAttributes.shares(chunk.traits(index)));
                 }
-                lane.runStart = position;
-                lane.runLength = 0;
+                backlog.runStart = position;
+                backlog.runLength = 0;
             }
-            lane.runLength += chunk.length(index);
+            backlog.runLength += chunk.length(index);
         });
     }
 

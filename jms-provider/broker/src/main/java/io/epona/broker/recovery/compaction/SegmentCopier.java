@@ -218,11 +218,8 @@ final class SegmentCopier {
     }
 
     /** A large transaction's messages to a destination keep their order, since only consecutive ones form batches. */
-    private long keyOf(JournalMessageRecord stored, MessageQueue queue) {
-        if (stored.transaction() != 0 || queue == null) {
-            return -stored.destination();
-        }
-        return (long) queue.number() * MessageQueue.PRIORITIES + lookup.priorityOf(stored.stored());
+    private static long keyOf(JournalMessageRecord stored, MessageQueue queue) {
+        return stored.transaction() != 0 || queue == null ? -stored.destination() : queue.number();
     }
 
     private Progress copyHeld(HeldRecord held) {
