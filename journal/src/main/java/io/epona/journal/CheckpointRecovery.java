@@ -43,6 +43,11 @@ final class CheckpointRecovery {
         return isUnusable;
     }
 
+    /** The position up to which the checkpoint proves the log to be synced; 0 without one. */
+    long syncedPosition() {
+        return syncedPosition;
+    }
+
     /** The position of the first replayed record. */
     long startPosition() {
         return startPosition;

@@ -54,8 +54,9 @@ final class JournalRecovery {
     RecoveredJournal run() throws IOException, JournalOpenException {
         JournalSegmentListing listing = new JournalSegmentListing(directory);
         List<SegmentHeader> segments = listing.load();
+        boolean hasNextRecords = listing.checkNext();
         if (segments.isEmpty()) {
-            clearFiles(listing, new ArrayList<>());
+            clearFiles(listing, false, new ArrayList<>());
             return create();
         }
         long startNs = System.nanoTime();
@@ -73,17 +74,18 @@ final class JournalRecovery {
         }
         List<SpareSegmentPool.Spare> spares = SpareSegmentPool.find(
                 directory, config.segmentLength(), segments.get(0).journalId());
-        clearFiles(listing, spares);
-        return truncateAndSync(segments, scan, spares);
+        clearFiles(listing, hasNextRecords, spares);
+        return truncateAndSync(segments, scan, checkpoint.syncedPosition(), spares);
     }
 
-    private void clearFiles(JournalSegmentListing listing, List<SpareSegmentPool.Spare> spares) throws IOException {
+    private void clearFiles(JournalSegmentListing listing, boolean hasNextRecords, List<SpareSegmentPool.Spare> spares)
+            throws IOException {
         if (listing.headlessFile() != null) {
             LOGGER.info("segment without header set aside: directory={} segment={}", directory, listing.headlessFile());
             backup.rename(listing.headlessFile());
         }
         if (listing.next() != null) {
-            clearNext(listing, spares);
+            clearNext(listing.next().fileName(), hasNextRecords, spares);
         }
         List<String> kept = new ArrayList<>(
                 spares.stream().map(SpareSegmentPool.Spare::name).toList());
@@ -103,9 +105,8 @@ final class JournalRecovery {
      * remains of an unsynced write. It is zero-filled and reused as a spare, since a full disk may have no space for
      * another.
      */
-    private void clearNext(JournalSegmentListing listing, List<SpareSegmentPool.Spare> spares) throws IOException {
-        String name = listing.next().fileName();
-        if (listing.holdsNextRecords()) {
+    private void clearNext(String name, boolean hasRecords, List<SpareSegmentPool.Spare> spares) throws IOException {
+        if (hasRecords) {
             setAside(name, "segment that had not begun", spares);
         } else if (isWhole(DiskFullSegmentReserve.PREPARED_FILE) && isNeededAsSpare(name)) {
             recycle(name, spares);
@@ -178,19 +179,23 @@ final class JournalRecovery {
     }
 
     private RecoveredJournal truncateAndSync(
-            List<SegmentHeader> segments, JournalRecoveryScan scan, List<SpareSegmentPool.Spare> spares)
-            throws IOException {
+            List<SegmentHeader> segments,
+            JournalRecoveryScan scan,
+            long checkpointEnd,
+            List<SpareSegmentPool.Spare> spares)
+            throws IOException, JournalCorruptException {
         // Newest first, so that a crash in between leaves no gap.
         for (int index = segments.size() - 1; index > scan.endSegment(); index--) {
             setAside(segments.get(index).fileName(), "segment of an incomplete group", spares);
         }
-        forceUnsynced(segments, scan.endSegment());
-        SegmentHeader last = segments.get(scan.endSegment());
+        List<SegmentHeader> kept = List.copyOf(segments.subList(0, scan.endSegment() + 1));
+        SegmentHeader last = kept.get(scan.endSegment());
+        long syncedPosition = Math.max(checkpointEnd, Math.max(last.syncedPosition(), scan.syncedPosition()));
+        new UnsyncedTailRewriter(directory, kept).run(Math.min(syncedPosition, scan.endPosition()), scan.endPosition());
         DiskFile file = directory.open(last.fileName());
         try {
             clearTail(file, last, scan);
             fill(file, file.length(), last.segmentLength());
-            // Records that the previous process wrote but did not sync are about to be reported as durable.
             file.force();
         } catch (IOException e) {
             file.close();
@@ -203,7 +208,7 @@ final class JournalRecovery {
                 scan.endSegment() + 1,
                 scan.endPosition());
         return new RecoveredJournal(
-                List.copyOf(segments.subList(0, scan.endSegment() + 1)),
+                kept,
                 file,
                 scan.endPosition(),
                 scan.endsWithCloseMarker(),
@@ -212,26 +217,22 @@ final class JournalRecovery {
     }
 
     /**
-     * Syncs the finished segments that the previous process left unsynced, which are about to be reported as durable.
+     * Zeroes all that follows the log. The last non-zero word stays until the other zeros are synced. If that fsync
+     * fails, they may be only in the page cache, and the word makes the next recovery write them again. The word alone
+     * is no record, so nothing depends on its own fsync.
      */
-    private void forceUnsynced(List<SegmentHeader> segments, int last) throws IOException {
-        long syncedPosition = segments.get(last).syncedPosition();
-        for (SegmentHeader segment : segments.subList(0, last)) {
-            if (segment.nextBasePosition() > syncedPosition) {
-                try (DiskFile file = directory.open(segment.fileName())) {
-                    file.force();
-                }
-            }
-        }
-    }
-
     private void clearTail(DiskFile file, SegmentHeader segment, JournalRecoveryScan scan) throws IOException {
         long offset = scan.endPosition() - segment.basePosition();
         long length = scan.tornEnd() - scan.endPosition();
         if (length > 0) {
             copyTail(file, segment, offset, length);
         }
-        fill(file, offset, Math.max(scan.contentEnd(), scan.tornEnd()) - segment.basePosition());
+        long lastWord = scan.contentEnd() - segment.basePosition() - Long.BYTES;
+        if (lastWord >= offset) {
+            fill(file, offset, lastWord);
+            file.force();
+            fill(file, lastWord, lastWord + Long.BYTES);
+        }
     }
 
     private void copyTail(DiskFile file, SegmentHeader segment, long offset, long length) throws IOException {

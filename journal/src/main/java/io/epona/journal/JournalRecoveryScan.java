@@ -28,6 +28,7 @@ final class JournalRecoveryScan {
     private long endPosition;
     private long contentEnd;
     private long tornEnd;
+    private long syncedPosition;
     private long highestSynced = JournalRecordScanner.TailScanResult.NO_CLAIM;
 
     JournalRecoveryScan(StorageDirectory directory, List<SegmentHeader> segments, RecoveredRecordHandler onRecord) {
@@ -72,6 +73,11 @@ final class JournalRecoveryScan {
      */
     long tornEnd() {
         return tornEnd;
+    }
+
+    /** The position up to which the batch records that were replayed prove the log to be synced; 0 without any. */
+    long syncedPosition() {
+        return syncedPosition;
     }
 
     /** Whether the last record declares everything before it synced. */
@@ -149,6 +155,7 @@ final class JournalRecoveryScan {
             }
             endsWithCloseMarker = scanner.isBatch() && scanner.syncedPosition() == position;
             if (scanner.isBatch()) {
+                syncedPosition = Math.max(syncedPosition, scanner.syncedPosition());
                 scanner.point(view);
                 onBatch.onRecord(view);
             } else {

@@ -32,19 +32,26 @@ final class JournalSegmentListing {
     }
 
     /**
-     * Whether the prepared file contains records. If so, a power loss reverted its header; an fsync would have kept the
-     * header, so none of the records were synced.
+     * Reads the whole {@linkplain #next prepared file}, if there is one. A power loss can revert its header and leave
+     * records, but only as long as no fsync has covered any of them.
+     *
+     * @return whether it has records, none of which was confirmed
+     * @throws JournalCorruptException if the records show that the file was synced, so that it has lost its header
      */
-    boolean holdsNextRecords() throws IOException {
-        try (DiskFile file = directory.openToRead(next.fileName())) {
-            JournalRecordScanner scanner = new JournalRecordScanner(next.journalId());
-            scanner.open(file, next.basePosition());
-            long start = next.firstRecordPosition();
-            // A file that was extended for a large first record is longer than its old header says.
-            long limit = next.basePosition() + file.length();
-            return scanner.find(start, limit) != 0
-                    || scanner.search(start, limit).highestSynced() != JournalRecordScanner.TailScanResult.NO_CLAIM;
+    boolean checkNext() throws IOException, JournalCorruptException {
+        if (next == null) {
+            return false;
         }
+        SegmentContent content;
+        try (DiskFile file = directory.openToRead(next.fileName())) {
+            content = SegmentContent.of(file, next.journalId(), next.basePosition());
+        }
+        // The owner of an open journal may have started the segment since its header was read.
+        if (content == SegmentContent.SYNCED_RECORDS
+                && !SegmentHeader.decode(readHeader(next.fileName())).hasBegun()) {
+            throw corrupt("segment has synced records, but its header says that it had not begun", next.fileName());
+        }
+        return content != SegmentContent.NO_RECORDS;
     }
 
     /** Reads all headers, oldest first, possibly none. Omits a newest file that is not a segment. */
@@ -136,14 +143,14 @@ final class JournalSegmentListing {
     private boolean holdsRecords(String name, SegmentHeader previous) throws IOException {
         long base = SegmentHeader.basePosition(name);
         try (DiskFile file = directory.openToRead(name)) {
-            JournalRecordScanner scanner = new JournalRecordScanner(previous == null ? 0 : previous.journalId());
+            if (previous != null) {
+                return SegmentContent.of(file, previous.journalId(), base) != SegmentContent.NO_RECORDS;
+            }
+            // Without an earlier segment the journal's id is unknown, and no record can be checked.
+            JournalRecordScanner scanner = new JournalRecordScanner(0);
             scanner.open(file, base);
             long start = base + SegmentHeader.LENGTH;
-            JournalRecordScanner.TailScanResult remains = scanner.search(start, Math.max(start, base + file.length()));
-            // Without an earlier segment the journal's id is unknown, and no record can be checked.
-            return previous == null
-                    ? remains.contentEnd() > start
-                    : remains.highestSynced() != JournalRecordScanner.TailScanResult.NO_CLAIM;
+            return scanner.search(start, base + file.length()).contentEnd() > start;
         }
     }
 

@@ -34,9 +34,9 @@ public final class ReadOnlyJournalInspector {
     }
 
     /**
-     * Reads the headers of the segments.
+     * Reads the headers of the segments, and the file that is prepared as the next one.
      *
-     * @throws JournalCorruptException if a header is damaged or a segment is missing
+     * @throws JournalCorruptException if a header is damaged or lost, or a segment is missing
      * @throws JournalOpenException if there is no journal, or one of an unknown version
      */
     public static ReadOnlyJournalInspector open(Path directory) throws IOException, JournalOpenException {
@@ -47,17 +47,27 @@ public final class ReadOnlyJournalInspector {
     public static ReadOnlyJournalInspector open(StorageDirectory storageDirectory)
             throws IOException, JournalOpenException {
         ReadOnlyJournalInspector inspection = new ReadOnlyJournalInspector(storageDirectory);
-        inspection.list();
+        inspection.list(true);
         return inspection;
     }
 
-    private void list() throws IOException, JournalOpenException {
+    /** Reads only the headers of the segments, oldest first. It may overlook that the newest header is lost. */
+    public static List<SegmentHeader> readHeaders(Path directory) throws IOException, JournalOpenException {
+        ReadOnlyJournalInspector inspection = new ReadOnlyJournalInspector(new FileSystemDirectory(directory));
+        inspection.list(false);
+        return inspection.headers();
+    }
+
+    private void list(boolean checksNext) throws IOException, JournalOpenException {
         for (int attempt = 1; ; attempt++) {
             List<String> before = names();
             try {
                 JournalSegmentListing listing = new JournalSegmentListing(storageDirectory);
                 segments = listing.load();
                 headlessFile = listing.headlessFile();
+                if (checksNext) {
+                    listing.checkNext();
+                }
                 break;
             } catch (IOException | JournalOpenException e) {
                 // The owner may have dropped a segment between listing the directory and opening the file.
@@ -184,7 +194,7 @@ public final class ReadOnlyJournalInspector {
     private long listAgain(IOException cause) throws IOException {
         long oldest = segments.get(0).basePosition();
         try {
-            list();
+            list(false);
         } catch (JournalOpenException e) {
             cause.addSuppressed(e);
             throw cause;

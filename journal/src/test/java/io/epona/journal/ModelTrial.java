@@ -23,6 +23,26 @@ final class ModelTrial {
     private volatile long confirmedAtImage;
     private ModelStore store;
 
+    /** How a process ends. */
+    private enum Ending {
+        /** Everything that was written survives. */
+        KILL,
+        POWER_LOSS,
+        /** The next process can read what the disk has failed to write. */
+        FAILED_FSYNC,
+        /** The kernel has dropped some of those pages before the next process starts. */
+        FAILED_FSYNC_AND_EVICTION;
+
+        SimulatedDisk strike(SimulatedDisk disk, Random random) {
+            SimulatedDisk.Crash crash = SimulatedDisk.Crash.any(random);
+            SimulatedDisk after = this == POWER_LOSS ? disk.afterCrash(crash) : disk.afterFailedWriteBack(crash);
+            if (this == FAILED_FSYNC_AND_EVICTION) {
+                after.evictFailedPages(random);
+            }
+            return after;
+        }
+    }
+
     /** Counts how often each intended scenario actually occurred. */
     static final class Totals {
         int steps;
@@ -54,25 +74,27 @@ final class ModelTrial {
     }
 
     private void runUntilCrash() throws Exception {
-        boolean isPowerLoss = random.nextInt(4) != 0;
+        Ending ending = Ending.values()[random.nextInt(Ending.values().length)];
         confirmedAtImage = confirmedPosition;
         journal = null;
-        if (isPowerLoss) {
-            disk.takeImageAt(random.nextInt(700), new Random(random.nextLong()), this::onImage);
+        if (ending != Ending.KILL) {
+            // Every other fault strikes so early that it is likely to meet the recovery.
+            int changes = random.nextInt(random.nextBoolean() ? 20 : 700);
+            Random faultRandom = new Random(random.nextLong());
+            disk.takeImageAt(changes, struck -> ending.strike(struck, faultRandom), this::onImage);
         }
         open();
-        int steps = isPowerLoss ? STEPS_PER_CRASH : random.nextInt(STEPS_PER_CRASH / 2);
+        int steps = ending == Ending.KILL ? random.nextInt(STEPS_PER_CRASH / 2) : STEPS_PER_CRASH;
         for (int i = 0; i < steps && !disk.hasImage(); i++) {
             step();
             totals.steps++;
         }
         SimulatedDisk next;
-        if (isPowerLoss) {
-            next = disk.image();
-        } else {
-            // A process crash only: everything written survives.
+        if (ending == Ending.KILL) {
             confirmedAtImage = Math.max(journal.durablePosition(), confirmedAtImage);
             next = disk.copy();
+        } else {
+            next = disk.image();
         }
         journal.close();
         confirmedPosition = confirmedAtImage;
@@ -118,10 +140,10 @@ final class ModelTrial {
         SegmentJournal opened =
                 SegmentJournal.open(config, disk, () -> {}, store, new TestJournal(), JournalThreading.THREADED);
         history.verify(opened.appendPosition(), confirmedPosition, store.values);
-        history.reset(opened.appendPosition(), store.values);
-        // Recovered records are synced before they are replayed.
-        confirmedPosition = opened.appendPosition();
+        // A fault during the recovery may still take unconfirmed records. Once it has ended, they are synced.
         if (!disk.hasImage()) {
+            history.reset(opened.appendPosition(), store.values);
+            confirmedPosition = opened.appendPosition();
             confirmedAtImage = confirmedPosition;
         }
         journal = opened;

@@ -29,7 +29,7 @@ public record BootstrapFile(String name, long recordEnd, long version) {
     public static List<BootstrapFile> list(Path journal) throws IOException {
         List<SegmentHeader> segments;
         try {
-            segments = ReadOnlyJournalInspector.open(journal).headers();
+            segments = ReadOnlyJournalInspector.readHeaders(journal);
         } catch (JournalOpenException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -3,6 +3,7 @@ package io.epona.journal.disk;
 import io.epona.logging.AsyncLogger;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +25,8 @@ import java.util.stream.Stream;
  */
 public final class DurableFileOperations {
     private static final AsyncLogger LOGGER = AsyncLogger.of(DurableFileOperations.class);
+
+    private static final int REWRITE_LENGTH = 256 * 1024;
 
     private final Sync sync;
 
@@ -111,6 +114,29 @@ public final class DurableFileOperations {
             channel.force(true);
         } catch (IOException e) {
             throw FileErrors.of("fsync", file, e);
+        }
+    }
+
+    /**
+     * Writes a range of a file again, as far as the file reaches, and syncs it. Use this before trusting what an earlier
+     * process or attempt has written but not synced: after a failed write-back, Linux keeps the pages readable and marks
+     * them clean, so that another fsync alone would succeed without writing them.
+     */
+    public static void rewrite(DiskFile file, long from, long to) throws IOException {
+        long end = Math.min(to, file.length());
+        ByteBuffer bytes = ByteBuffer.allocate(REWRITE_LENGTH);
+        for (long offset = from; offset < end; offset += REWRITE_LENGTH) {
+            file.read(offset, bytes.clear().limit((int) Math.min(REWRITE_LENGTH, end - offset)));
+            file.write(offset, bytes.flip());
+        }
+        file.force();
+    }
+
+    /** Like {@link #rewrite(DiskFile, long, long)}, for a file that exists. */
+    public static void rewrite(Path file, long from, long to) throws IOException {
+        FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        try (DiskFile opened = new FileChannelDiskFile(file, channel)) {
+            rewrite(opened, from, to);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.epona.broker.replica;
 
 import io.epona.journal.JournalOpenException;
-import io.epona.journal.JournalSegment;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.logging.FileErrors;
@@ -33,19 +32,19 @@ public record ResyncJournalFile(Path path, long length) {
     public static List<ResyncJournalFile> ofJournal(Path directory, long end) throws IOException {
         List<ResyncJournalFile> files = new ArrayList<>();
         if (Files.isDirectory(directory) && journalId(directory) != NO_JOURNAL) {
-            for (JournalSegment segment : open(directory).segments()) {
-                long length = Math.min(segment.length(), end - segment.basePosition());
+            for (SegmentHeader segment : readHeaders(directory)) {
+                long length = Math.min(segment.segmentLength(), end - segment.basePosition());
                 if (length > 0) {
-                    files.add(new ResyncJournalFile(directory.resolve(segment.file()), length));
+                    files.add(new ResyncJournalFile(directory.resolve(segment.fileName()), length));
                 }
             }
         }
         return files;
     }
 
-    private static ReadOnlyJournalInspector open(Path directory) throws IOException {
+    private static List<SegmentHeader> readHeaders(Path directory) throws IOException {
         try {
-            return ReadOnlyJournalInspector.open(directory);
+            return ReadOnlyJournalInspector.readHeaders(directory);
         } catch (JournalOpenException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -1,6 +1,9 @@
 package io.epona.tools.offline;
 
 import io.epona.journal.JournalDamagedRange;
+import io.epona.journal.SegmentContent;
+import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.logging.FileErrors;
 import io.epona.tools.inspect.RawJournalSegmentReader;
@@ -141,9 +144,16 @@ public final class DamagedJournalAssembler {
         }
         long base = files.lastKey();
         try (RawJournalSegmentReader segment = RawJournalSegmentReader.open(files.get(base), base)) {
-            if (segment.isHeaderIntact() && !segment.header().hasBegun()) {
+            if (segment.isHeaderIntact() && !segment.header().hasBegun() && !wasSynced(files.get(base), base)) {
                 files.remove(base);
             }
+        }
+    }
+
+    private boolean wasSynced(Path file, long base) throws IOException {
+        try (DiskFile segment =
+                new FileSystemDirectory(source).openToRead(file.getFileName().toString())) {
+            return SegmentContent.of(segment, journalId, base) == SegmentContent.SYNCED_RECORDS;
         }
     }
 
@@ -161,7 +171,8 @@ public final class DamagedJournalAssembler {
         if (!isFirst && base > previousBase + previousLength) {
             fillGap(previousBase + previousLength, base);
         }
-        int length = segment.isHeaderIntact() ? segment.header().segmentLength() : guessLength(segment, base, next);
+        boolean isHeaderValid = segment.isHeaderIntact() && segment.header().hasBegun();
+        int length = isHeaderValid ? segment.header().segmentLength() : guessLength(segment, base, next);
         boolean isOverlong = next != null && base + length > next;
         if (isOverlong) {
             length = (int) (next - base);
@@ -169,10 +180,10 @@ public final class DamagedJournalAssembler {
         long previousEnd = isFirst ? segment.header().previousEnd() : previousEnd(segment, base);
         boolean isContinued = isFirst || previousEnd == segment.header().previousEnd();
         Path staged = newStagedFile(base);
-        if (segment.isHeaderIntact() && !isOverlong && isContinued) {
+        if (isHeaderValid && !isOverlong && isContinued) {
             link(staged, file);
         } else {
-            String was = segment.isHeaderIntact() ? "is inconsistent with the other segments" : "is damaged";
+            String was = isHeaderValid ? "is inconsistent with the other segments" : "is damaged";
             report("segment header " + was + ", rebuilt: length=" + length, base, base + SegmentHeader.LENGTH);
             Files.copy(file, staged);
             overwriteHeader(staged, rebuild(segment.header(), base, length, isFirst ? base : previousEnd));
