@@ -1,5 +1,6 @@
 package io.epona.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,12 +9,14 @@ import io.epona.broker.EponaBroker;
 import io.epona.cluster.files.BootstrapDirectory;
 import io.epona.cluster.files.BootstrapFile;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.files.ResyncDraft;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.testing.Extended;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +41,31 @@ class LeftoverDraftTest {
         assertThrows(IOException.class, () -> bootstrap.add(file));
 
         assertFalse(Files.exists(bootstrap.draftOf(file)));
+    }
+
+    @Test
+    void shouldNotResumeFromTheBootstrapDraftOfAKilledProcess() throws IOException {
+        BootstrapFile file = new BootstrapFile(CheckpointFormat.FILE, -1, 0);
+        files().bootstrap().retain(List.of(file));
+        Files.writeString(files().bootstrap().draftOf(file), "not on the disk");
+
+        assertFalse(Files.exists(files().bootstrap().draftOf(file)));
+    }
+
+    @Test
+    void shouldWriteOnlyTheFilesOfAnEarlierResyncAgain() throws IOException {
+        List<String> names = List.of("journal/0000000000000000.epj", "journal/0000000000100000.epj");
+        ResyncDraft interrupted = new ResyncDraft(files());
+        interrupted.retain(names);
+        Path reused = Files.write(interrupted.draftOf(names.get(0)), new byte[300_000]);
+        ResyncDraft resumed = new ResyncDraft(files());
+        resumed.retain(names);
+        Path fetched = Files.write(resumed.draftOf(names.get(1)), new byte[300_000]);
+
+        Map<Path, Long> synced = FileWrites.syncedBy(resumed::sync, data);
+
+        assertEquals(300_000, synced.get(reused));
+        assertEquals(0, synced.get(fetched));
     }
 
     @Test

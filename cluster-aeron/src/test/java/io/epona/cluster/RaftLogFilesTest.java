@@ -17,6 +17,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -107,6 +108,21 @@ class RaftLogFilesTest {
         assertEquals(0, zeroedAfterSteps(32, 8_192, 0));
         assertEquals(256 * 1024, zeroedAfterSteps(32, 8_192, 4));
         assertEquals(end, new RaftLogStartupRepair(files).scrub(end, length -> {}));
+    }
+
+    /** An fsync alone would not write pages whose write-back has failed. */
+    @Test
+    void shouldWriteAgainWhatAFailedFsyncMayHaveLeftInThePageCache() throws IOException {
+        // The first recovery replaces the catalog, to close the log.
+        recover(0);
+
+        Map<Path, Long> synced = FileWrites.syncedBy(() -> recover(0), directory);
+
+        assertEquals(LocalCluster.MIB, synced.get(last.file()));
+        for (Path index : RaftLogStartupRepair.indexFiles(files)) {
+            assertTrue(synced.getOrDefault(index, 0L) > 0, () -> index + " is not in " + synced);
+        }
+        assertEquals(end, new RaftLogStartupRepair(files).verify().end());
     }
 
     @Test

@@ -88,13 +88,16 @@ public final class BootstrapDirectory implements CopyTarget<BootstrapFile> {
     }
 
     /**
-     * Returns the path to which the caller writes a file that is not verified yet. Any earlier copy is moved there, so
-     * that its unchanged blocks can be reused.
+     * Returns the path to which the caller writes a file that is not verified yet. Any durable earlier copy is moved
+     * there, so that its unchanged blocks can be reused. An unfinished draft is not reused: after a failed fsync it may
+     * read correctly, so that the next pass would not write what the disk lacks.
      */
     @Override
     public Path draftOf(BootstrapFile file) throws IOException {
         if (Files.exists(path(file))) {
             Files.move(path(file), draft(), StandardCopyOption.REPLACE_EXISTING);
+        } else if (Files.isRegularFile(draft())) {
+            Files.delete(draft());
         }
         return draft();
     }
@@ -106,13 +109,7 @@ public final class BootstrapDirectory implements CopyTarget<BootstrapFile> {
     /** Makes the draft the durable copy of a file, and verifies it if it is a finished segment. */
     @Override
     public void add(BootstrapFile file) throws IOException {
-        try {
-            operations.replace(draft(), path(file));
-        } catch (IOException e) {
-            // After a failed fsync the draft may read correctly, so the next pass would not write what the disk lacks.
-            Files.deleteIfExists(draft());
-            throw e;
-        }
+        operations.replace(draft(), path(file));
         if (file.isFinished()) {
             FinishedSegmentCheck.run(files, file.name(), file.recordEnd());
             // If a power loss takes the marker file, the segment is copied again.

@@ -414,13 +414,17 @@ public final class NodeDataDirectories {
                 : clusterDraft.resolve(name);
     }
 
+    void syncDraft() throws IOException {
+        operations.syncAll(clusterDraft);
+        operations.syncAll(journalDraft);
+    }
+
     /** The verified draft takes the place of both directories. */
     public synchronized void acceptDraft() throws IOException {
         if (members != null) {
             MemberListFile.write(clusterDraft, members);
         }
-        operations.syncAll(clusterDraft);
-        operations.syncAll(journalDraft);
+        syncDraft();
         operations.sync(cluster.getParent());
         String keep = reason == NodeResyncReason.DIVERGED ? DIVERGED + SystemEpochClock.INSTANCE.time() : "";
         operations.write(clusterDraft.resolve(COMPLETE), keep);

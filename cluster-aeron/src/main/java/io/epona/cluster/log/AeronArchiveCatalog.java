@@ -136,7 +136,7 @@ final class AeronArchiveCatalog {
 
     /**
      * Records where the open recordings end, so that Aeron does not look for that itself, and drops what could not be
-     * parsed.
+     * parsed. Returns when the catalog is durable, even if Aeron's last sync of it has failed.
      *
      * @param stops gives the end of an open recording
      */
@@ -157,7 +157,9 @@ final class AeronArchiveCatalog {
         Arrays.fill(bytes, end, bytes.length, (byte) 0);
         new CatalogHeaderEncoder().wrap(wrap(bytes), 0).nextRecordingId(nextId);
         deleteOrphans();
-        if (!Arrays.equals(before, bytes)) {
+        if (Arrays.equals(before, bytes)) {
+            DurableFileOperations.rewrite(archive.resolve(FILE_NAME), 0, end);
+        } else {
             new DurableFileOperations().write(archive.resolve(FILE_NAME), bytes);
         }
     }

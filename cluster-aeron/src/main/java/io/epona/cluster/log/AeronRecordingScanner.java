@@ -19,7 +19,7 @@ import org.agrona.BitUtil;
  */
 final class AeronRecordingScanner {
     /** The most that Aeron's archive writes between two syncs. */
-    private static final int MAX_WRITE_LENGTH = 1 << 20;
+    static final int MAX_WRITE_LENGTH = 1 << 20;
 
     private static final int SECTOR = 512;
     private static final int HEADER = DataHeaderFlyweight.HEADER_LENGTH;

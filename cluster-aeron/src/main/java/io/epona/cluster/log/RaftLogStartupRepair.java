@@ -4,12 +4,12 @@ import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.DurableFileOperations;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.NodeStateFile;
 import io.epona.shaded.io.aeron.cluster.RecordingLog;
 import io.epona.shaded.io.aeron.cluster.client.ClusterException;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -225,7 +225,8 @@ public final class RaftLogStartupRepair {
     }
 
     /**
-     * Makes the files fit for Aeron to start from, at a snapshot that the journal reaches.
+     * Makes the files fit for Aeron to start from, at a snapshot that the journal reaches. Writes all again that a failed
+     * fsync may have left only in the page cache: the terms, the end of the log, the catalog and the vote.
      *
      * @param lastBatch in the journal
      * @param journalEnd how far the journal reaches in the log
@@ -248,15 +249,17 @@ public final class RaftLogStartupRepair {
             recovered = new Recovered(
                     scan(from, journalEnd), List.copyOf(snapshots), log.layout().mtu(), journalEnd);
             invalidateSnapshotsAfter(from);
-            rewrite(RecordingLog.RECORDING_LOG_FILE_NAME, Integer.MAX_VALUE);
+            DurableFileOperations.rewrite(
+                    agreement(directory).resolve(RecordingLog.RECORDING_LOG_FILE_NAME), 0, Long.MAX_VALUE);
             log.cutAt(recovered.extent().end());
+            rewriteLastWrite(from, recovered.extent().end());
         }
         long end = recovered.extent().end();
         // Any other open recording is a snapshot that was never finished.
         catalog.repair(recording -> recording == log ? end : recording.start());
         RaftVoteFile.raise(directory, RaftVoteFile.NONE);
         // The rest of that file is sparse.
-        rewrite(NodeStateFile.FILENAME, DiskFile.PAGE_LENGTH);
+        DurableFileOperations.rewrite(agreement(directory).resolve(NodeStateFile.FILENAME), 0, DiskFile.PAGE_LENGTH);
         return recovered;
     }
 
@@ -273,17 +276,22 @@ public final class RaftLogStartupRepair {
     }
 
     /**
-     * Writes the start of a file again, and syncs it. After a failed fsync, the page cache may hold a term or a vote
-     * that is not on the disk, and that another fsync would not write.
+     * Makes the archive's last write durable, which is the only one that an fsync may not have covered. The node is
+     * about to acknowledge it.
+     *
+     * @param from where the scan of the log began
      */
-    private void rewrite(String name, int maxLength) throws IOException {
-        try (RandomAccessFile file =
-                new RandomAccessFile(agreement(directory).resolve(name).toFile(), "rw")) {
-            byte[] content = new byte[(int) Math.min(maxLength, file.length())];
-            file.readFully(content);
-            file.seek(0);
-            file.write(content);
-            file.getChannel().force(true);
+    private void rewriteLastWrite(long from, long end) throws IOException {
+        if (end == from) {
+            return;
+        }
+        // A write lies within one file, and a file begins with a frame.
+        long base = log.segmentBase(end - 1);
+        long start = Math.max(base, end - AeronRecordingScanner.MAX_WRITE_LENGTH);
+        DurableFileOperations.rewrite(log.segment(base), start - base, end - base);
+        // The kernel may have evicted an unwritten page since the scan. Only now does the cache match the disk.
+        if (new AeronRecordingScanner(log).run(Math.max(from, base), end, IGNORE) != end) {
+            throw new IOException("unsynced entries were lost while the Raft log was recovered: end=" + end);
         }
     }
 

@@ -8,7 +8,6 @@ import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.cluster.files.ResyncDraft;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.log.RaftVoteFile;
@@ -308,7 +307,7 @@ final class Resync implements AutoCloseable {
                 source.node(),
                 directory.resyncReason().map(NodeResyncReason::name).orElse(isRefreshing ? "OUTDATED" : "EMPTY"),
                 source.details().diskUsage() == 0 ? "unknown" : source.details().diskUsage());
-        new FileCopier<>(lifecycle, copy, new ResyncDraft(directory), this::onCopied)
+        new FileCopier<>(lifecycle, copy, copy.draft(), this::onCopied)
                 .start(() -> verify(onVerified), this::onInterrupted);
     }
 

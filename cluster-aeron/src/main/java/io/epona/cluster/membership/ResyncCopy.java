@@ -33,6 +33,7 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
 
     private final NodeSettings settings;
     private final NodeDataDirectories directory;
+    private final ResyncDraft draft;
     private final PeerStatusPoller peers;
     private final int source;
     private final MemberEndpoints member;
@@ -60,6 +61,11 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
         this.peers = peers;
         this.source = source;
         member = settings.members().get(source);
+        draft = new ResyncDraft(directory);
+    }
+
+    ResyncDraft draft() {
+        return draft;
     }
 
     int source() {
@@ -100,12 +106,13 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
         } else {
             connection.close();
             connection = peers.connect(member);
-            logEnd = connection.fetchAll(new ResyncDraft(directory), progress);
+            logEnd = connection.fetchAll(draft, progress);
         }
         close();
     }
 
     RaftLogExtent verify() throws IOException {
+        draft.sync();
         try {
             JournalIntegrityCheck.run(directory.journalDraft(), length -> {});
             settings.membership().carryOverTo(directory.clusterDraft());
