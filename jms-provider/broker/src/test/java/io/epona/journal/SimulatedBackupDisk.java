@@ -1,6 +1,7 @@
 package io.epona.journal;
 
 import io.epona.journal.disk.StorageDirectory;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -23,6 +24,17 @@ public final class SimulatedBackupDisk {
     /** The files after a power loss at this moment, if nothing unsynced has reached the disk. */
     public StorageDirectory syncedPart() {
         return disk.afterCrash(new SimulatedDisk.Crash(new Random(0), 0, 512));
+    }
+
+    /** Fails one fsync of a file or of the directory, after this many others. Its data stays readable. */
+    public void failFsyncAfter(int count) {
+        long failing = disk.forceCount() + count + 1;
+        disk.beforeEachChange(change -> {
+            if (disk.forceCount() == failing) {
+                disk.beforeEachChange(later -> {});
+                disk.failNextForce(new IOException("Input/output error"));
+            }
+        });
     }
 
     /** Lets the files grow by only this much; {@link Long#MAX_VALUE} for no limit. */

@@ -109,6 +109,25 @@ class BackupSimulationTest implements BackupProgress {
     }
 
     @Test
+    void shouldContinueABackupWithoutTrustingWhatAFailedFsyncHasLeft() throws IOException {
+        send(20);
+        backUp();
+        int segmentCount = segmentFiles().size();
+
+        // The directory is synced before and after the manifest.
+        for (int synced = 0; synced < segmentCount + 3; synced++) {
+            SimulatedBackupDisk failing = new SimulatedBackupDisk();
+            failing.failFsyncAfter(synced);
+            assertFails(
+                    "Input/output error", () -> new BackupWriter(failing.directory(), source(() -> {}), this).run());
+
+            new BackupWriter(failing.directory(), source(() -> {}), this).run();
+
+            assertEquals(20, verify(failing.syncedPart()), "synced=" + synced);
+        }
+    }
+
+    @Test
     void shouldRecogniseAnInterruptedFirstBackup() throws IOException {
         send(20);
         List<StorageDirectory> crashes = target.recordCrashes(new Random(SEED));

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.journal.ReadOnlyJournalInspector;
+import io.epona.journal.segment.SegmentHeader;
 import io.epona.server.cli.CliResult;
 import io.epona.server.cli.JournalFiles;
 import io.epona.server.cli.JsonCheck;
@@ -165,6 +167,30 @@ class JournalRepairSystemTest {
         assertEquals(CliExitCode.OK, verify.exitCode(), () -> text(verify));
         assertEquals(CliExitCode.OK, repair.exitCode(), () -> text(repair));
         assertEquals(101, original.receiveAll("orders").size());
+    }
+
+    @Test
+    void shouldRecoverASyncedSegmentWhoseHeaderSaysThatItHasNotBegun() throws Exception {
+        JournalFiles written = new JournalFiles(directory.resolve("written"));
+        written.fill("orders", 100);
+        original = written.inSmallSegments(original.directory());
+        Path journal = original.segment().getParent();
+        List<SegmentHeader> headers = ReadOnlyJournalInspector.readHeaders(journal);
+        SegmentHeader newest = headers.get(headers.size() - 1);
+        SegmentHeader unstarted = headers.get(headers.size() - 2).next(newest.createdMs(), newest.segmentLength());
+        try (RandomAccessFile file =
+                new RandomAccessFile(journal.resolve(newest.fileName()).toFile(), "rw")) {
+            file.write(unstarted.encode().array());
+        }
+
+        CliResult verify =
+                CliResult.run("", "journal", "verify", original.directory().toString());
+        CliResult repair = repair();
+
+        assertEquals(CliExitCode.FAILED, verify.exitCode(), () -> text(verify));
+        assertTrue(text(verify).contains(newest.fileName()), () -> text(verify));
+        assertSays(repair, " lostMessages=0 ");
+        assertEquals(101, copy.receiveAll("orders").size());
     }
 
     @Test
