@@ -332,7 +332,8 @@ public final class BulkMessageOperations {
             QueueEntryChunk chunk = iterator.chunk();
             int index = iterator.index();
             boolean isMatch = groups.test(chunk.group(index)) && reads.matches(chunk, index, budget);
-            if (budget.isAwaitingRead() || isMatch && isMove && !reads.fetch(chunk, index)) {
+            int aheadCount = limit - foundChunks.size() - 1;
+            if (budget.isAwaitingRead() || isMatch && isMove && !reads.fetch(chunk, index, aheadCount)) {
                 iterator.awaitRead(budget);
                 break;
             }

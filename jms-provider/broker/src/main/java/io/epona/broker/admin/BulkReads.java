@@ -43,8 +43,8 @@ final class BulkReads {
     }
 
     /** Whether {@link #intact} would not wait for the disk. */
-    boolean fetch(QueueEntryChunk chunk, int index) {
-        return copyByNumber.containsKey(chunk.number(index)) || reader.fetch(chunk, index);
+    boolean fetch(QueueEntryChunk chunk, int index, int aheadCount) {
+        return copyByNumber.containsKey(chunk.number(index)) || reader.fetch(chunk, index, aheadCount);
     }
 
     /** See {@link QueuedMessageReader#intact}. */
@@ -64,7 +64,7 @@ final class BulkReads {
         for (int i = 0; i < chunks.size(); i++) {
             long number = chunks.get(i).number(indexes.getInt(i));
             // The fetch that has missed may be reading a page again that this message shares.
-            boolean isFetched = fetch(chunks.get(i), indexes.getInt(i));
+            boolean isFetched = fetch(chunks.get(i), indexes.getInt(i), 0);
             StoredMessage message = isFetched ? intact(chunks.get(i), indexes.getInt(i)) : null;
             if (message != null) {
                 kept.put(number, copyByNumber.containsKey(number) ? message : copyOf(message));

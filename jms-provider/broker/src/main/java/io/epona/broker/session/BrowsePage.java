@@ -111,7 +111,7 @@ final class BrowsePage {
 
     /** Whether the current message may match, and is in memory. Steps back if it is being read. */
     private boolean fetch() {
-        if (filter == null && !deliveries.reader().fetch(iterator.chunk(), iterator.index(), request.messages())) {
+        if (filter == null && !deliveries.reader().fetch(iterator.chunk(), iterator.index(), aheadCount())) {
             budget.awaitRead();
         } else if (filter == null || candidates.fetch(filter, iterator.chunk(), iterator.index(), budget)) {
             return true;
@@ -120,6 +120,12 @@ final class BrowsePage {
             iterator.stepBack();
         }
         return false;
+    }
+
+    /** How many messages would follow the current one in this page, if they were as long. */
+    private int aheadCount() {
+        long fitting = (request.bytes() - bytes) / iterator.chunk().length(iterator.index());
+        return (int) Math.min(request.messages() - count - 1, fitting);
     }
 
     private void sendIfMatching(ClientSocket socket, int length) {

@@ -103,7 +103,7 @@ public final class BrowseRequestSender {
     private boolean fetch(BrowserSnapshot snapshot, int messages, LinkCall call) throws JMSException {
         lock.lock();
         try {
-            int bytes = Math.max(1, uri.option(UriOption.PREFETCH_BYTES));
+            int bytes = Math.max(1, Math.min(snapshot.batchLength(), uri.option(UriOption.PREFETCH_BYTES)));
             RequestsAwaitingResponse.Request request = requests.begin(
                     number -> {
                         awaited.put(number, snapshot);

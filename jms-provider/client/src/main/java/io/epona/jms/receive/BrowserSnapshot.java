@@ -11,6 +11,11 @@ import java.util.Map;
 public final class BrowserSnapshot {
     private static final int HIGHEST_PRIORITY = 9;
 
+    /** Batches start small, so that a look at the first message does not read a whole prefetch from the disk. */
+    private static final int FIRST_BATCH_LENGTH = 16 * 1024;
+
+    private static final int BATCH_GROWTH = 4;
+
     private final String clientId;
     private final String name;
     private final String selector;
@@ -18,6 +23,7 @@ public final class BrowserSnapshot {
     /** The messages of an incomplete response, which the broker resends if the link is lost. */
     private final Map<Long, InboundDelivery> arriving = new LinkedHashMap<>();
 
+    private int batchLength = FIRST_BATCH_LENGTH;
     private long lastMessage;
     private long afterMessage;
     private int priority = HIGHEST_PRIORITY;
@@ -62,6 +68,11 @@ public final class BrowserSnapshot {
         return priority;
     }
 
+    /** The most bytes that the next batch should have. */
+    int batchLength() {
+        return batchLength;
+    }
+
     void onMessage(InboundDelivery message) {
         arriving.putIfAbsent(message.messageNumber(), message);
     }
@@ -69,6 +80,9 @@ public final class BrowserSnapshot {
     /** Completes a batch and advances the cursor. */
     void onResponse(long newLastMessage, int newPriority, long newAfterMessage, boolean isLast, boolean isOnlyOnSlots) {
         waiting.addAll(arriving.values());
+        if (!arriving.isEmpty()) {
+            batchLength = (int) Math.min(Integer.MAX_VALUE, (long) BATCH_GROWTH * batchLength);
+        }
         arriving.clear();
         lastMessage = newLastMessage;
         priority = newPriority;

@@ -66,7 +66,7 @@ final class DelayedMessageReport implements Report<DelayedMessageRow> {
         budget.endScan();
         while (!page.isFull() && queue.delayedCount() > 0 && iterator.next(budget)) {
             boolean isDelayed = iterator.chunk().dueMs(iterator.index()) != 0;
-            if (isDelayed && deliveries.reader().fetch(iterator.chunk(), iterator.index())) {
+            if (isDelayed && deliveries.reader().fetch(iterator.chunk(), iterator.index(), page.room() - 1)) {
                 add(page, iterator.chunk(), iterator.index());
             } else if (isDelayed) {
                 iterator.awaitRead(budget);

@@ -37,9 +37,6 @@ public final class QueuedMessageReader implements RunVerifier {
     /** A generous estimate of what precedes the message in a record for a few queues. */
     private static final int USUAL_RECORD_OVERHEAD = 256;
 
-    /** A reader that enters a chunk also gets the next one read ahead, so that it need not wait again. */
-    private static final int STREAMING_COUNT = 2 * QueueEntryChunk.CAPACITY;
-
     /** Matches no entry, so that {@link #readAgain} does not look into a record that could not be read. */
     private static final long NO_POSITION = Long.MIN_VALUE;
 
@@ -80,8 +77,7 @@ public final class QueuedMessageReader implements RunVerifier {
     }
 
     /**
-     * Whether the message of an entry can be read without waiting for the disk. If not, starts to load it and those
-     * that follow it in its queue, and the caller may {@link #park}.
+     * Like {@link #fetch(QueueEntryChunk, int, int)}, for a reader that goes through the whole queue.
      */
     public boolean fetch(QueueEntryChunk chunk, int index) {
         return fetch(chunk, index, Integer.MAX_VALUE);
@@ -94,14 +90,14 @@ public final class QueuedMessageReader implements RunVerifier {
             return true;
         }
         boolean isFetched = reads.fetch(at, chunk.length(index) + USUAL_RECORD_OVERHEAD);
+        // Entering a chunk reads ahead even without a miss, so that a steady reader need not wait.
         if (isFetched && (index > 0 || aheadCount == 0)) {
             return true;
         }
         // A reader that has missed a record may try again several times before the read has even started.
         if (at != missedPosition) {
             missedPosition = at;
-            int count = isFetched ? Math.max(aheadCount, STREAMING_COUNT) : aheadCount;
-            QueueReadAhead.visit(chunk, index, count, reads.maxReadAheadLength(), this::readAhead);
+            QueueReadAhead.visit(chunk, index, aheadCount, reads.maxReadAheadLength(), this::readAhead);
         }
         return isFetched;
     }

@@ -7,8 +7,11 @@ import java.util.function.LongUnaryOperator;
  * all queues.
  */
 public final class QueueDispatchTurn {
-    /** How many messages are read ahead beyond those that a consumer has room for now. */
-    private static final int EXTRA_READ_AHEAD = 32;
+    /** The most messages that are read ahead beyond a consumer's room, when it has missed one. */
+    private static final int MISS_READ_AHEAD = 32;
+
+    /** The same when it enters a chunk. That covers the next chunk too. */
+    private static final int CHUNK_READ_AHEAD = 2 * QueueEntryChunk.CAPACITY;
 
     private static final RunVerifier TRUSTING = new RunVerifier() {
         @Override
@@ -104,20 +107,23 @@ public final class QueueDispatchTurn {
     /**
      * Called for a message that a consumer could take. Ends the turn unless the rate and the horizon allow it,
      * and it is in memory.
-     *
-     * @param horizon null if the queue has none
-     * @param room how many messages the consumer could take
      */
-    boolean admitsDelivery(DeliveryHorizon horizon, QueueEntryChunk chunk, int index, int room) {
+    boolean admitsDelivery(QueueConsumer consumer, QueueEntryChunk chunk, int index) {
+        DeliveryHorizon horizon = consumer.queue().horizon();
         runLimit = horizon == null ? Long.MAX_VALUE : horizon.admit(chunk, index, durablePosition());
         if (allowance <= 0 || runLimit == 0) {
             blockedBy = allowance <= 0 ? DispatchStopReason.THROTTLED : DispatchStopReason.AT_HORIZON;
             limit = 0;
-        } else if (!verifier.fetch(
-                chunk, index, (int) Math.min(Integer.MAX_VALUE, Math.min(allowance, room) + EXTRA_READ_AHEAD))) {
+        } else if (!verifier.fetch(chunk, index, aheadCount(consumer, index))) {
             awaitRead();
         }
         return blockedBy == null;
+    }
+
+    /** The further messages that a consumer has room for, and at most as many again as it has taken so far. */
+    private int aheadCount(QueueConsumer consumer, int index) {
+        long extra = Math.min(consumer.lastDeliveryId(), index == 0 ? CHUNK_READ_AHEAD : MISS_READ_AHEAD);
+        return (int) (Math.max(0, Math.min(allowance, consumer.room()) - 1) + extra);
     }
 
     /** Ends the turn for all consumers, until the read has ended that the last fetch has missed. */

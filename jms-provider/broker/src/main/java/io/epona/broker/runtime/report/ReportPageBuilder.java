@@ -46,6 +46,11 @@ public final class ReportPageBuilder<R extends Row> {
         limit = Math.max(1, Math.min(MAX_ROWS, wantedRows));
     }
 
+    /** How many more rows the page takes at most. */
+    public int room() {
+        return limit - rows.size();
+    }
+
     public boolean isFull() {
         return rows.size() >= limit || textLength >= TEXT_LIMIT;
     }
