@@ -90,6 +90,13 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} found damage in its journal: check its disk"
+      - alert: EponaBackgroundJobFailing
+        expr: epona_background_job_failing == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has a background job that keeps failing: see epona status, and check its disk"
       - alert: EponaDamageInTransit
         expr: increase(epona_damaged_in_transit_total[1h]) > 0
         labels:

@@ -143,6 +143,7 @@ meth public abstract void onSnapshot(long)
 meth public abstract void onTerm(long,boolean)
 meth public boolean hasRoomFor(int)
 meth public boolean isSaturated()
+meth public java.lang.String failingJobs()
 meth public void onCommitted(io.epona.broker.replica.Place)
 meth public void requestSync(long)
 
@@ -211,10 +212,12 @@ supr java.lang.Record
 CLSS public final static io.epona.broker.replica.ClusterView$Disk
  outer io.epona.broker.replica.ClusterView
 cons public init(long,long)
+cons public init(long,long,java.lang.String)
 fld public final static io.epona.broker.replica.ClusterView$Disk UNKNOWN
 meth public final boolean equals(java.lang.Object)
 meth public final int hashCode()
 meth public final java.lang.String toString()
+meth public java.lang.String failingJobs()
 meth public long freeBytes()
 meth public long syncMicros()
 supr java.lang.Record
@@ -300,6 +303,7 @@ meth public io.epona.broker.replica.BatchId batchId()
 meth public io.epona.broker.replica.LastCommittedJournalBatch head()
 meth public io.epona.broker.replica.ResyncPinnedJournal pinJournal() throws java.io.IOException
 meth public io.epona.journal.Journal open(io.epona.journal.JournalConfig,io.epona.journal.JournalRecoveryHandler,io.epona.journal.DurabilityListener) throws io.epona.journal.JournalOpenException
+meth public java.lang.String failingJobs()
 meth public long formerLeaderMs()
 meth public long scrubRate()
 meth public long syncedLogPosition()

@@ -4,6 +4,7 @@ import io.epona.buffer.NioBuffer;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.OutOfSpaceException;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.job.JobRetry;
 import io.epona.journal.segment.CheckpointFormat;
 import io.epona.logging.AsyncLogger;
 import java.io.IOException;
@@ -44,17 +45,23 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
     private final AtomicInteger pendingCount = new AtomicInteger();
     private volatile boolean isDone;
     private volatile Throwable failure;
+    private volatile long retryDelayMs;
 
     // Pipeline thread
+    private final JobRetry retry;
     private final CheckpointFormat.BlockChecksum checksum;
     private DiskFile file;
     private long offset = CheckpointFormat.HEADER_LENGTH;
     private long index;
 
-    /** @param freeChunks a thread-safe pool that successive checkpoints share */
+    /**
+     * @param retry shared by successive checkpoints
+     * @param freeChunks a thread-safe pool that they share too
+     */
     BackgroundCheckpointWriter(
             StorageDirectory directory,
             SegmentFileMaintenanceThread maintenance,
+            JobRetry retry,
             LongSupplier appendPosition,
             Queue<Chunk> freeChunks,
             long journalId,
@@ -62,6 +69,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
         this.freeChunks = freeChunks;
         this.directory = directory;
         this.maintenance = maintenance;
+        this.retry = retry;
         this.appendPosition = appendPosition;
         this.journalId = journalId;
         this.createdMs = createdMs;
@@ -158,6 +166,11 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
     }
 
     @Override
+    public long retryDelayMs() {
+        return retryDelayMs;
+    }
+
+    @Override
     public long length() {
         return length;
     }
@@ -174,7 +187,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
                 file.write(offset, full.bytes.limit(full.used));
                 offset += full.used;
             } catch (IOException e) {
-                stop(maintenance.classifier().classify(e, full.used));
+                fail(maintenance.classifier().classify(e, full.used));
             }
         }
         release(full);
@@ -215,7 +228,7 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
             file.force();
             maintenance.whenSynced(endPosition, () -> replace(endPosition));
         } catch (IOException e) {
-            stop(e);
+            fail(e);
         }
     }
 
@@ -233,9 +246,20 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
                     startPosition,
                     endPosition,
                     offset);
+            retry.onSuccess();
             isDone = true;
         } catch (IOException e) {
-            stop(e);
+            fail(e);
+        }
+    }
+
+    /** The next attempt writes a new file, so no failed fsync is repeated. */
+    private void fail(IOException cause) {
+        if (cause instanceof OutOfSpaceException) {
+            stop(cause);
+        } else {
+            retryDelayMs = retry.onFailure(cause);
+            discard(cause);
         }
     }
 
@@ -244,17 +268,14 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
         if (isDone) {
             return;
         }
-        failure = reason;
-        if (reason instanceof OutOfSpaceException cause) {
-            LOGGER.warn("checkpoint cannot be written: directory={} cause={}", directory, cause.getMessage());
-        } else if (reason != null) {
-            LOGGER.warn(
-                    "checkpoint cannot be written: directory={} startPosition={} length={}",
-                    directory,
-                    startPosition,
-                    offset,
-                    reason);
+        if (reason != null) {
+            LOGGER.warn("checkpoint cannot be written: directory={} cause={}", directory, reason.getMessage());
         }
+        discard(reason);
+    }
+
+    private void discard(Throwable reason) {
+        failure = reason;
         try {
             if (file != null) {
                 file.close();
@@ -263,7 +284,8 @@ final class BackgroundCheckpointWriter implements CheckpointWriter {
                 directory.delete(CheckpointFormat.TEMPORARY_FILE);
             }
         } catch (IOException e) {
-            LOGGER.warn(
+            // The next checkpoint or startup deletes it.
+            LOGGER.debug(
                     "checkpoint cannot be deleted: directory={} file={}",
                     directory,
                     CheckpointFormat.TEMPORARY_FILE,

@@ -37,6 +37,14 @@ public interface CheckpointWriter {
     /** Why it could not be written, or null. */
     Throwable failure();
 
+    /**
+     * After a failure, the milliseconds until the owner should begin another checkpoint. 0 if it should wait until one
+     * is due anyway, as on a full disk.
+     */
+    default long retryDelayMs() {
+        return 0;
+    }
+
     /** The file size of what has been added so far. */
     long length();
 }

@@ -124,6 +124,11 @@ public record JournalSegment(String file, long basePosition, int length, long cr
             return limiter;
         }
 
+        /** Whether {@link #next} has failed on damage or a dropped segment, so that reading again would not help. */
+        public boolean isDamaged() {
+            return isDamaged;
+        }
+
         /** Where the last record ends. */
         public long end() {
             return end;

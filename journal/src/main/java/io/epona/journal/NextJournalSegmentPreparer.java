@@ -4,6 +4,8 @@ import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.OutOfSpaceException;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.WriteFailureClassifier;
+import io.epona.journal.job.BackgroundJobs;
+import io.epona.journal.job.JobRetry;
 import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.JournalCapacity;
 import io.epona.journal.segment.SegmentHeader;
@@ -42,6 +44,7 @@ final class NextJournalSegmentPreparer {
     private final DiskFullSegmentReserve reserve;
     private final JournalCapacity capacity;
     private final WriteFailureClassifier classifier;
+    private final JobRetry retry;
     private final Runnable wakePipeline;
 
     // Guarded by this
@@ -69,6 +72,7 @@ final class NextJournalSegmentPreparer {
             JournalCapacity capacity,
             WriteFailureClassifier classifier,
             SegmentHeader newest,
+            BackgroundJobs jobs,
             Runnable wakePipeline) {
         this.directory = directory;
         this.config = config;
@@ -77,6 +81,7 @@ final class NextJournalSegmentPreparer {
         this.capacity = capacity;
         this.classifier = classifier;
         this.wakePipeline = wakePipeline;
+        retry = jobs.newRetry("segment preparation");
         header = following(newest);
     }
 
@@ -213,6 +218,9 @@ final class NextJournalSegmentPreparer {
             boolean isGoodEnough = file != null && (spare != null || isDiskBusy || isUrgent);
             if (isGoodEnough || !isAllowed) {
                 return DiskFullSegmentReserve.NOTHING_TO_DO;
+            } else if (errorCount > 1 && !isUrgent && retry.isPaused()) {
+                // Each attempt costs a spare, which the reserve fills again at once.
+                return DiskFullSegmentReserve.RETRY_NS;
             }
             taken = pool.take();
             if (taken != null) {
@@ -239,8 +247,7 @@ final class NextJournalSegmentPreparer {
         }
         if (taken != null) {
             publish(
-                    installAsSegment(
-                            directory.open(taken.name()), taken.name(), wanted.withFormerBase(taken.formerBase())),
+                    installAsSegment(openSpare(taken.name()), taken.name(), wanted.withFormerBase(taken.formerBase())),
                     taken);
         } else if (capacity.unallocated(0) >= (long) AMPLE_SEGMENTS * config.segmentLength()) {
             publish(installAsSegment(createSparseFile(directory, config.segmentLength()), SPARSE_FILE, wanted), null);
@@ -255,7 +262,9 @@ final class NextJournalSegmentPreparer {
      */
     private synchronized long fail(SegmentHeader wanted, IOException cause, boolean isAwaited) {
         boolean isFirst = failure == null;
-        if (isFirst) {
+        if (!(cause instanceof OutOfSpaceException)) {
+            retry.onFailure(cause);
+        } else if (isFirst) {
             LOGGER.warn(
                     "next segment cannot be prepared: directory={} segment={}", directory, wanted.fileName(), cause);
         }
@@ -275,7 +284,18 @@ final class NextJournalSegmentPreparer {
         pool.name(newSpare);
         failure = null;
         errorCount = 0;
+        retry.onSuccess();
         notifyAll();
+    }
+
+    /** A spare that cannot be opened has left the pool, and would take its space until the next start. */
+    private DiskFile openSpare(String name) throws IOException {
+        try {
+            return directory.open(name);
+        } catch (IOException e) {
+            delete(name);
+            throw e;
+        }
     }
 
     /** A file that cannot be named is deleted, since its state is unknown. */

@@ -107,7 +107,7 @@ final class SegmentFileMaintenanceThread {
         int length = config.segmentLength();
         long start = journal.segments().get(0).basePosition();
         recycler = new JournalSegmentRecycler(
-                directory, limiter, length, config.spareSegments(), pool, start, this::requestSync, threading);
+                directory, limiter, length, config.spareSegments(), pool, start, this::requestSync, jobs, threading);
         classifier = new WriteFailureClassifier(directory, threading::nanoTime);
         reserve = new DiskFullSegmentReserve(
                 directory,
@@ -118,6 +118,7 @@ final class SegmentFileMaintenanceThread {
                 classifier,
                 recycler::logStart,
                 journal.isWholeFileLeft(),
+                jobs,
                 threading);
         next = new NextJournalSegmentPreparer(
                 directory,
@@ -127,6 +128,7 @@ final class SegmentFileMaintenanceThread {
                 capacity,
                 classifier,
                 journal.newest(),
+                jobs,
                 () -> tasks.addFirst(this::prepareNext));
         busyAtNs = threading.nanoTime() - SATURATED_BUSY_NS;
         thread.setDaemon(true);
@@ -334,14 +336,17 @@ final class SegmentFileMaintenanceThread {
             if (checkpoint != null) {
                 checkpoint.stop(state == State.CLOSING ? null : new IOException("journal has failed"));
             }
-        } catch (InterruptedException e) {
-            LOGGER.error("pipeline was interrupted: directory={}", directory, e);
         } catch (Throwable e) {
+            // Its state is unknown, and may include a failed fsync. The journal fails when it needs the next segment.
             LOGGER.error("pipeline has failed: directory={}", directory, e);
+            jobs.onStopped("segment pipeline", e);
         } finally {
             hasEnded = true;
             fsyncs.failAll();
             next.end();
+        }
+        if (state == State.RUNNING && checkpoint != null) {
+            checkpoint.stop(new IOException("journal has failed"));
         }
     }
 

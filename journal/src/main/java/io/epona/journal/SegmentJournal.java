@@ -6,6 +6,7 @@ import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.job.BackgroundJobs;
+import io.epona.journal.job.JobRetry;
 import io.epona.journal.segment.JournalCapacity;
 import io.epona.journal.segment.JournalDamageMonitor;
 import io.epona.journal.segment.JournalRecordFormat;
@@ -50,6 +51,7 @@ public final class SegmentJournal implements Journal {
     private final Closeable lock;
     private final JournalThreading threading;
     private final Queue<BackgroundCheckpointWriter.Chunk> checkpointChunks = new ConcurrentLinkedQueue<>();
+    private final JobRetry checkpointRetry;
     private final JournalDamageMonitor damage = new JournalDamageMonitor();
     private BackgroundCheckpointWriter checkpoint;
     private boolean isClosed;
@@ -81,6 +83,7 @@ public final class SegmentJournal implements Journal {
         appender = new JournalRecordAppender(config, hotTail, catalog, capacity, recoveredJournal.endPosition());
         syncLatencyNs = new FsyncLatencyProbe(directory).run(config.level());
         maintenance = new SegmentFileMaintenanceThread(directory, config, recoveredJournal, capacity, threading);
+        checkpointRetry = maintenance.jobs().newRetry("checkpoint");
         reads = new SegmentReads(
                 directory,
                 limiter(),
@@ -512,6 +515,7 @@ public final class SegmentJournal implements Journal {
         checkpoint = new BackgroundCheckpointWriter(
                 directory,
                 maintenance,
+                checkpointRetry,
                 appender::appendPosition,
                 checkpointChunks,
                 journalId,

@@ -14,6 +14,7 @@ import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.OutOfSpaceException;
 import io.epona.journal.disk.WriteFailureClassifier;
+import io.epona.journal.job.BackgroundJobs;
 import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.JournalCapacity;
 import io.epona.journal.segment.SegmentHeader;
@@ -149,6 +150,7 @@ class DiskQuotaTest {
                 classifier,
                 () -> 0,
                 false,
+                new BackgroundJobs(System::nanoTime),
                 JournalThreading.THREADED);
         directory.briefShortages.set(failureCount);
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.job.BackgroundJobs;
 import io.epona.journal.segment.DiskFullSegmentReserve;
 import io.epona.journal.segment.JournalSegmentRecycler;
 import io.epona.journal.segment.SegmentHeader;
@@ -35,6 +36,7 @@ class SegmentDropsTest {
             pool,
             0,
             position -> {},
+            new BackgroundJobs(System::nanoTime),
             JournalThreading.THREADED);
 
     @BeforeEach
@@ -106,6 +108,7 @@ class SegmentDropsTest {
                 pool,
                 0,
                 position -> {},
+                new BackgroundJobs(System::nanoTime),
                 JournalThreading.THREADED);
         late.add(new JournalSegmentRecycler.DroppedSegment(
                 0, SEGMENT_LENGTH, SEGMENT_LENGTH, 0, System.nanoTime() - TimeUnit.SECONDS.toNanos(2)));

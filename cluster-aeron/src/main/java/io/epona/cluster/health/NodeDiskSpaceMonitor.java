@@ -113,7 +113,8 @@ public final class NodeDiskSpaceMonitor {
         boolean isOut =
                 isSuspended || membership.isEmpty() || directory.resyncReason().isPresent();
         usage = isFull || isOut ? directory.diskUsage() + directory.draftUsage() + free - usable : 0;
-        return new ClusterNodeHealth(isFull, usable, syncMicros, commonSettings, reloadError);
+        String failingJobs = membership.map(ClusterParticipation::failingJobs).orElse("");
+        return new ClusterNodeHealth(isFull, usable, syncMicros, commonSettings, reloadError, failingJobs);
     }
 
     boolean isSuspended() {

@@ -2,6 +2,7 @@ package io.epona.cluster.membership;
 
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.BatchId;
+import io.epona.broker.replica.ClusterView;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.broker.replica.NodeResyncReason;
@@ -29,6 +30,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,6 +95,13 @@ public final class ClusterParticipation {
 
     public Agreement.Member member() {
         return member;
+    }
+
+    /** See {@link ClusterView.Disk#failingJobs}. */
+    public String failingJobs() {
+        return Stream.of(member.failingJobs(), scanner.failures())
+                .filter(failures -> !failures.isEmpty())
+                .collect(Collectors.joining(", "));
     }
 
     public ReplicaCorruptionScanner scanner() {

@@ -9,6 +9,8 @@ import io.epona.cluster.files.JournalIntegrityCheck;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.raft.RaftStatus;
+import io.epona.journal.job.BackgroundJobs;
+import io.epona.journal.job.JobRetry;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -36,6 +38,8 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
     private final long bytesPerSecond;
     private final Thread thread = ClusterNodeThreads.daemon("epona-replica-scrub", this::run);
     private final NanoClock clock;
+    private final BackgroundJobs jobs;
+    private final JobRetry retry;
     private long dueNs;
     private long restedNs;
     private long unpaidLength;
@@ -55,6 +59,8 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
         this.status = status;
         this.bytesPerSecond = bytesPerSecond;
         this.clock = clock;
+        jobs = new BackgroundJobs(clock::nanoTime);
+        retry = jobs.newRetry("node scrub");
         restedNs = clock.nanoTime();
         dueNs = restedNs + FIRST_DELAY_NS;
     }
@@ -72,6 +78,11 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
     /** The damage found, if any. Any thread. */
     public Optional<NodeResyncRequiredException> damage() {
         return Optional.ofNullable(damage);
+    }
+
+    /** See {@link BackgroundJobs#failures}. The scanner outlives the node's journal, so it reports by itself. */
+    String failures() {
+        return jobs.failures();
     }
 
     private void run() {
@@ -96,8 +107,17 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
         if (!isCommitKnown && !isRequested) {
             return FIRST_DELAY_NS;
         }
-        boolean isComplete = scrub();
-        restedNs = clock.nanoTime() + REQUEST_INTERVAL_NS;
+        long pauseNs = REQUEST_INTERVAL_NS;
+        boolean isComplete = false;
+        try {
+            isComplete = scrub();
+        } catch (IOException e) {
+            pauseNs = Math.max(pauseNs, TimeUnit.MILLISECONDS.toNanos(retry.onFailure(e)));
+        }
+        if (isComplete) {
+            retry.onSuccess();
+        }
+        restedNs = clock.nanoTime() + pauseNs;
         dueNs = isComplete && isCommitKnown ? clock.nanoTime() + INTERVAL_NS : restedNs;
         isRequested &= !isComplete;
         return 0;
@@ -105,20 +125,22 @@ public final class ReplicaCorruptionScanner implements AutoCloseable {
 
     /**
      * Scrubs the node's files, and returns whether the pass was complete. The files change while they are read, so
-     * damage counts only if a second pass finds it too.
+     * damage or a failure counts only if a second pass finds it too.
      */
-    private boolean scrub() {
+    private boolean scrub() throws IOException {
         try {
             try {
                 return pass();
             } catch (NodeResyncRequiredException suspected) {
                 isRequested = true;
                 return pass();
+            } catch (IOException suspected) {
+                return pass();
             }
         } catch (NodeResyncRequiredException e) {
             LOGGER.error("node has damaged files, and resyncs once the cluster can spare it: {}", e.getMessage());
             damage = e;
-        } catch (IOException | CancellationException e) {
+        } catch (CancellationException e) {
             LOGGER.debug("scrub is interrupted: cause={}", e.toString());
         }
         return false;

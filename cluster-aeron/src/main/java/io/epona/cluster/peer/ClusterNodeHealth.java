@@ -17,11 +17,17 @@ import java.util.TreeSet;
  * @param syncMicros see {@link ClusterView.Disk#syncMicros}
  * @param settings a hash of each setting that must be equal on all nodes, by key
  * @param reloadError why it cannot load a changed file, or an empty string
+ * @param failingJobs see {@link ClusterView.Disk#failingJobs}
  */
 public record ClusterNodeHealth(
-        boolean isFull, long usableSpace, long syncMicros, Map<String, Integer> settings, String reloadError) {
+        boolean isFull,
+        long usableSpace,
+        long syncMicros,
+        Map<String, Integer> settings,
+        String reloadError,
+        String failingJobs) {
     /** For a node that reports no health; it is assumed to be healthy. */
-    public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, 0, Map.of(), "");
+    public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, 0, Map.of(), "", "");
 
     /** Distinguishes this response from an earlier release's, which starts with a node number. */
     private static final int MAGIC = 0x4845414C;
@@ -35,8 +41,11 @@ public record ClusterNodeHealth(
     /** Likewise starts a key. With a hash of 0, earlier releases see no difference. */
     private static final String SYNC_MICROS = "syncMicros ";
 
+    /** Likewise. */
+    private static final String FAILING_JOBS = "failingJobs ";
+
     public ClusterView.Disk disk() {
-        return new ClusterView.Disk(usableSpace, syncMicros);
+        return new ClusterView.Disk(usableSpace, syncMicros, failingJobs);
     }
 
     /** The keys of the settings that differ, in order; none if either node has not reported its own. */
@@ -61,6 +70,9 @@ public record ClusterNodeHealth(
         if (syncMicros > 0) {
             sent.put(SYNC_MICROS + syncMicros, 0);
         }
+        if (!failingJobs.isEmpty()) {
+            sent.put(FAILING_JOBS + failingJobs, 0);
+        }
         out.writeInt(sent.size());
         for (Map.Entry<String, Integer> setting : sent.entrySet()) {
             out.writeUTF(setting.getKey());
@@ -76,18 +88,21 @@ public record ClusterNodeHealth(
         long usableSpace = in.readLong();
         Map<String, Integer> settings = new LinkedHashMap<>();
         String reloadError = "";
+        String failingJobs = "";
         long syncMicros = 0;
         for (int left = in.readInt(); left > 0; left--) {
             String key = in.readUTF();
             int hash = in.readInt();
             if (key.startsWith(RELOAD_ERROR)) {
                 reloadError = key.substring(RELOAD_ERROR.length());
+            } else if (key.startsWith(FAILING_JOBS)) {
+                failingJobs = key.substring(FAILING_JOBS.length());
             } else if (key.matches(SYNC_MICROS + "\\d{1,18}")) {
                 syncMicros = Long.parseLong(key.substring(SYNC_MICROS.length()));
             } else {
                 settings.put(key, hash);
             }
         }
-        return new ClusterNodeHealth(isFull, usableSpace, syncMicros, settings, reloadError);
+        return new ClusterNodeHealth(isFull, usableSpace, syncMicros, settings, reloadError, failingJobs);
     }
 }

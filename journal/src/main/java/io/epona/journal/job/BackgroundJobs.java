@@ -22,10 +22,17 @@ public final class BackgroundJobs {
         return new JobRetry(job, nanoTime, causes);
     }
 
+    /** Reports a job that cannot be repeated, such as a thread that has died, for as long as the journal is open. */
+    public void onStopped(String job, Throwable failure) {
+        causes.put(job, "has stopped, restart the broker: " + JobRetry.describe(failure));
+    }
+
     /** The jobs that keep failing, each with its last cause; empty if there are none. Never blocks. */
     public String failures() {
-        return causes.entrySet().stream()
-                .map(each -> each.getKey() + " (" + each.getValue() + ")")
-                .collect(Collectors.joining(", "));
+        return causes.isEmpty()
+                ? ""
+                : causes.entrySet().stream()
+                        .map(each -> each.getKey() + " (" + each.getValue() + ")")
+                        .collect(Collectors.joining(", "));
     }
 }

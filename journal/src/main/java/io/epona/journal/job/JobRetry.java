@@ -31,6 +31,7 @@ public final class JobRetry {
     private long failureCount;
     private long firstFailureNs;
     private boolean isPaused;
+    private long pauseEndNs;
 
     JobRetry(String job, LongSupplier nanoTime, Map<String, String> lastingCauses) {
         this.job = job;
@@ -38,7 +39,7 @@ public final class JobRetry {
         this.lastingCauses = lastingCauses;
     }
 
-    /** Notes a failed attempt, and returns the milliseconds until the next one, for a job that has its own timer. */
+    /** Notes a failed attempt, and returns the milliseconds for which the job {@link #isPaused}. */
     public long onFailure(Throwable failure) {
         long nowNs = nanoTime.getAsLong();
         String cause = describe(failure);
@@ -50,20 +51,26 @@ public final class JobRetry {
         if (failingMs >= LASTING_MS && lastingCauses.put(job, cause) == null) {
             LOGGER.error("background job keeps failing: job={} failures={} cause={}", job, failureCount, cause);
         }
-        return Math.max(MIN_PAUSE_MS, Math.min(MAX_PAUSE_MS, failingMs));
+        long pauseMs = Math.max(MIN_PAUSE_MS, Math.min(MAX_PAUSE_MS, failingMs));
+        isPaused = true;
+        pauseEndNs = nowNs + TimeUnit.MILLISECONDS.toNanos(pauseMs);
+        return pauseMs;
     }
 
     /**
-     * Notes a failed attempt of a job that takes a step in each duty cycle unless it {@link #isPaused}.
+     * Like {@link #onFailure}, for a job that takes its steps in duty cycles, of which an idle broker has none.
      *
      * @param loop runs a task on the job's thread after a delay in milliseconds, and then a duty cycle
      */
     public void pauseAfter(Throwable failure, BiConsumer<Long, Runnable> loop) {
-        isPaused = true;
-        loop.accept(onFailure(failure), () -> isPaused = false);
+        long pauseMs = onFailure(failure);
+        long endNs = pauseEndNs;
+        // The timer may run a little before the clock reaches the end, or after the next pause has begun.
+        loop.accept(pauseMs, () -> isPaused &= pauseEndNs != endNs);
     }
 
     public boolean isPaused() {
+        isPaused = isPaused && nanoTime.getAsLong() - pauseEndNs < 0;
         return isPaused;
     }
 
@@ -78,11 +85,12 @@ public final class JobRetry {
             lastingCauses.remove(job);
             LOGGER.info("background job has recovered: job={} failures={}", job, failureCount);
             failureCount = 0;
+            isPaused = false;
         }
     }
 
     /** The outermost exception says what the job was doing, and the innermost what the operating system said. */
-    private static String describe(Throwable failure) {
+    static String describe(Throwable failure) {
         Throwable root = failure;
         while (root.getCause() != null) {
             root = root.getCause();

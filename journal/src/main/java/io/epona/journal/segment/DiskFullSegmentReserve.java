@@ -5,6 +5,8 @@ import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.OutOfSpaceException;
 import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.disk.WriteFailureClassifier;
+import io.epona.journal.job.BackgroundJobs;
+import io.epona.journal.job.JobRetry;
 import io.epona.journal.timing.JournalThreading;
 import io.epona.logging.AsyncLogger;
 import java.io.IOException;
@@ -50,10 +52,15 @@ public final class DiskFullSegmentReserve {
     private final JournalCapacity capacity;
     private final WriteFailureClassifier classifier;
     private final LongSupplier logStart;
+    private final JobRetry retry;
     private final JournalThreading threading;
     private final ByteBuffer zeros = ByteBuffer.allocateDirect(ZEROS_LENGTH);
     private DiskFile filling;
     private int filledLength;
+
+    /** The name of the filled file from its renaming until that is synced, otherwise null. */
+    private String unsyncedName;
+
     private boolean isComplete;
     /** When a spare was last found missing. Initially there is no delay. */
     private long incompleteAtNs;
@@ -88,6 +95,7 @@ public final class DiskFullSegmentReserve {
             WriteFailureClassifier classifier,
             LongSupplier logStart,
             boolean isWholeFileLeft,
+            BackgroundJobs jobs,
             JournalThreading threading) {
         this.threading = threading;
         incompleteAtNs = threading.nanoTime() - FILL_DELAY_NS;
@@ -99,6 +107,7 @@ public final class DiskFullSegmentReserve {
         this.capacity = capacity;
         this.classifier = classifier;
         this.logStart = logStart;
+        retry = jobs.newRetry("spare segments");
         measure();
     }
 
@@ -161,7 +170,10 @@ public final class DiskFullSegmentReserve {
             if (!isRepeated) {
                 lastFailure = failure;
             }
-            if (!wasFull) {
+            if (errorCount > 0) {
+                // The pause does not grow, since the writer will soon need a spare.
+                retry.onFailure(failure);
+            } else if (!wasFull) {
                 LOGGER.warn(
                         "segment cannot be prepared: directory={} length={} filledLength={}",
                         directory,
@@ -185,8 +197,7 @@ public final class DiskFullSegmentReserve {
             incompleteAtNs = threading.nanoTime();
         }
         if (isComplete) {
-            errorCount = 0;
-            lastFailure = null;
+            onSpareAvailable();
             return wasFull ? RETRY_NS : NOTHING_TO_DO;
         } else if (!isSpaceLeft && !isWholeFileLeft) {
             lastFailure = new OutOfSpaceException("No room for another segment", null);
@@ -209,11 +220,18 @@ public final class DiskFullSegmentReserve {
             isWholeFileLeft = false;
             String name = pool.nextName();
             directory.rename(PREPARED_FILE, name);
+            unsyncedName = name;
             directory.sync();
+            unsyncedName = null;
             pool.add(new SpareSegmentPool.Spare(name, SegmentHeader.NO_FORMER));
-            errorCount = 0;
-            lastFailure = null;
+            onSpareAvailable();
         }
+    }
+
+    private void onSpareAvailable() {
+        errorCount = 0;
+        lastFailure = null;
+        retry.onSuccess();
     }
 
     private void fillTo(int end) throws IOException {
@@ -249,12 +267,15 @@ public final class DiskFullSegmentReserve {
     private void discard() {
         closeFile();
         isWholeFileLeft = false;
+        String name = unsyncedName == null ? PREPARED_FILE : unsyncedName;
+        unsyncedName = null;
         try {
-            if (directory.list().contains(PREPARED_FILE)) {
-                directory.deleteGradually(PREPARED_FILE);
+            if (directory.list().contains(name)) {
+                directory.deleteGradually(name);
             }
         } catch (IOException e) {
-            LOGGER.warn("prepared segment cannot be deleted: directory={} file={}", directory, PREPARED_FILE, e);
+            // The failure that has led here is logged. The next attempt or startup reuses the file.
+            LOGGER.debug("prepared segment cannot be deleted: directory={} file={}", directory, name, e);
         }
     }
 }

@@ -3,6 +3,8 @@ package io.epona.journal.segment;
 import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.job.BackgroundJobs;
+import io.epona.journal.job.JobRetry;
 import io.epona.journal.timing.JournalThreading;
 import io.epona.logging.AsyncLogger;
 import java.io.IOException;
@@ -42,15 +44,19 @@ public final class JournalSegmentRecycler {
     private final int spareSegments;
     private final SpareSegmentPool pool;
     private final LongConsumer syncRequest;
+    private final JobRetry retry;
     private final JournalThreading threading;
     private final ArrayDeque<DroppedSegment> waiting = new ArrayDeque<>();
-    /** Whether the oldest waiting segment is renamed or deleted, but the directory is not synced yet. */
+    /** Whether the oldest waiting segment is renamed or deleted, but its removal is not complete. */
     private boolean isRenamed;
 
     private boolean isShortOfRoom;
     private boolean isNearlyFull;
     private String spareName;
-    private long warnedBase = -1;
+
+    /** The spare that the recycling of the oldest waiting segment has left to delete, otherwise null. */
+    private String unwantedName;
+
     private long logStart;
     private long keptPosition = Long.MAX_VALUE;
 
@@ -70,6 +76,7 @@ public final class JournalSegmentRecycler {
             SpareSegmentPool pool,
             long logStart,
             LongConsumer syncRequest,
+            BackgroundJobs jobs,
             JournalThreading threading) {
         this.logStart = logStart;
         this.threading = threading;
@@ -79,6 +86,7 @@ public final class JournalSegmentRecycler {
         this.spareSegments = spareSegments;
         this.pool = pool;
         this.syncRequest = syncRequest;
+        retry = jobs.newRetry("segment removal");
     }
 
     /** Where the oldest segment starts that has not been removed. */
@@ -173,9 +181,11 @@ public final class JournalSegmentRecycler {
             drop(waiting.peek());
             DroppedSegment removed = waiting.remove();
             logStart = removed.base + removed.length;
+            retry.onSuccess();
             return true;
         } catch (IOException e) {
-            warn(waiting.peek(), e);
+            // The pause does not grow, since the writer may soon need the space.
+            retry.onFailure(e);
             return false;
         }
     }
@@ -194,18 +204,6 @@ public final class JournalSegmentRecycler {
         return isNearlyFull ? 0 : waiting.peek().droppedAtNs + DELAY_NS - threading.nanoTime();
     }
 
-    /** Logs once per segment, however often it is retried. */
-    private void warn(DroppedSegment segment, IOException cause) {
-        if (segment.base != warnedBase) {
-            warnedBase = segment.base;
-            LOGGER.warn(
-                    "segment cannot be dropped, will try again: directory={} segment={}",
-                    directory,
-                    SegmentHeader.fileName(segment.base),
-                    cause);
-        }
-    }
-
     private void drop(DroppedSegment segment) throws IOException {
         if (!isRenamed) {
             spareName = isKept(segment) ? pool.nextName() : null;
@@ -219,10 +217,14 @@ public final class JournalSegmentRecycler {
             isRenamed = true;
         }
         directory.sync();
-        isRenamed = false;
-        if (spareName != null) {
-            recycle(segment);
+        if (spareName != null && unwantedName == null) {
+            unwantedName = recycle(segment);
         }
+        if (unwantedName != null) {
+            directory.deleteGradually(unwantedName);
+            unwantedName = null;
+        }
+        isRenamed = false;
     }
 
     private boolean isKept(DroppedSegment segment) {
@@ -232,7 +234,8 @@ public final class JournalSegmentRecycler {
         return segment.length == segmentLength && isWanted;
     }
 
-    private void recycle(DroppedSegment segment) throws IOException {
+    /** Returns the name of a spare that must be deleted, or null. */
+    private String recycle(DroppedSegment segment) {
         try (DiskFile file = limiter.limit(directory.open(spareName))) {
             // The rest may be sparse, and a spare must be fully allocated. This also erases data from an earlier use.
             // The writer has zeroed the rest of the last record's page, but a restored file ends with that record.
@@ -240,14 +243,11 @@ public final class JournalSegmentRecycler {
             clear(file, (int) Math.min(pageEnd, file.length()), segment.length);
         } catch (IOException e) {
             LOGGER.warn("spare segment cannot be written: directory={} file={}", directory, spareName, e);
-            directory.delete(spareName);
-            return;
+            return spareName;
         }
         pool.add(new SpareSegmentPool.Spare(spareName, segment.base));
         SpareSegmentPool.Spare surplus = pool.takeSurplus(Math.max(spareSegments, DiskFullSegmentReserve.COUNT));
-        if (surplus != null) {
-            directory.deleteGradually(surplus.name());
-        }
+        return surplus == null ? null : surplus.name();
     }
 
     private static void clear(DiskFile file, int from, int to) throws IOException {

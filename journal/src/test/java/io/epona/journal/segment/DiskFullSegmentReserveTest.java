@@ -8,6 +8,7 @@ import io.epona.journal.SimulatedDisk;
 import io.epona.journal.TestJournal;
 import io.epona.journal.disk.BackgroundIoLimiter;
 import io.epona.journal.disk.WriteFailureClassifier;
+import io.epona.journal.job.BackgroundJobs;
 import io.epona.journal.timing.JournalThreading;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,6 +26,7 @@ class DiskFullSegmentReserveTest {
             new WriteFailureClassifier(disk, System::nanoTime),
             () -> 0,
             false,
+            new BackgroundJobs(System::nanoTime),
             JournalThreading.THREADED);
 
     private void fill() {
@@ -66,6 +68,7 @@ class DiskFullSegmentReserveTest {
                 new WriteFailureClassifier(disk, System::nanoTime),
                 () -> 0,
                 false,
+                new BackgroundJobs(System::nanoTime),
                 JournalThreading.THREADED);
         large.step(false);
         assertTrue(disk.list().contains(DiskFullSegmentReserve.PREPARED_FILE));

@@ -211,7 +211,7 @@ final class CoreComponents {
         this.metrics = new MetricsHistorySampler(destinations, router, deliveries, journal, loop, clock);
         this.acceptor = acceptor(requests());
         List<JournaledState> recorded = journaledParts();
-        this.checkpoints = new Checkpointer(journal, state, recorded, recovered.handler);
+        this.checkpoints = new Checkpointer(journal, state, recorded, recovered.handler, loop);
         this.quarantine = quarantine(throttle);
         this.check = new ConsistencyCheck(state, journal, recovered.handler.unknownQueues());
         this.dutyCycle = dutyCycle(recovered.deadlines, deadLetters, expiry, recorded);

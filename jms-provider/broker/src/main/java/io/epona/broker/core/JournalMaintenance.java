@@ -65,7 +65,7 @@ final class JournalMaintenance {
         }
         reserve.expireAdmission();
         reserve.resume(loop.nanoTime());
-        if ((reserve.hasPaused() || compactor.isWaiting()) && !isPollScheduled) {
+        if ((reserve.hasPaused() || compactor.isWaiting() || checkpoints.isWaiting()) && !isPollScheduled) {
             isPollScheduled = true;
             loop.schedule(SPACE_POLL_MS, () -> isPollScheduled = false);
         }

@@ -229,6 +229,11 @@ public interface Agreement extends AutoCloseable {
         /** The rate limit of the background scrub of this node's files, in bytes per second; 0 disables it. */
         long scrubRate();
 
+        /** The journal's part of {@link ClusterView.Disk#failingJobs}. Any thread; never blocks. */
+        default String failingJobs() {
+            return "";
+        }
+
         /** This node left the cluster to resync. It must close its journal, and then be admitted and join again. */
         void onLeft();
 

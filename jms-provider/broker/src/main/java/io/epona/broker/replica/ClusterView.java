@@ -163,10 +163,16 @@ public record ClusterView(
      * @param freeBytes negative if that is not known
      * @param syncMicros the median duration of the last writes to its Raft log, with their fsync; 0 if that is not
      *     known
+     * @param failingJobs the member's background jobs that keep failing, each with its cause; empty if there are none
      */
-    public record Disk(long freeBytes, long syncMicros) {
+    public record Disk(long freeBytes, long syncMicros, String failingJobs) {
         /** Of a member that has not reported it. */
         public static final Disk UNKNOWN = new Disk(-1, 0);
+
+        /** A disk on which no job fails. */
+        public Disk(long freeBytes, long syncMicros) {
+            this(freeBytes, syncMicros, "");
+        }
     }
 
     /** {@link Disk#UNKNOWN} for a member that does not respond. */

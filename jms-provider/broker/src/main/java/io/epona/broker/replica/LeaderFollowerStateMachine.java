@@ -9,6 +9,7 @@ import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SegmentJournal;
+import io.epona.journal.job.BackgroundJobs;
 import io.epona.logging.AsyncLogger;
 import io.epona.logging.FileErrors;
 import io.epona.protocol.WaitTimeouts;
@@ -59,6 +60,9 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     private long syncedLogPosition;
     /** The progress of the journal that was opened last; null before the first. */
     private volatile ReplicationProgress progress;
+
+    /** Those of the same journal. */
+    private volatile BackgroundJobs jobs;
 
     private volatile int commonEffectsVersion = EffectsSchemaVersions.BASELINE;
     private final ClusterClock clock;
@@ -173,6 +177,7 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     private synchronized Journal follow(FollowerJournal newStandby, DurabilityListener listener)
             throws JournalOpenException {
         progress = newStandby.progress();
+        jobs = newStandby.journal().jobs();
         LOGGER.info("node follows: place={} logPosition={}", progress.batchId(), progress.logPosition());
         follower = newStandby;
         followerJournal = newStandby;
@@ -393,6 +398,12 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
     public LastCommittedJournalBatch head() {
         ReplicationProgress current = progress;
         return current == null ? LastCommittedJournalBatch.START : current.head();
+    }
+
+    @Override
+    public String failingJobs() {
+        BackgroundJobs current = jobs;
+        return current == null ? "" : current.failures();
     }
 
     @Override

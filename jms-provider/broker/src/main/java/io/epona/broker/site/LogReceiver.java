@@ -7,8 +7,10 @@ import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteState;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.Journal;
+import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.RecoveredRecordHandler;
+import io.epona.journal.job.JobRetry;
 import io.epona.journal.segment.JournalRecordFormat;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -41,6 +43,7 @@ final class LogReceiver {
     private final ShippedRecords pending = new ShippedRecords();
     private final ShippedRecords spooled = new ShippedRecords();
     private final StandbyCuts cuts;
+    private final JobRetry retry;
     private final JournalRecordView view = new JournalRecordView();
     private LogOffset received = LogOffset.NONE;
     private long bootstrapSequence;
@@ -64,6 +67,7 @@ final class LogReceiver {
         this.memory = memory;
         this.retention = retention;
         this.cuts = new StandbyCuts(store, siteJournal);
+        this.retry = journal.jobs().newRetry("standby spool");
     }
 
     private boolean isBootstrapping() {
@@ -200,21 +204,34 @@ final class LogReceiver {
     private boolean readSpooled() {
         long next = store.lastMark().sequence() + 1;
         boolean isReleased = next <= cuts.limit();
-        if (store.spool().isEmpty()
-                || cuts.limit() == 0
-                || !isReleased && next == withheldSequence
-                || journal.isSaturated()) {
+        if (store.spool().isEmpty() || cuts.limit() == 0 || !isReleased && next == withheldSequence) {
+            retry.onSuccess();
             return false;
-        }
-        spooled.clear();
-        if (!store.spool().read(next, journal, bytes -> spooled.addAll(ByteBuffer.wrap(bytes)))) {
-            siteJournal.tickAfterRead();
+        } else if (journal.isSaturated() || retry.isPaused() || !readSpooled(next)) {
             return false;
         } else if (!isReleased && spooled.hasEffects()) {
             withheldSequence = next;
             return false;
         }
         return true;
+    }
+
+    /** Returns false if a read is awaited or has failed, after which the same call continues. */
+    private boolean readSpooled(long sequence) {
+        spooled.clear();
+        try {
+            if (store.spool().read(sequence, journal, bytes -> spooled.addAll(ByteBuffer.wrap(bytes)))) {
+                retry.onSuccess();
+                return true;
+            }
+            siteJournal.tickAfterRead();
+        } catch (JournalFailedException e) {
+            if (e.isDamage()) {
+                throw e;
+            }
+            retry.onFailure(e);
+        }
+        return false;
     }
 
     /**

@@ -222,12 +222,14 @@ final class LogShipper {
     }
 
     /**
-     * Returns the problem for a damaged log, and stops pinning the log. Compaction can then drop the damage, after
-     * which a new bootstrap succeeds.
+     * Returns the problem for a log that cannot be read, after which the standby pauses and repeats its request. A damaged
+     * log is no longer pinned: compaction can then drop the damage, after which a new bootstrap succeeds.
      */
     private SiteProblemException unreadable(JournalFailedException cause) {
         cursor = null;
-        progress.forget();
+        if (cause.isDamage()) {
+            progress.forget();
+        }
         return new SiteProblemException(SiteProblem.Kind.UNREADABLE_LOG, "cause=" + cause.getMessage());
     }
 }

@@ -124,7 +124,7 @@ public final class SiteAgent {
         startup = new SiteStartup(settings, recovery, journal, store, partner, dialed);
         scrub = new StandbyScrub(journal, nanoTime, siteJournal);
         drain = new LogDrain(store, siteJournal, marks, partner, journal.isReplicated());
-        diagnosis = new SiteDiagnosis(store, partner, progress, shard, startup, scrub);
+        diagnosis = new SiteDiagnosis(store, partner, progress, shard, startup, scrub, journal.jobs());
         responder = new FetchResponder(shipper, versions, diagnosis, this::status);
         checks = new RoleChangeChecks(store, partner, dialed, diagnosis);
         checkedNs = nanoTime.getAsLong();

@@ -2,6 +2,7 @@ package io.epona.broker.site;
 
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
+import io.epona.journal.job.BackgroundJobs;
 import io.epona.logging.AsyncLogger;
 import java.util.List;
 
@@ -15,6 +16,7 @@ final class SiteDiagnosis {
     private final ShardSite shard;
     private final SiteStartup startup;
     private final StandbyScrub scrub;
+    private final BackgroundJobs jobs;
     private SiteConfiguration configuration = SiteConfiguration.UNKNOWN;
 
     /** The outcome of the last fetch, on either side. */
@@ -31,13 +33,15 @@ final class SiteDiagnosis {
             StandbyProgress progress,
             ShardSite shard,
             SiteStartup startup,
-            StandbyScrub scrub) {
+            StandbyScrub scrub,
+            BackgroundJobs jobs) {
         this.store = store;
         this.partner = partner;
         this.progress = progress;
         this.shard = shard;
         this.startup = startup;
         this.scrub = scrub;
+        this.jobs = jobs;
     }
 
     void setConfiguration(SiteConfiguration current) {
@@ -97,7 +101,13 @@ final class SiteDiagnosis {
         boolean hasPrimary = partner.is(SiteRole.PRIMARY) || phase == SitePhase.DEMOTED;
         return partner.problem()
                 .or(hasPrimary ? streamProblem.or(shard.lackOfCuts()) : SiteProblem.Kind.NO_PRIMARY.with(""))
-                .or(scrub.problem());
+                .or(scrub.problem())
+                .or(failingJobs());
+    }
+
+    private SiteProblem failingJobs() {
+        String failures = jobs.failures();
+        return failures.isEmpty() ? SiteProblem.NONE : SiteProblem.Kind.FAILING_JOB.with(failures);
     }
 
     /** The next step for the fenced site, which may have messages that exist nowhere else. */

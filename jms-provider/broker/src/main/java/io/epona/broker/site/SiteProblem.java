@@ -43,7 +43,8 @@ public record SiteProblem(Kind kind, String detail) {
         SETTINGS_DIFFER("the sites have different users, permissions or settings; give both the same"),
         DAMAGED_JOURNAL("the standby's journal is damaged; check its disk, and reseed it"),
         CANNOT_LISTEN("the standby cannot listen"),
-        INVALID_FILE("the standby cannot load a changed file, and may not start again");
+        INVALID_FILE("the standby cannot load a changed file, and may not start again"),
+        FAILING_JOB("a background job of the standby fails; check its disk");
 
         private final String text;
 
@@ -71,7 +72,7 @@ public record SiteProblem(Kind kind, String detail) {
      */
     public boolean stopsReplication() {
         return switch (kind) {
-            case NONE, NO_CUTS, SETTINGS_DIFFER, DAMAGED_JOURNAL, CANNOT_LISTEN, INVALID_FILE -> false;
+            case NONE, NO_CUTS, SETTINGS_DIFFER, DAMAGED_JOURNAL, CANNOT_LISTEN, INVALID_FILE, FAILING_JOB -> false;
             default -> true;
         };
     }

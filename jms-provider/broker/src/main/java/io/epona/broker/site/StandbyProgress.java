@@ -62,8 +62,13 @@ final class StandbyProgress {
                 onBootstrapped(journal.oldestPosition());
             }
         } catch (JournalFailedException e) {
-            // Damage must not keep the broker from starting. The standby's next request reports it.
-            forget();
+            // This must not keep the broker from starting. The standby's next request reports it.
+            if (e.isDamage()) {
+                forget();
+            } else {
+                long indexed = store.marks().floor(last.acknowledgedSequence()).position();
+                onBootstrapped(Math.max(indexed, journal.oldestPosition()));
+            }
         }
     }
 

@@ -1,10 +1,11 @@
 package io.epona.broker.site;
 
-import io.epona.broker.storage.effect.VerifyingJournalCursor;
+import io.epona.broker.storage.effect.VerifyingJournalCursor.StepResult;
 import io.epona.broker.storage.index.JournalReadBudget;
+import io.epona.broker.storage.scrub.ScrubPass;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
-import io.epona.journal.JournalSegment;
+import io.epona.journal.job.JobRetry;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -29,6 +30,7 @@ public final class StandbyScrub {
     private final Journal journal;
     private final LongSupplier nanoTime;
     private final SiteJournal siteJournal;
+    private final JobRetry retry;
     private final JournalReadBudget budget = new JournalReadBudget();
     /** The bytes verified since the last pause. */
     private long unpacedLength;
@@ -37,9 +39,11 @@ public final class StandbyScrub {
     private boolean isEnabled;
 
     /** Null between passes. */
-    private VerifyingJournalCursor cursor;
+    private ScrubPass pass;
 
-    private long end;
+    /** Why the last pass has not verified everything; empty if it has. */
+    private String readError = "";
+
     private long startedNs;
     private long dueNs;
     private boolean isRequested;
@@ -55,6 +59,7 @@ public final class StandbyScrub {
         this.siteJournal = siteJournal;
         this.journal = journal;
         this.nanoTime = nanoTime;
+        retry = journal.jobs().newRetry("standby scrub");
         validUntilNs = nanoTime.getAsLong();
         dueNs = validUntilNs + FIRST_DELAY_NS;
     }
@@ -68,7 +73,7 @@ public final class StandbyScrub {
     public void request() {
         if (isEnabled && !isRequested && nanoTime.getAsLong() - validUntilNs >= 0) {
             isRequested = true;
-            cursor = null;
+            pass = null;
         }
     }
 
@@ -87,68 +92,60 @@ public final class StandbyScrub {
 
     private void endPass() {
         isRequested = false;
-        cursor = null;
+        pass = null;
+        readError = "";
+        retry.onSuccess();
     }
 
     void tick() {
-        if (!isEnabled || !isRequested && (bytesPerSecond == 0 || nanoTime.getAsLong() - dueNs < 0)) {
+        boolean isScheduled = bytesPerSecond > 0 || retry.isFailing();
+        if (!isEnabled || !isRequested && (!isScheduled || nanoTime.getAsLong() - dueNs < 0)) {
             return;
         }
-        if (cursor == null) {
+        if (pass == null) {
             startedNs = nanoTime.getAsLong();
-            end = journal.durablePosition();
+            pass = new ScrubPass(journal, this::onDamage);
         }
-        if (cursor == null || cursor.position() < journal.oldestPosition()) {
-            moveTo(journal.oldestPosition());
-        }
-        long start = cursor.position();
-        budget.refill(isRequested ? STEP_LENGTH : (int) Math.min(STEP_LENGTH, bytesPerSecond));
-        boolean hasMore = check();
-        unpacedLength += cursor.position() - start;
+        budget.refill(isRequested || bytesPerSecond == 0 ? STEP_LENGTH : (int) Math.min(STEP_LENGTH, bytesPerSecond));
+        unpacedLength += pass.step(budget);
         if (budget.isAwaitingRead()) {
             siteJournal.tickAfterRead();
             return;
         }
         long nowNs = nanoTime.getAsLong();
-        if (!hasMore) {
+        if (pass.isAtEnd() && pass.failure().isPresent()) {
+            retryLater(pass.failure().get(), nowNs);
+        } else if (pass.isAtEnd()) {
             dueNs = nowNs + INTERVAL_NS;
             validUntilNs = isRequested ? nowNs + Math.min(INTERVAL_NS, VALIDITY_FACTOR * (nowNs - startedNs)) : nowNs;
             endPass();
-        } else if (!isRequested) {
+        } else if (!isRequested && bytesPerSecond > 0) {
             dueNs = nowNs + TimeUnit.SECONDS.toNanos(unpacedLength) / bytesPerSecond;
         }
         unpacedLength = 0;
     }
 
-    private void moveTo(long position) {
-        cursor = new VerifyingJournalCursor(journal.fileCursor(position, end));
+    private void retryLater(JournalFailedException failure, long nowNs) {
+        dueNs = nowNs + TimeUnit.MILLISECONDS.toNanos(retry.onFailure(failure));
+        readError = failure.getMessage();
+        isRequested = false;
+        pass.retry();
+        pass = nowNs - startedNs < INTERVAL_NS ? pass : null;
     }
 
-    /**
-     * Verifies the records of one step, and returns whether more follow. A damaged message in an intact record is
-     * ignored, because the primary has the same damage and quarantines the message.
-     */
-    private boolean check() {
-        try {
-            while (!budget.isSpent() && budget.require(cursor.fetch())) {
-                long start = cursor.position();
-                VerifyingJournalCursor.StepResult found = cursor.next();
-                budget.charge(cursor.position() - start);
-                if (found == VerifyingJournalCursor.StepResult.END) {
-                    return false;
-                } else if (found == VerifyingJournalCursor.StepResult.DAMAGED_RECORD) {
-                    damagedPosition = Math.max(damagedPosition, cursor.start());
-                }
-            }
-        } catch (JournalFailedException unreadable) {
-            damagedPosition = Math.max(damagedPosition, cursor.position());
-            JournalSegment segment = journal.segment(cursor.position());
-            moveTo(segment.basePosition() + segment.length());
+    /** A damaged message in an intact record is ignored: the primary has the same damage, and quarantines it. */
+    private void onDamage(StepResult kind, long position) {
+        if (kind == StepResult.DAMAGED_RECORD) {
+            damagedPosition = Math.max(damagedPosition, position);
         }
-        return true;
     }
 
-    public SiteProblem problem() {
+    /** Like {@link #problem}, and also if the last pass could not read a part of the journal, however briefly. */
+    public SiteProblem outcome() {
+        return problem().or(readError.isEmpty() ? SiteProblem.NONE : SiteProblem.Kind.FAILING_JOB.with(readError));
+    }
+
+    SiteProblem problem() {
         return damagedPosition < journal.oldestPosition()
                 ? SiteProblem.NONE
                 : SiteProblem.Kind.DAMAGED_JOURNAL.with(

@@ -11,6 +11,8 @@ import io.epona.broker.site.SiteAgent;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalConfig;
 import io.epona.journal.SegmentJournal;
+import io.epona.journal.SimulatedReaders;
+import io.epona.journal.job.JobRetry;
 import io.epona.testing.driver.BrokerResponse;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelConsumerSpec;
@@ -297,6 +299,21 @@ final class FullDiskScenario {
             send(List.of(PROBE), 1, 10);
             simulation.disarmCrash();
         }
+    }
+
+    /**
+     * Runs an action that delivers nothing, while all reads fail from some point on, for a moment or for long enough to
+     * be reported.
+     */
+    void withReadErrors(SplittableRandom faults, Runnable action) {
+        SimulatedReaders readers = simulation.broker.site().store().readers();
+        long startMs = faults.nextInt(1 << faults.nextInt(7));
+        long endMs = startMs + faults.nextInt(1 << faults.nextInt(4, 16));
+        simulation.broker.loop().schedule(startMs, () -> readers.fail(true));
+        simulation.broker.loop().schedule(endMs + 1, () -> readers.fail(false));
+        action.run();
+        simulation.broker.idle(endMs + 1);
+        simulation.broker.idle(JobRetry.MAX_PAUSE_MS);
     }
 
     /** Keeps the files of dropped segments until the broker stops. */

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,31 @@ class FullDiskSimulationTest {
         disk.restart();
 
         disk.assertAcceptsSends();
+        disk.assertLedgerBalances();
+    }
+
+    /** No restart comes between the last error and the check, since that would revive a job that has given up. */
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("seeds")
+    void shouldRecoverFromAFullDiskAcrossReadErrors(long seed) {
+        SplittableRandom random = new SplittableRandom(seed).split();
+        FullDiskScenario disk = new FullDiskScenario(seed, random.nextInt(14, 24), random.nextInt(3) == 0);
+        disk.subscribe(TOPIC, random.nextInt(1, 4));
+        disk.store(List.of(KEPT, TOPIC), LENGTHS[random.nextInt(1, 4)], SEGMENT_LENGTH * random.nextInt(1, 3));
+
+        for (int round = 0; round < 3; round++) {
+            int length = LENGTHS[random.nextInt(2, LENGTHS.length)];
+            disk.store(List.of(KEPT), 5_000, SEGMENT_LENGTH / 2);
+            disk.fill(List.of(FORGOTTEN), length);
+            Consumer<ModelDestinationName> remove = random.nextBoolean() ? disk::purge : disk::delete;
+            disk.withReadErrors(random, () -> {
+                remove.accept(FORGOTTEN);
+                disk.poll(random.nextInt(300));
+            });
+            disk.assertAcceptsSends();
+            assertEquals("", disk.journal().jobs().failures());
+        }
+
         disk.assertLedgerBalances();
     }
 

@@ -2,10 +2,13 @@ package io.epona.broker.simulation;
 
 import static io.epona.broker.simulation.FullDiskScenario.SEGMENT_LENGTH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.SimulatedReaders;
+import io.epona.journal.SimulatedStore;
 import io.epona.journal.job.JobRetry;
+import io.epona.protocol.report.ReportType;
 import io.epona.testing.Seeds;
 import io.epona.testing.driver.ModelDestinationName;
 import java.util.Collections;
@@ -14,10 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The broker's background jobs on a disk whose reads fail for a while. */
+/** The broker's background jobs on a disk that fails for a while. */
 class ReadErrorTest {
     private static final ModelDestinationName KEPT = ModelDestinationName.queue("kept");
     private static final ModelDestinationName GARBAGE = ModelDestinationName.queue("garbage");
+    private static final ModelDestinationName QUARANTINE = ModelDestinationName.queue("epona.quarantine");
     private static final ModelDestinationName TOPIC = ModelDestinationName.topic("prices");
 
     /** Long enough for an attempt that makes a failure count as lasting. */
@@ -112,6 +116,44 @@ class ReadErrorTest {
         disk.retain(KEPT);
 
         assertReportedUntilReadsWork("retention");
+        disk.assertLedgerBalances();
+    }
+
+    private String statusOf(String column) {
+        return new WireAdmin(disk.simulation())
+                .readReport("status", "")
+                .get(ReportType.STATUS.rowType().names().indexOf(column));
+    }
+
+    @Test
+    void shouldScrubAgainWhatWasUnreadableAndFindItsDamage() {
+        start(false);
+        disk.store(List.of(KEPT), 5_000, 3L * SEGMENT_LENGTH);
+        broker.site().store().flipBit(SEGMENT_LENGTH, SEGMENT_LENGTH / 2);
+        readers().fail(true);
+        broker.core().startScrubber(10 * SEGMENT_LENGTH);
+        broker.await(() -> !failures().isEmpty(), "a report");
+        assertEquals(failures(), statusOf("failingJobs"));
+
+        assertReportedUntilReadsWork("scrub");
+
+        assertEquals("", statusOf("failingJobs"));
+        assertTrue(new WireAdmin(disk.simulation()).destinations().containsKey(QUARANTINE));
+    }
+
+    @Test
+    void shouldRepeatAFailedCheckpointOnAnIdleBroker() {
+        start(false);
+        SimulatedStore store = broker.site().store();
+        store.failCheckpoints(true);
+        disk.store(List.of(KEPT), 5_000, 3L * SEGMENT_LENGTH);
+        broker.await(() -> failures().equals("checkpoint (Input/output error)"), "a report");
+        assertFalse(store.hasCheckpoint());
+
+        store.failCheckpoints(false);
+
+        broker.await(store::hasCheckpoint, "a checkpoint");
+        assertEquals("", failures());
         disk.assertLedgerBalances();
     }
 

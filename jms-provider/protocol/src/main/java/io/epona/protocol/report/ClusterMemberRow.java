@@ -8,7 +8,7 @@ import io.epona.protocol.row.Row;
  * and are the same in each row.
  *
  * @param echoAgesMs comma-separated pairs {@code node=age}
- * @param hasDisk whether the member has reported the next two columns
+ * @param hasDisk whether the member has reported the next three columns
  */
 public record ClusterMemberRow(
         int node,
@@ -38,5 +38,6 @@ public record ClusterMemberRow(
         String inexactCopies,
         boolean hasDisk,
         long diskFreeBytes,
-        long syncMicros)
+        long syncMicros,
+        String failingJobs)
         implements Row {}

@@ -10,6 +10,7 @@ import io.epona.protocol.row.Row;
  *
  * @param reloadError empty if the last reload succeeded
  * @param suspectDenyRule a deny rule that probably protects nothing, or empty
+ * @param failingJobs the background jobs that keep failing, each with its cause, or empty
  */
 public record StatusRow(
         @Metric(name = "start_time_seconds", help = "Unix time at which the broker started")
@@ -119,7 +120,10 @@ public record StatusRow(
         long addressConflicts,
 
         @Metric(name = "ack_timeouts_total", help = "Deliveries revoked at the acknowledgement timeout")
-        long ackTimeouts)
+        long ackTimeouts,
+
+        @Metric(name = "background_job_failing", help = "1 while a background job, such as compaction, keeps failing")
+        String failingJobs)
         implements Row {
     /** The usage of heap, direct memory and sockets. A broker that predates budgets reports 0. */
     public record Budgets(

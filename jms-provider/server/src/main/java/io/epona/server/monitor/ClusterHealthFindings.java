@@ -13,7 +13,7 @@ public final class ClusterHealthFindings {
 
     /**
      * Returns the most severe first: divergence, loss of quorum, each unhealthy member, broken links, invalid files,
-     * unfit followers, then wrong clocks.
+     * failing jobs, unfit followers, then wrong clocks.
      */
     public static List<HealthFinding> in(ClusterView view) {
         List<HealthFinding> findings = new ArrayList<>();
@@ -43,6 +43,12 @@ public final class ClusterHealthFindings {
         view.members().stream()
                 .filter(member -> !member.reloadError().isEmpty())
                 .forEach(member -> findings.add(failedReload(member)));
+        for (Member member : view.members()) {
+            String failingJobs = view.diskOf(member).failingJobs();
+            if (!failingJobs.isEmpty()) {
+                findings.add(HealthFinding.ofFailingJobs(subject(member), "Node " + member.node(), failingJobs));
+            }
+        }
         view.members().forEach(member -> findings.addAll(ofFitness(member, view.fitnessOf(member))));
         view.members().stream()
                 .filter(member -> member.role() != ClusterView.Role.UNREACHABLE && view.isClockWrong(member))

@@ -46,7 +46,7 @@ public final class ClusterReportReader {
     }
 
     private static ClusterView.Disk disk(ClusterMemberRow row) {
-        return new ClusterView.Disk(row.diskFreeBytes(), row.syncMicros());
+        return new ClusterView.Disk(row.diskFreeBytes(), row.syncMicros(), row.failingJobs());
     }
 
     private static ClusterView.Fitness fitness(ClusterMemberRow row) {

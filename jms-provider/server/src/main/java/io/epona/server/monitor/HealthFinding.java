@@ -71,6 +71,16 @@ public record HealthFinding(
                 .isEmpty()) {
             addReload(brokerStatusSnapshot.status(), findings);
         }
+        // So are its failing jobs.
+        String failingJobs = brokerStatusSnapshot.status().failingJobs();
+        if (!failingJobs.isEmpty()
+                && brokerStatusSnapshot
+                        .cluster()
+                        .filter(cluster ->
+                                !cluster.diskOf(cluster.self()).failingJobs().isEmpty())
+                        .isEmpty()) {
+            findings.add(ofFailingJobs("broker", "The broker", failingJobs));
+        }
         addBroker(brokerStatusSnapshot.status(), findings);
         brokerStatusSnapshot.site().map(SiteHealthFindings::in).ifPresent(findings::addAll);
         brokerStatusSnapshot.slowConsumers().stream()
@@ -129,6 +139,17 @@ public record HealthFinding(
                     "XA transactions are in doubt: " + status.preparedBranches() + " prepared, the oldest "
                             + duration(branchMs) + " ago. Start their transaction manager, or resolve them manually."));
         }
+    }
+
+    /** @param name the subject as it begins a sentence */
+    static HealthFinding ofFailingJobs(String subject, String name, String failingJobs) {
+        String state = "has a background job that keeps failing";
+        String remedy = "check its disk and its log";
+        return new HealthFinding(
+                subject,
+                state + ": " + failingJobs,
+                remedy,
+                name + " " + state + ": " + failingJobs + ". " + FindingPhrases.sentence(remedy));
     }
 
     private static void addReload(StatusRow status, List<HealthFinding> findings) {

@@ -48,6 +48,7 @@ public final class PrometheusCollector {
     public static final String STAGE_SECONDS = "epona_message_stage_seconds";
 
     private static final String RELOAD_FAILED = "epona_reload_failed";
+    private static final String JOB_FAILING = "epona_background_job_failing";
     private static final String DISK_FREE = "epona_disk_free_bytes";
     private static final double NS_PER_SECOND = TimeUnit.SECONDS.toNanos(1);
 
@@ -96,9 +97,13 @@ public final class PrometheusCollector {
     /** The metrics of a node that has no broker at present. */
     public static List<MetricSnapshot> ofPassive(ClusterView view) {
         List<MetricSnapshot> snapshots = new ArrayList<>(of(view));
-        // Of a broker's status, such a node has only the result of its last reload.
-        StatusRow status =
-                ReportType.STATUS.read(Map.of("reloadError", view.self().reloadError()));
+        // Of a broker's status, such a node has only the result of its last reload, and its failing jobs.
+        StatusRow status = ReportType.STATUS.read(Map.of(
+                "reloadError",
+                view.self().reloadError(),
+                "failingJobs",
+                view.diskOf(view.self()).failingJobs()));
+        snapshots.add(statusMetric(JOB_FAILING, status));
         snapshots.add(statusMetric(RELOAD_FAILED, status));
         return snapshots;
     }

@@ -63,6 +63,13 @@ public final class StatusCommand implements Callable<Integer> {
             List<HealthFinding> findings)
             implements Row {}
 
+    /** The table has no row for failing jobs, which are among the findings. */
+    private static List<String> namesOf(Map<String, Object> columns) {
+        return columns.keySet().stream()
+                .filter(name -> !"failingJobs".equals(name))
+                .toList();
+    }
+
     /** Formats timestamps for the table; JSON output keeps the numbers. */
     private static Object displayValue(String name, Object value) {
         return TIMES.contains(name) && value instanceof Long ms && ms != 0 ? Instant.ofEpochMilli(ms) : value;
@@ -84,7 +91,9 @@ public final class StatusCommand implements Callable<Integer> {
                 site = status.site();
                 findings = HealthFinding.in(status);
                 table = new CliTextTable("BROKER", options.broker().url());
-                columns.forEach((name, value) -> table.add(name, displayValue(name, value)));
+                namesOf(columns)
+                        .forEach(name -> table.add(
+                                name, displayValue(name, status.statusColumns().get(name))));
                 addSites(table, List.of(status));
                 warnings.addAll(warningsIn(status));
                 summaries.add(StatusSummary.of("broker", options.broker().url().split("\\?")[0], status));
@@ -93,7 +102,7 @@ public final class StatusCommand implements Callable<Integer> {
                 columns = BrokerStatusSnapshot.status(admin);
                 site = BrokerStatusSnapshot.site(admin);
                 findings = status.findings();
-                table = table(status, columns.keySet());
+                table = table(status, namesOf(columns));
                 shards = status.shardRows();
                 status.snapshots().forEach((shard, one) -> {
                     warningsIn(one).forEach(warning -> warnings.add(warning.onShard(shard)));
@@ -127,7 +136,7 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     /** Builds a table with a column for each reachable shard. */
-    private static CliTextTable table(DeploymentStatus status, Set<String> names) {
+    private static CliTextTable table(DeploymentStatus status, List<String> names) {
         CliTextTable table = new CliTextTable(Stream.concat(
                         Stream.of("SHARD"), status.snapshots().keySet().stream().map(String::valueOf))
                 .toArray(String[]::new));

@@ -97,6 +97,9 @@ record AlertCase(List<String> alerts, Set<Topology> topologies, Fault fault, Str
             row("SiteFenced", SITES, SiteFaults::forcePromotion),
             // These come last, because they distort ages and start compaction.
             row("SlowConsumers", EACH, ClientFaults::stopAcknowledgingForAMinute),
+            row("BackgroundJobFailing", EACH, HostFaults::failSegmentRemovals),
+            row("BackgroundJobFailing", CLUSTER, HostFaults::failOtherSegmentRemovals),
+            row("SiteProblem", SITES, HostFaults::failOtherSegmentRemovals),
             row("DiskFull", Set.of(Topology.SINGLE, Topology.CLUSTER, Topology.SHARDS), HostFaults::fillDisks),
             row("DiskFull", SITES, SiteFaults::fillDisks));
 

@@ -126,6 +126,34 @@ final class HostFaults {
         deployment.tryRun("send queue://sink --count 60 --size 100000");
     }
 
+    static void failSegmentRemovals(MonitoredDeployment deployment) throws Exception {
+        failSegmentRemovals(deployment, deployment.brokers);
+    }
+
+    static void failOtherSegmentRemovals(MonitoredDeployment deployment) throws Exception {
+        failSegmentRemovals(deployment, List.of(deployment.other()));
+    }
+
+    /** Writes several segments of garbage, at a pace that a standby can follow. */
+    private static void failSegmentRemovals(MonitoredDeployment deployment, List<ScrapedBroker> brokers)
+            throws Exception {
+        for (ScrapedBroker broker : brokers) {
+            broker.disk.failSegmentRemovals();
+        }
+        for (int i = 0; i < 12; i++) {
+            deployment.run("send queue://sink --count 10 --size 100000");
+            deployment.run("destinations delete queue://sink --force");
+            awaitStandby(deployment);
+        }
+    }
+
+    private static void awaitStandby(MonitoredDeployment deployment) throws Exception {
+        MonitoredDeployment.await(
+                "no standby lags",
+                () -> deployment.serving().metric("epona_site_lag_bytes"),
+                lag -> lag.isNaN() || lag == 0);
+    }
+
     /** Only the first segment can be damaged, so this must come before the faults that fill it. */
     static void damageJournal(MonitoredDeployment deployment) throws Exception {
         String queue = ClientFaults.createQueue(deployment);
@@ -135,10 +163,7 @@ final class HostFaults {
         }
         // After a restart the broker reads the message from the file, unless it caches that part for its standby.
         deployment.run("send queue://sink --count 15 --size 100000");
-        MonitoredDeployment.await(
-                "no standby lags",
-                () -> deployment.serving().metric("epona_site_lag_bytes"),
-                lag -> lag.isNaN() || lag == 0);
+        awaitStandby(deployment);
         deployment.restart();
         DiskDamage.BODY.apply(deployment.serving().file("data"), body);
         // The consumer stays open, since a busy broker may take long to read the message.

@@ -7,6 +7,7 @@ import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueuePager;
+import io.epona.broker.replica.ClusterView;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.report.Report;
@@ -25,6 +26,8 @@ import io.epona.journal.Journal;
 import io.epona.protocol.gateway.GatewayUsage;
 import io.epona.protocol.report.StatusRow;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
+import java.util.function.Supplier;
 import org.agrona.concurrent.EpochClock;
 
 /** Reports the state of the whole broker in one row. */
@@ -42,6 +45,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
     private final AccessControl access;
     private final IndexedJournal indexedJournal;
     private final Journal journal;
+    private final Supplier<Optional<ClusterView>> views;
     private final EpochClock clock;
     private final long startedMs;
 
@@ -58,6 +62,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
             IndexedJournal indexedJournal,
             CoreSettings settings,
             AccessControl access,
+            Supplier<Optional<ClusterView>> views,
             EpochClock clock) {
         this.versions = versions;
         this.memory = memory;
@@ -72,6 +77,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
         this.connections = connections;
         this.indexedJournal = indexedJournal;
         this.journal = indexedJournal.journal();
+        this.views = views;
         this.clock = clock;
         this.startedMs = clock.time();
     }
@@ -120,7 +126,16 @@ final class BrokerStatusReport implements Report<StatusRow> {
                 router.duplicates().droppedCount(),
                 gateways(sockets.gateways()),
                 destinations.addresses().conflictCount(),
-                exits.timedOut()));
+                exits.timedOut(),
+                failingJobs()));
+    }
+
+    /** A node has jobs besides those of its journal, and its view of the cluster has both. */
+    private String failingJobs() {
+        return views.get()
+                .map(view -> view.diskOf(view.self()).failingJobs())
+                .filter(failures -> !failures.isEmpty())
+                .orElseGet(journal.jobs()::failures);
     }
 
     private StatusRow.Budgets budgets(BrokerEventLoop.SocketUsage sockets) {

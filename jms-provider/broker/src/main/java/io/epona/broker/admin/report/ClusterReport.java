@@ -71,6 +71,7 @@ public final class ClusterReport implements Report<ClusterMemberRow> {
                 fitness.inexactCopies(),
                 !disk.equals(ClusterView.Disk.UNKNOWN),
                 Math.max(0, disk.freeBytes()),
-                disk.syncMicros());
+                disk.syncMicros(),
+                disk.failingJobs());
     }
 }

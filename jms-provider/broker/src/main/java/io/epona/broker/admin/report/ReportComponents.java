@@ -88,6 +88,7 @@ public final class ReportComponents {
                         journal,
                         settings,
                         access,
+                        leadership::view,
                         clock));
         handler.with(ReportType.CLUSTER, new ClusterReport(leadership::view));
         handler.with(

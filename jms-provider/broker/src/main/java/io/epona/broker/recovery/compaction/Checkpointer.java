@@ -6,6 +6,7 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.recovery.BrokerRecovery;
 import io.epona.broker.recovery.BrokerState;
+import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.effect.CheckpointEffectSink;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
@@ -59,6 +60,7 @@ public final class Checkpointer {
     private final List<JournaledState> recorded;
     private final JournalEffectWriter effects;
     private final ExpectedJournalStart logStart;
+    private final BrokerEventLoop loop;
 
     private long lastPosition;
     private long lastLength;
@@ -74,8 +76,15 @@ public final class Checkpointer {
     private boolean isCommitted;
     private boolean isRequested;
     private boolean isParked;
+    private BrokerEventLoop.Timer retryTimer = () -> {};
 
-    public Checkpointer(Journal journal, BrokerState state, List<JournaledState> recorded, BrokerRecovery recovery) {
+    public Checkpointer(
+            Journal journal,
+            BrokerState state,
+            List<JournaledState> recorded,
+            BrokerRecovery recovery,
+            BrokerEventLoop loop) {
+        this.loop = loop;
         this.journal = journal;
         this.numbers = state.numbers();
         this.destinations = state.destinations();
@@ -104,13 +113,19 @@ public final class Checkpointer {
             return false;
         }
         if (writer.failure() != null) {
-            end();
+            // The next checkpoint may begin only once this one is done.
+            isCommitted = true;
             return false;
         }
         if (!isParked && !writer.isSaturated() && !writeSome(false)) {
             commit();
         }
         return !isCommitted && !isParked;
+    }
+
+    /** Whether a checkpoint is being completed in the background, of whose outcome nothing notifies the event loop. */
+    public boolean isWaiting() {
+        return writer != null && isCommitted;
     }
 
     /** Requests a checkpoint soon, for example so that the next startup does not read a damaged part of the log. */
@@ -128,6 +143,7 @@ public final class Checkpointer {
 
     private void begin() {
         isRequested = false;
+        retryTimer.cancel();
         position = journal.appendPosition();
         writer = journal.beginCheckpoint();
         sink = new CheckpointEffectSink(writer);
@@ -198,7 +214,9 @@ public final class Checkpointer {
     }
 
     private void end() {
-        // A failed checkpoint is retried when the next one is due; until then, startup merely takes longer.
+        if (writer.retryDelayMs() > 0) {
+            retryTimer = loop.schedule(writer.retryDelayMs(), this::request);
+        }
         lastPosition = position;
         writer = null;
         sink = null;

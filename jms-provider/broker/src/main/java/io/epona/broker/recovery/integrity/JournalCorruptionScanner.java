@@ -2,12 +2,10 @@ package io.epona.broker.recovery.integrity;
 
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.storage.effect.PendingCorruptionReports;
-import io.epona.broker.storage.effect.VerifyingJournalCursor;
 import io.epona.broker.storage.index.JournalReadBudget;
+import io.epona.broker.storage.scrub.ScrubPass;
 import io.epona.journal.Journal;
-import io.epona.journal.JournalFailedException;
-import io.epona.journal.JournalSegment;
-import io.epona.logging.AsyncLogger;
+import io.epona.journal.job.JobRetry;
 import java.util.concurrent.TimeUnit;
 import org.agrona.concurrent.EpochClock;
 
@@ -16,7 +14,6 @@ import org.agrona.concurrent.EpochClock;
  * timer and no buffer between passes. Event loop only.
  */
 public final class JournalCorruptionScanner {
-    private static final AsyncLogger LOGGER = AsyncLogger.of(JournalCorruptionScanner.class);
 
     /** Lets clients resume first. */
     private static final long FIRST_DELAY_MS = 5_000;
@@ -28,12 +25,14 @@ public final class JournalCorruptionScanner {
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final long bytesPerSecond;
+    private final JobRetry retry;
     private final JournalReadBudget budget = new JournalReadBudget();
     /** The bytes verified since the last pause. */
     private long unpacedLength;
 
-    private VerifyingJournalCursor cursor;
-    private long end;
+    /** Null between passes. */
+    private ScrubPass pass;
+
     private long startedNs;
 
     /** @param bytesPerSecond positive */
@@ -48,6 +47,7 @@ public final class JournalCorruptionScanner {
         this.loop = loop;
         this.clock = clock;
         this.bytesPerSecond = bytesPerSecond;
+        retry = journal.jobs().newRetry("scrub");
     }
 
     /** Schedules the first pass. Any thread. */
@@ -57,57 +57,36 @@ public final class JournalCorruptionScanner {
 
     private void beginPass() {
         startedNs = loop.nanoTime();
-        end = journal.durablePosition();
-        moveTo(journal.oldestPosition());
+        pass = new ScrubPass(journal, (kind, position) -> reports.report(position));
         step();
     }
 
-    private void moveTo(long position) {
-        cursor = new VerifyingJournalCursor(journal.fileCursor(position, end));
-    }
-
     private void step() {
-        if (cursor.position() < journal.oldestPosition()) {
-            // Compaction has overtaken the scrubber, and has verified what it copied.
-            moveTo(journal.oldestPosition());
-        }
-        long start = cursor.position();
         budget.refill((int) Math.min(JournalReadBudget.STEP_LENGTH, bytesPerSecond));
-        boolean hasMore = check();
-        reports.addScrubbed(cursor.position() - start);
-        unpacedLength += cursor.position() - start;
+        long length = pass.step(budget);
+        reports.addScrubbed(length);
+        unpacedLength += length;
         if (budget.isAwaitingRead()) {
             journal.reads().park(this::step);
-        } else if (hasMore) {
+        } else if (!pass.isAtEnd()) {
             loop.schedule(Math.max(1, TimeUnit.SECONDS.toMillis(unpacedLength) / bytesPerSecond), this::step);
             unpacedLength = 0;
         } else {
-            cursor = null;
-            reports.onScrubComplete(clock.time());
-            long tookMs = TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startedNs);
-            loop.schedule(Math.max(FIRST_DELAY_MS, INTERVAL_MS - tookMs), this::beginPass);
+            endPass();
         }
     }
 
-    /** Returns whether the pass continues after this step. */
-    private boolean check() {
-        try {
-            while (!budget.isSpent() && budget.require(cursor.fetch())) {
-                long start = cursor.position();
-                VerifyingJournalCursor.StepResult found = cursor.next();
-                budget.charge(cursor.position() - start);
-                if (found == VerifyingJournalCursor.StepResult.END) {
-                    return false;
-                } else if (found.isDamage()) {
-                    reports.report(cursor.start());
-                }
-            }
-        } catch (JournalFailedException e) {
-            JournalSegment segment = journal.segment(cursor.position());
-            LOGGER.error("scrubber skipped an unreadable file: file={} cause={}", segment.file(), e.toString(), e);
-            reports.countDamagedRecord(cursor.position());
-            moveTo(segment.basePosition() + segment.length());
+    private void endPass() {
+        long untilNextMs = INTERVAL_MS - TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - startedNs);
+        if (pass.failure().isPresent()) {
+            long pauseMs = retry.onFailure(pass.failure().get());
+            pass.retry();
+            loop.schedule(pauseMs, untilNextMs > 0 ? this::step : this::beginPass);
+        } else {
+            pass = null;
+            retry.onSuccess();
+            reports.onScrubComplete(clock.time());
+            loop.schedule(Math.max(FIRST_DELAY_MS, untilNextMs), this::beginPass);
         }
-        return true;
     }
 }

@@ -49,7 +49,7 @@ final class TakeoverChecks {
                 throw rejection("the standby is still verifying its journal; repeat the command");
             }
         }
-        SiteProblem damage = site.query(agent -> agent.scrub().problem()).orElseThrow(NoAgentException::new);
+        SiteProblem damage = site.query(agent -> agent.scrub().outcome()).orElseThrow(NoAgentException::new);
         if (damage.exists()) {
             throw rejection(damage.message());
         }

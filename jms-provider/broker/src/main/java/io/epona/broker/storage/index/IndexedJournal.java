@@ -8,6 +8,7 @@ import io.epona.journal.JournalSegment;
 import io.epona.journal.JournalSegment.SegmentRecords;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
+import io.epona.journal.job.JobRetry;
 import io.epona.logging.AsyncLogger;
 import java.io.Closeable;
 import java.io.IOException;
@@ -49,6 +50,7 @@ public final class IndexedJournal implements Closeable {
     private final BrokerEventLoop loop;
     private final SegmentIndexingDelay delay;
     private final JournalReaderPins pins;
+    private final JobRetry retry;
     /** Null while indexing is disabled. */
     private StorageDirectory storageDirectory;
 
@@ -58,6 +60,10 @@ public final class IndexedJournal implements Closeable {
     /** The bases of finished segments whose index is missing or covers other properties. */
     private final TreeSet<Long> missing = new TreeSet<>();
 
+    /** The bases of the segments whose index could not be written. They count as missing again after a pause. */
+    private final TreeSet<Long> failed = new TreeSet<>();
+
+    private BrokerEventLoop.Timer retryTimer = () -> {};
     private List<String> properties = List.of();
     private long oldest;
     private long newest = UNKNOWN;
@@ -85,6 +91,7 @@ public final class IndexedJournal implements Closeable {
         this.declared = declared;
         this.loop = loop;
         this.delay = new SegmentIndexingDelay(loop);
+        this.retry = journal.jobs().newRetry("index");
         this.pins = new JournalReaderPins(this, loop);
     }
 
@@ -236,6 +243,10 @@ public final class IndexedJournal implements Closeable {
         oldest = journal.oldestPosition();
         delay.onDropped(oldest);
         missing.headSet(oldest).clear();
+        failed.headSet(oldest).clear();
+        if (failed.isEmpty()) {
+            retry.onSuccess();
+        }
         Map<Long, BuiltIndex> dropped = indexed.headMap(oldest);
         if (!dropped.isEmpty()) {
             thread.delete(dropped.values().stream().map(BuiltIndex::segmentFile).toList());
@@ -333,17 +344,38 @@ public final class IndexedJournal implements Closeable {
         isBusy = true;
         missing.remove(base);
         List<String> wanted = properties;
-        JournalSegment segment = journal.segment(base);
+        SegmentRecords records = journal.records(base);
         thread.write(
-                journal.records(base),
+                records,
                 wanted,
-                isMade -> loop.schedule(0, () -> {
+                failure -> loop.schedule(0, () -> {
                     isBusy = false;
-                    if (isMade) {
-                        add(segment, wanted);
-                    }
+                    onWritten(records, wanted, failure);
                     buildNext(limit);
                 }));
+    }
+
+    /** Without an index, readers scan the segment. Damage is reported by the journal, and a retry would not help. */
+    private void onWritten(SegmentRecords records, List<String> wanted, IOException failure) {
+        JournalSegment segment = records.segment();
+        failed.remove(segment.basePosition());
+        if (failure == null) {
+            add(segment, wanted);
+        } else if (records.isDamaged() || segment.basePosition() < journal.oldestPosition()) {
+            LOGGER.info("segment has no index: segment={} cause={}", segment.file(), failure.toString());
+        } else {
+            failed.add(segment.basePosition());
+            retryTimer.cancel();
+            retryTimer = loop.schedule(retry.onFailure(failure), this::retryFailed);
+        }
+        if (failed.isEmpty()) {
+            retry.onSuccess();
+        }
+    }
+
+    private void retryFailed() {
+        missing.addAll(failed);
+        schedule();
     }
 
     /** Builds a partial index of the synced part of the active segment. */
@@ -354,9 +386,10 @@ public final class IndexedJournal implements Closeable {
         thread.write(
                 records,
                 properties,
-                isMade -> loop.schedule(0, () -> {
+                failure -> loop.schedule(0, () -> {
                     isBusy = false;
-                    partiallyIndexed = isMade ? segment : null;
+                    // After a failure, the next attempt follows when the segment has grown or is finished.
+                    partiallyIndexed = failure == null ? segment : null;
                     partialEnd = records.end();
                     refresh();
                 }));

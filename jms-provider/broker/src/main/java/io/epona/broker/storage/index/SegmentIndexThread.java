@@ -117,23 +117,17 @@ final class SegmentIndexThread implements Closeable {
     /**
      * Builds the index of a segment.
      *
-     * @param onDone receives whether that succeeded, on the index thread
+     * @param onDone receives null if that succeeded and otherwise the failure, on the index thread
      */
-    void write(SegmentRecords segment, List<String> properties, Consumer<Boolean> onDone) {
+    void write(SegmentRecords segment, List<String> properties, Consumer<IOException> onDone) {
         execute(() -> {
-            boolean isThere = false;
+            IOException failure = null;
             try {
                 SegmentIndexWriter.write(directory, segment, properties);
-                isThere = true;
             } catch (IOException e) {
-                // Usually the segment was dropped. Without an index, readers scan the segment.
-                LOGGER.info(
-                        "segment has no index: directory={} segment={} cause={}",
-                        directory,
-                        segment.segment().file(),
-                        e.toString());
+                failure = e;
             }
-            onDone.accept(isThere);
+            onDone.accept(failure);
         });
     }
 

@@ -19,6 +19,7 @@ import io.epona.journal.JournalFailedException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalSegment;
 import io.epona.journal.SegmentJournal;
+import io.epona.journal.job.JobRetry;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.DestinationKind;
@@ -58,10 +59,14 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
     private SegmentJournal journal;
     private IndexedJournal indexedJournal;
     private long passedNs;
+    private volatile boolean isRetryScheduled;
 
     @Override
     public Timer schedule(long delayMs, Runnable task) {
         tasks.add(task);
+        if (delayMs == JobRetry.MIN_PAUSE_MS) {
+            isRetryScheduled = true;
+        }
         return () -> tasks.remove(task);
     }
 
@@ -226,6 +231,18 @@ class IndexedJournalTest implements BrokerEventLoop, DurabilityListener {
             }
         }
         return positions;
+    }
+
+    @Test
+    void shouldIndexASegmentOnceItCanBeReadAgain() throws IOException {
+        append();
+        Path first = directory.resolve(journal.segment(0).file());
+        Path away = Files.move(first, directory.resolve("away"));
+        await(() -> isRetryScheduled);
+
+        Files.move(away, first);
+
+        awaitIndexes();
     }
 
     @Test
