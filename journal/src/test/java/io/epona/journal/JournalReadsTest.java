@@ -183,6 +183,19 @@ class JournalReadsTest {
     }
 
     @Test
+    void shouldNotPassAnOldFailureThatNobodyHasTakenToALaterReader() throws InterruptedException {
+        append(1, 1_000);
+        long position = test.appended.get(0).position();
+        failuresLeft.set(3);
+        runUntil(() -> reads.fetch(position, 0));
+
+        Await.await(() -> !reads.fetch(position, 0), "another read");
+
+        assertEquals(test.appended.get(0), fetchFirst());
+        assertEquals(0, ownerReadCount.get());
+    }
+
+    @Test
     void shouldVerifyTheFileInsteadOfTheCache() throws InterruptedException, IOException {
         append(1, 1_000);
         long position = fetchFirst().position();

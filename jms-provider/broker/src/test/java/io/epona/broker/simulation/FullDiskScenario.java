@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Limits;
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.site.SiteAgent;
@@ -13,6 +14,7 @@ import io.epona.journal.JournalConfig;
 import io.epona.journal.SegmentJournal;
 import io.epona.journal.SimulatedReaders;
 import io.epona.journal.job.JobRetry;
+import io.epona.protocol.Protocol;
 import io.epona.testing.driver.BrokerResponse;
 import io.epona.testing.driver.BrokerSetup;
 import io.epona.testing.driver.ModelConsumerSpec;
@@ -54,6 +56,7 @@ final class FullDiskScenario {
     private final WireClients clients;
     private final WireAdmin admin;
     private final long diskLength;
+    private final int wholeFrameLimit;
     private final Map<ModelDestinationName, List<String>> ledger = new HashMap<>();
     private int lastMessage;
     private int lastConsumer;
@@ -72,6 +75,12 @@ final class FullDiskScenario {
 
     /** @param minRemainder the least space beyond the segments; with too little, the other files take one of those */
     FullDiskScenario(long seed, int segments, boolean isFollowerSmall, int minRemainder) {
+        this(seed, segments, isFollowerSmall, minRemainder, Protocol.MAX_FRAME_LENGTH);
+    }
+
+    /** @param wholeFrameLimit a longer message gets an external body */
+    FullDiskScenario(long seed, int segments, boolean isFollowerSmall, int minRemainder, int wholeFrameLimit) {
+        this.wholeFrameLimit = wholeFrameLimit;
         Set<ModelTestFeature> features = isFollowerSmall ? Set.of(ModelTestFeature.REPLICATION) : Set.of();
         random = new SplittableRandom(seed);
         simulation =
@@ -97,7 +106,21 @@ final class FullDiskScenario {
                 .spareSegments(random.nextInt(4))
                 .clock(defaults.journal().clock())
                 .build();
-        return new SimulatedSettings(defaults.core(), journal, defaults.diskLatencyNs(), 1 + random.nextInt(4));
+        CoreSettings usual = defaults.core();
+        CoreSettings core = new CoreSettings(
+                usual.limits(),
+                usual.resumeGraceMs(),
+                usual.isDurable(),
+                usual.durability(),
+                usual.destinations(),
+                usual.users(),
+                usual.xa(),
+                usual.maxHeartbeatMs(),
+                usual.heapBudget(),
+                usual.rejectionLimit(),
+                usual.queueMemory(),
+                wholeFrameLimit);
+        return new SimulatedSettings(core, journal, defaults.diskLatencyNs(), 1 + random.nextInt(4));
     }
 
     BrokerSimulation simulation() {

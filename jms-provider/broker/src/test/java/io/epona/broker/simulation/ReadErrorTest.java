@@ -94,6 +94,21 @@ class ReadErrorTest {
     }
 
     @Test
+    void shouldCopyAnExternalBodyAfterAFailure() {
+        disk = new FullDiskScenario(Seeds.any(), 100, false, 0, 20_000);
+        broker = disk.simulation().broker;
+        disk.send(List.of(KEPT), 1, 2 * SEGMENT_LENGTH);
+        long end = compactWhileReadsFail();
+        broker.idle(OUTAGE_MS);
+        assertEquals(0, disk.journal().oldestPosition());
+
+        assertReportedUntilReadsWork("compaction");
+
+        assertTrue(disk.journal().oldestPosition() >= end);
+        disk.assertLedgerBalances();
+    }
+
+    @Test
     void shouldArchiveAllHistoryAfterAFailure() {
         start(false);
         disk.retain(TOPIC);

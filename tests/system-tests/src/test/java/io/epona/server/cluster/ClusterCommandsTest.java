@@ -192,6 +192,35 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void shouldReportTheFailingJobOfEachNodeOnce() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            nodes.cluster().reportFailingJobs(0, "compaction (cause)");
+            nodes.cluster().reportFailingJobs(1, "node scrub (cause)");
+
+            CliResult status = CliResult.run("", "status", "--url", nodes.uri());
+            assertResult(
+                    status,
+                    4,
+                    "node 0 has a background job that keeps failing: compaction",
+                    "node 1 has a background job");
+            assertEquals(
+                    2,
+                    status.out().stream()
+                            .filter(line -> line.contains("(cause)"))
+                            .count(),
+                    status::toString);
+            for (int node : List.of(0, 1)) {
+                assertTrue(
+                        nodes.ask(node, "GET", "/metrics", null).body().contains("\nepona_background_job_failing 1"));
+                nodes.cluster().reportFailingJobs(node, "");
+                assertTrue(
+                        nodes.ask(node, "GET", "/metrics", null).body().contains("\nepona_background_job_failing 0"));
+            }
+            assertResult(CliResult.run("", "status", "--url", nodes.uri()), 0);
+        }
+    }
+
+    @Test
     void shouldOnlyWarnOfUsersFilesThatMayDifferJustInTheirSalts() throws Exception {
         try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
             nodes.cluster().reportFitness(1, new ClusterView.Fitness("", "", false, "users"));

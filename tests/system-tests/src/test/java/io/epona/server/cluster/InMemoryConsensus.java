@@ -45,6 +45,7 @@ public final class InMemoryConsensus {
     private final Map<Integer, Supplier<String>> reloadErrors = new ConcurrentHashMap<>();
     private final Map<Integer, String> alarms = new HashMap<>();
     private final Map<Integer, ClusterView.Fitness> fitness = new HashMap<>();
+    private final Map<Integer, ClusterView.Disk> disks = new HashMap<>();
     private final Map<Integer, Long> lagsMs = new HashMap<>();
     private final Map<Integer, Map<Integer, Long>> echoAgesMs = new HashMap<>();
     private volatile int commonEffectsVersion = EffectsSchemaVersions.SUPPORTED;
@@ -162,6 +163,10 @@ public final class InMemoryConsensus {
         fitness.put(node, reported);
     }
 
+    synchronized void reportFailingJobs(int node, String failingJobs) {
+        disks.put(node, new ClusterView.Disk(1L << 40, 0, failingJobs));
+    }
+
     private synchronized ClusterView view(int viewer) {
         List<ClusterView.Member> members = new ArrayList<>();
         for (int node = 0; node < InMemoryNodes.COUNT; node++) {
@@ -183,7 +188,14 @@ public final class InMemoryConsensus {
                     isHeard ? reloadErrors.getOrDefault(node, () -> "").get() : ""));
         }
         ClusterView.Counters counters = new ClusterView.Counters(term, 0, 0, 0, 0);
-        return new ClusterView(viewer, CLUSTER_ID, members, counters, Map.copyOf(clockOffsetsMs), Map.copyOf(fitness));
+        return new ClusterView(
+                viewer,
+                CLUSTER_ID,
+                members,
+                counters,
+                Map.copyOf(clockOffsetsMs),
+                Map.copyOf(fitness),
+                Map.copyOf(disks));
     }
 
     private Role role(int viewer, int node) {

@@ -10,6 +10,7 @@ import io.epona.broker.site.shard.ShardedPromotion;
 import io.epona.broker.storage.site.MarkId;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.jms.admin.MoveOptions;
+import io.epona.journal.SimulatedReaders;
 import io.epona.protocol.shard.ShardCut;
 import io.epona.system.simulation.world.SimulatedBroker;
 import io.epona.system.simulation.world.SimulatedSite;
@@ -196,6 +197,32 @@ class ShardedSiteSimulationTest {
 
     private void awaitProblem(SimulatedSite site, SiteProblem.Kind kind) {
         world.await(kind.label(), () -> site.status().problem().kind() == kind);
+    }
+
+    @Test
+    @Extended
+    void shouldApplyASpoolOnceItCanBeReadAgain() {
+        start(14);
+        load.start(TWO);
+        SimulatedBroker late = sites.standby(0).broker();
+        late.stop(SimulatedBroker.Stop.POWER_LOSS);
+        // Without a cut, the other standby can only spool. After its restart, the spool is no longer in memory.
+        world.pass(SILENCE_MS);
+        load.kill();
+        sites.crash(sites.standby(1));
+        SimulatedReaders readers = sites.standby(1).broker().readers();
+        readers.fail(true);
+        late.start();
+        world.await(
+                "failure is reported",
+                () -> sites.standby(1).status().problem().detail().startsWith("standby spool ("));
+
+        readers.fail(false);
+
+        world.await("failure ends", () -> !sites.standby(1).status().problem().exists());
+        sites.awaitCaughtUp();
+        sites.finish(TWO, SWITCH_OVER);
+        assertEquals(List.of(), load.violations(load.confirmed()));
     }
 
     @Test
