@@ -139,7 +139,9 @@ final class SiteFaults {
             // This phase lasts one turn of the site, which the other faults rarely hit.
             if (isActive && phase == SitePhase.STOPPING && random.nextInt(8) == 0) {
                 stop(site);
-            } else if (isActive && phase == SitePhase.DRAINING && random.nextInt(32) == 0) {
+            } else if (isActive
+                    && (phase == SitePhase.DRAINING || phase == SitePhase.DEMOTED)
+                    && random.nextInt(32) == 0) {
                 stop(site);
             }
         }
