@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The data directories of a past release's primary and standby keep their roles and their content. */
 class ReleasedSitesTest {
     @ParameterizedTest
-    @ValueSource(strings = {"a9438020-sites", "454e9b0d-sites"})
+    @ValueSource(strings = {"a9438020-sites", "454e9b0d-sites", "0088d3ff-sites"})
     void shouldResumeReplicationAndServeEverythingFromTheStandby(String release, @TempDir Path directory)
             throws Exception {
         ReleasedData.unpack(release, directory);

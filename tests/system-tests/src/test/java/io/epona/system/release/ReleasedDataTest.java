@@ -26,6 +26,7 @@ class ReleasedDataTest {
     private static final String FOURTH = "ca7401f4-single";
     private static final String FIFTH = "a9438020-single";
     private static final String SIXTH = "454e9b0d-single";
+    private static final String SEVENTH = "0088d3ff-single";
 
     @TempDir
     private Path directory;
@@ -44,7 +45,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH})
     void shouldOpenFromTheCheckpoint(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         assertSucceeds("journal", "verify", directory.toString());
@@ -57,7 +58,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH})
     void shouldOpenFromTheLogAlone(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Files.delete(directory.resolve("journal/checkpoint.epc"));
@@ -68,7 +69,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {SECOND, FOURTH, FIFTH, SIXTH})
+    @ValueSource(strings = {SECOND, FOURTH, FIFTH, SIXTH, SEVENTH})
     void shouldKeepSchedulesIndexesAndHistory(String release) throws Exception {
         ReleasedData.unpack(release, directory);
 
@@ -88,7 +89,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH})
     void shouldExportEverythingFromTheDirectory(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Path imported = directory.resolve("imported");
@@ -104,7 +105,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH})
     void shouldImportTheExport(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Path imported = directory.resolve("imported");
