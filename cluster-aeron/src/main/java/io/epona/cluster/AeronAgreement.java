@@ -321,6 +321,11 @@ public final class AeronAgreement implements Agreement {
     }
 
     @Override
+    public boolean hasSpareRoom() {
+        return node.healthMonitor().disk().hasSpareRoom();
+    }
+
+    @Override
     public boolean hasLogRoomForCopies() {
         return node.healthMonitor().disk().hasLogRoomForCopies();
     }

@@ -259,6 +259,11 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
         return false;
     }
 
+    /** Whether the disks of all replicas, if there are any, are known to have room that nothing else needs. */
+    default boolean haveReplicasSpareRoom() {
+        return true;
+    }
+
     /** How much can be appended now, the reserve included. Negative while appended records wait for disk space. */
     default long freeLength() {
         return Long.MAX_VALUE;

@@ -68,6 +68,19 @@ record ClusterDiskRule(NodeDiskBudget budget, int memberCount, List<NodeDisk> di
         return node.usable() + Math.max(0, node.logLength() - NodeDiskBudget.SHORTEST_LOG) - budget.reserve();
     }
 
+    /**
+     * How much the journals can grow before a node has to shorten its Raft log. One that is out needs room for a copy
+     * of this node's journal.
+     */
+    long spareRoom(LongSupplier journalLength) {
+        long least = disks.stream()
+                .mapToLong(disk ->
+                        disk.isOut() ? disk.capacity() - journalLength.getAsLong() : disk.usable() + disk.logLength())
+                .min()
+                .orElseThrow();
+        return least - budget.logLength() - budget.logThreshold();
+    }
+
     /** @param journalLength the size of this node's journal; may list its directory */
     RaftLogRoom logRoom(NodeDisk own, LongSupplier journalLength) {
         long copyLength = copyableLogLength(own, journalLength);

@@ -37,6 +37,7 @@ public final class NodeDiskSpaceMonitor {
     private final NodeDataDirectories directory;
     private final AtomicLong proposed = new AtomicLong();
     private final Map<Integer, LastFull> lastFull = new HashMap<>();
+    private final SpareRoom spareRoom = new SpareRoom();
     private MemberList members;
     private volatile CompactionAllowance compaction;
     private boolean isFull;
@@ -71,6 +72,11 @@ public final class NodeDiskSpaceMonitor {
     /** How much all journals can grow before a node is full. */
     public long journalRoom() {
         return allowance.journalRoom();
+    }
+
+    /** See {@link SpareRoom}. */
+    public boolean hasSpareRoom() {
+        return spareRoom.isLeft();
     }
 
     /** How long the leader's journal may be for the full nodes to hold it; unlimited if none is full. */
@@ -138,6 +144,7 @@ public final class NodeDiskSpaceMonitor {
         }
         ClusterDiskRule rule = new ClusterDiskRule(budget, members.size(), disks);
         allow(SendAllowance.of(rule, absentFull(rule), proposedAtRoundBefore, this::host), own);
+        spareRoom.update(rule, own, directory::journalUsage);
         RaftLogRoom room = rule.logRoom(own, directory::journalUsage);
         membership.limitLog(room);
         // Compaction may use half of the Raft log that is kept for lagging members. The other half is for the clients'

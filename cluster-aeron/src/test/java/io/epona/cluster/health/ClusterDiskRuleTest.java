@@ -121,6 +121,49 @@ class ClusterDiskRuleTest {
     }
 
     @Test
+    void shouldSpareOnlyTheRoomThatTheSmallestNodesRaftLogLeaves() {
+        NodeDisk small = disk(2, Role.FOLLOWER, 4_096 - 32 + 576 + 100, 0);
+
+        assertEquals(100 * MIB, rule(leader, follower, small).spareRoom(() -> 0));
+    }
+
+    @Test
+    void shouldSpareNoRoomThatAResyncNeedsForItsCopy() {
+        NodeDisk empty = disk(2, Role.RESYNCING, 4_096 + 576 + 1_000, 0);
+        SpareRoom room = new SpareRoom();
+
+        room.update(rule(leader, follower, empty), leader, () -> 1_000 * MIB - 1);
+        assertTrue(room.isLeft());
+        room.update(rule(leader, follower, empty), leader, () -> 1_000 * MIB);
+        assertFalse(room.isLeft());
+    }
+
+    @Test
+    void shouldUseUpTheLastKnownRoomOfAnAbsentNode() {
+        SpareRoom room = new SpareRoom();
+        room.update(rule(leader, follower, disk(2, Role.FOLLOWER, 4_096 - 32 + 576 + 100, 0)), leader, () -> 0);
+
+        room.update(rule(leader, follower), leaderAfter(100 * MIB - 1), () -> 0);
+        assertTrue(room.isLeft());
+        room.update(rule(leader, follower), leaderAfter(100 * MIB), () -> 0);
+        assertFalse(room.isLeft());
+    }
+
+    @Test
+    void shouldSpareNoRoomUntilEveryNodeHasReported() {
+        SpareRoom room = new SpareRoom();
+
+        room.update(rule(leader, follower), leader, () -> 0);
+
+        assertFalse(room.isLeft());
+    }
+
+    private NodeDisk leaderAfter(long written) {
+        return new NodeDisk(
+                0, Role.LEADER, false, leader.usable(), 0, new RaftLogExtent(1, LOG_END, LOG_END + written));
+    }
+
+    @Test
     void shouldShortenTheLogOnlyIfThatLetsANodeResync() {
         NodeDisk out = disk(2, Role.DISK_FULL, 10, 990);
         ClusterDiskRule rule = rule(leader, follower, out);

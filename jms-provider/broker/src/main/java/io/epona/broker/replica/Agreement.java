@@ -87,6 +87,14 @@ public interface Agreement extends AutoCloseable {
         return Long.MAX_VALUE;
     }
 
+    /**
+     * Whether all nodes, even absent ones, can hold more garbage in their journals without shortening the Raft log. Any
+     * thread; never blocks.
+     */
+    default boolean hasSpareRoom() {
+        return true;
+    }
+
     /** The free disk space below which this node starts to economize, so the journal must keep no optional files. */
     default long wantedFreeSpace(int segmentLength) {
         return 0;

@@ -484,6 +484,11 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     @Override
+    public boolean haveReplicasSpareRoom() {
+        return consensus.hasSpareRoom();
+    }
+
+    @Override
     public boolean shouldDeferCopies() {
         return space.shouldDeferCopies();
     }

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,6 +38,9 @@ class BacklogCompactionTest {
     private static final ModelDestinationName STREAM = ModelDestinationName.queue("stream");
     private static final int LENGTH = 1_000;
     private static final int COUNT = 800;
+
+    /** What the manual adds to a message's body for its size. */
+    private static final int HEADERS_LENGTH = 100;
 
     /** Each queue has one run for each of the segments that the backlog took. */
     private static final int SORTED_RUNS = 5 * QUEUES.size();
@@ -76,6 +80,11 @@ class BacklogCompactionTest {
             assertTrue(disk.send(List.of(STREAM), 4, SEGMENT_LENGTH / 9), disk.journal()::describeSpace);
             disk.drain(STREAM, 4);
         }
+    }
+
+    /** The simulated pipeline takes one task at a time and gets one for each fsync, so removals would lag. */
+    private void removeDroppedSegments() {
+        IntStream.range(0, 20).forEach(task -> broker.drainPipeline());
     }
 
     /** The first queue of each copy in the log. */
@@ -177,7 +186,9 @@ class BacklogCompactionTest {
     void shouldReleaseADeletedBacklogInStepsAndThenDropItsSegments(boolean isCluster) {
         start(Seeds.any(), 40, isCluster);
         ModelDestinationName deleted = QUEUES.get(0);
-        disk.send(List.of(deleted, deleted, deleted, QUEUES.get(1)), 5 * COUNT, LENGTH);
+        List<ModelDestinationName> backlogs = new ArrayList<>(Collections.nCopies(9, deleted));
+        backlogs.add(QUEUES.get(1));
+        disk.send(backlogs, 5 * COUNT, LENGTH);
         long end = disk.journal().appendPosition();
 
         disk.delete(deleted);
@@ -428,23 +439,60 @@ class BacklogCompactionTest {
     }
 
     @Test
-    void shouldCompactInTheOrderOfQueuesOnceTheVolumeIsNoLongerBusy() {
+    void shouldCompactInTheOrderOfQueuesOnceTheLogHasFiveTimesTheLiveData() {
         startWithBacklog(60);
-        setBusy(true);
 
-        stream(10);
+        stream(13);
         assertEquals(0, disk.journal().oldestPosition());
-        setBusy(false);
+        stream(6);
+        disk.settle();
 
         assertSorted(COUNT);
     }
 
+    @ParameterizedTest(name = "cluster {0}, bodies of {1} bytes")
+    @CsvSource({"false, 1000", "true, 8000"})
+    void shouldWriteLittleMoreThanIsSentBesideABacklogIfTheRoomIsAmple(boolean isCluster, int length) {
+        start(Seeds.any(), 100, isCluster);
+        disk.store(QUEUES, 5_000, 6L * SEGMENT_LENGTH);
+        long start = disk.journal().appendPosition();
+        long longest = 0;
+
+        int count = 200_000 / length;
+        int rounds = 150;
+        for (int i = 0; i < rounds; i++) {
+            assertTrue(disk.send(List.of(STREAM), count, length));
+            disk.drain(STREAM, count);
+            longest = Math.max(longest, disk.journal().logLength());
+        }
+        disk.settle();
+
+        double written =
+                (disk.journal().appendPosition() - start) / ((double) rounds * count * (length + HEADERS_LENGTH));
+        assertTrue(written <= 1.35, "written=" + written);
+        assertTrue(longest <= 5 * disk.journal().liveLength() + 4L * SEGMENT_LENGTH, "longest=" + longest);
+        disk.assertLedgerBalances();
+    }
+
     @Test
-    void shouldNotFillAStandbyOfTheRecommendedSizeWhileTheVolumeIsBusy() {
+    void shouldKeepTheLogWithinTwiceTheLiveDataOnceANodeHasNoSpareRoom() {
+        start(Seeds.any(), 100, true);
+        disk.send(QUEUES, COUNT, LENGTH);
+        stream(10);
+        assertEquals(0, disk.journal().oldestPosition());
+
+        broker.cluster().setSpareRoom(false);
+        stream(1);
+        disk.settle();
+
+        assertTrue(disk.journal().logLength() <= 2 * disk.journal().liveLength() + 2L * SEGMENT_LENGTH);
+    }
+
+    @Test
+    void shouldNotFillAStandbyOfTheRecommendedSize() {
         start(Seeds.any(), 100, false);
         SimulatedSites sites = disk.addStandby(2 * 6 + 6 + 2 - 100);
         disk.store(QUEUES, 5_000, 6L * SEGMENT_LENGTH);
-        setBusy(true);
 
         for (int i = 0; i < 16; i++) {
             stream(1);
@@ -455,15 +503,22 @@ class BacklogCompactionTest {
         QUEUES.forEach(queue -> disk.drain(queue, 100));
     }
 
-    @Test
-    void shouldBoundTheLogOnAVolumeThatStaysBusy() {
-        startWithBacklog(100);
-        setBusy(true);
+    /** The backlog grows to its largest size just when a smaller one has let the most garbage collect. */
+    @ParameterizedTest(name = "first {0} of 24 segments")
+    @ValueSource(ints = {4, 6, 8, 10, 12, 16})
+    @Extended
+    void shouldAcceptAGrowingBacklogBehindGarbageOnADiskOfTheRecommendedSize(int segments) {
+        int diskSegments = 2 * 24 + 6;
+        start(Seeds.any(), diskSegments, false);
+        disk.store(QUEUES, 5_000, (long) segments * SEGMENT_LENGTH);
+        stream(Math.min(4 * segments - 1, diskSegments - 2 * segments - 6));
 
-        stream(30);
-        disk.settle();
+        while (disk.journal().liveLength() < 24L * SEGMENT_LENGTH) {
+            assertTrue(disk.send(QUEUES, 20, 5_000), disk.journal()::describeSpace);
+            removeDroppedSegments();
+        }
 
-        assertTrue(disk.journal().logLength() <= 4 * disk.journal().liveLength() + 2L * SEGMENT_LENGTH);
+        disk.assertLedgerBalances();
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -476,17 +531,15 @@ class BacklogCompactionTest {
         for (int i = 0; i < 60; i++) {
             assertTrue(disk.send(List.of(STREAM), 2, SEGMENT_LENGTH / 9), disk.journal()::describeSpace);
             disk.delete(STREAM);
-            // The simulated pipeline takes one task at a time and gets one for each fsync, so removals would lag.
-            IntStream.range(0, 20).forEach(task -> broker.drainPipeline());
+            removeDroppedSegments();
         }
     }
 
     @Test
     @Extended
-    void shouldAcceptEverySendOnABusyVolumeOfTheRecommendedSize() {
+    void shouldAcceptEverySendOnADiskOfTheRecommendedSize() {
         start(Seeds.any(), 2 * 24 + 6, false);
         disk.store(QUEUES, 5_000, 24L * SEGMENT_LENGTH);
-        setBusy(true);
 
         stream(66);
 

@@ -450,12 +450,14 @@ final class BrokerSimulation implements FaultDriver {
     private void checkLogLength(long retainedLength) {
         Journal journal = broker.journal();
         int fanOutLength = SUBSCRIPTIONS_LENGTH + (standby.isPresent() ? REDELIVERY_FLAGS_LENGTH : 0);
-        long bound =
-                2 * (journal.liveLength() + retainedLength + (setup.has(ModelTestFeature.FAN_OUT) ? fanOutLength : 0))
-                        + (long) SPARE_SEGMENTS * journal.segmentLength()
-                        + (setup.has(ModelTestFeature.MAXIMUM_BODIES)
-                                ? Protocol.maxFrameLength(setup.messageLimit())
-                                : 0);
+        // The disk has ample room, but a primary does not know that of its standby.
+        int factor = standby.isPresent() ? 2 : 5;
+        long bound = factor
+                        * (journal.liveLength()
+                                + retainedLength
+                                + (setup.has(ModelTestFeature.FAN_OUT) ? fanOutLength : 0))
+                + (long) SPARE_SEGMENTS * journal.segmentLength()
+                + (setup.has(ModelTestFeature.MAXIMUM_BODIES) ? Protocol.maxFrameLength(setup.messageLimit()) : 0);
         ModelViolation.unless(
                 journal.logLength() <= bound,
                 "log does not shrink",

@@ -112,7 +112,7 @@ class ReclaimTest {
     /** Waits until the log is within its size bound for this many live messages. */
     private void awaitShort(int liveCount) {
         // Includes the file preallocated for the next segment.
-        long limit = 2L * (liveCount * RECORD_LENGTH + longLength) + 4L * SEGMENT_LENGTH;
+        long limit = 5L * (liveCount * RECORD_LENGTH + longLength) + 4L * SEGMENT_LENGTH;
         await(() -> logLength() <= limit, () -> "length=" + logLength() + " limit=" + limit);
     }
 

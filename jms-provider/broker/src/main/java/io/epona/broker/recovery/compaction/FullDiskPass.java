@@ -115,9 +115,9 @@ final class FullDiskPass {
      *
      * @param keptLength the size of all that compaction keeps, besides queued messages
      * @param pinnedLength the size of the end of the log that cannot be compacted for now
-     * @param isYielding whether an early pass should give way to the clients
+     * @param isAmple whether the room is so ample that an early pass can wait
      */
-    boolean needsOldest(long keptLength, long pinnedLength, boolean isYielding) {
+    boolean needsOldest(long keptLength, long pinnedLength, boolean isAmple) {
         long estimate = journal.logLength() - journal.liveLength() - keptLength;
         if (journal.oldestPosition() >= errorEnd) {
             error = -Math.min(journal.liveLength(), OVERESTIMATE_PER_ENTRY * journal.totalReferenceCount());
@@ -133,7 +133,7 @@ final class FullDiskPass {
         boolean isFull = journal.isFull();
         long abandoned = isFull ? 0 : retention.abandonedLength();
         isReachingHistory = isWorthCopyingFor(abandoned) && retention.isShortened();
-        if (end != NONE && isEarly && (isFull || isYielding || garbage < room() / 2)) {
+        if (end != NONE && isEarly && (isFull || isAmple || garbage < room() / 2)) {
             end = NONE;
             // The pass has left garbage behind, which must not be taken for an error of the estimate.
             isUndisturbed = false;
@@ -143,7 +143,7 @@ final class FullDiskPass {
         } else if (end == NONE
                 && (isFull
                         ? garbage >= worthwhile
-                        : !isYielding && isWorthStartingEarly(garbage - abandoned - pinnedLength))) {
+                        : !isAmple && isWorthStartingEarly(garbage - abandoned - pinnedLength))) {
             isEarly = !isFull;
             start = journal.oldestPosition();
             end = journal.appendPosition();

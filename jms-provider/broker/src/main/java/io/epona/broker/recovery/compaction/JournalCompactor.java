@@ -44,8 +44,8 @@ public final class JournalCompactor {
     /** The log may grow to this multiple of its live data, plus one segment. */
     private static final int LENGTH_FACTOR = 2;
 
-    /** The same while commits saturate a volume that has ample room. */
-    private static final int BUSY_LENGTH_FACTOR = 4;
+    /** The same while the disk has ample room. A standing backlog then adds a quarter to the traffic's writes. */
+    private static final int AMPLE_LENGTH_FACTOR = 5;
 
     /** Sorting needs room for this fraction of the live data. Its garbage is mostly dropped without copies. */
     private static final int SORT_ROOM_DIVISOR = 4;
@@ -135,8 +135,6 @@ public final class JournalCompactor {
     private long reportedNs;
     /** Whether the last step found no disk space for its copies. */
     private boolean isOutOfRoom;
-    /** Whether the last step left the volume's bandwidth to the clients. */
-    private boolean isYielding;
     /** Whether the last step needs a record that is still being read. */
     private boolean isAwaitingRead;
     /** The bytes that this step may still append. */
@@ -230,9 +228,9 @@ public final class JournalCompactor {
         }
     }
 
-    /** Whether compaction waits for disk space, bandwidth or a replica, of which nothing notifies it. */
+    /** Whether compaction waits for disk space or a replica, of which nothing notifies it. */
     public boolean isWaiting() {
-        return isOutOfRoom || isYielding;
+        return isOutOfRoom;
     }
 
     /** Whether more garbage is harmless: the disk has room for it, and nothing keeps compaction from freeing it. */
@@ -258,7 +256,6 @@ public final class JournalCompactor {
         history.segments().markNewSegment(effects);
         isOutOfRoom = false;
         isAwaitingRead = false;
-        isYielding = false;
         long backlogLimit = pass.isBehind() ? CATCH_UP_BACKLOG_LIMIT : BACKLOG_LIMIT;
         if (retry.isPaused() || journal.appendPosition() - journal.durablePosition() > backlogLimit) {
             return false;
@@ -385,13 +382,13 @@ public final class JournalCompactor {
         long keptLength = bodies.pinnedLength() + retention.length() + stateLength;
         boolean mustCopy = mustCopyOldest();
         // A standby keeps the same log, and does not report how much room it has.
-        isYielding = mustCopy
+        boolean isAmple = mustCopy
                 && site.state().role() == SiteRole.NONE
-                && journal.isVolumeBusy()
+                && journal.haveReplicasSpareRoom()
                 && pass.hasAmpleRoom(passLength());
         long lengthLimit =
-                (isYielding ? BUSY_LENGTH_FACTOR : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
-        boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart, isYielding);
+                (isAmple ? AMPLE_LENGTH_FACTOR : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
+        boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart, isAmple);
         boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition())) && !mustCopy;
         boolean isDue = isFree
                 || retainedStart - journal.oldestPosition() > lengthLimit
