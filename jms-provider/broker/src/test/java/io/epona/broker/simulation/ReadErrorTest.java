@@ -47,7 +47,7 @@ class ReadErrorTest {
     /** Makes reads fail just when compaction has a reason to copy all that the log has so far, and returns its end. */
     private long compactWhileReadsFail() {
         long end = disk.journal().appendPosition();
-        disk.store(List.of(GARBAGE), 5_000, 3 * end + 3L * SEGMENT_LENGTH);
+        disk.store(List.of(GARBAGE), 5_000, 5 * end + 3L * SEGMENT_LENGTH);
         readers().fail(true);
         disk.delete(GARBAGE);
         broker.await(() -> readers().failedCount() > 0, "failed read");
