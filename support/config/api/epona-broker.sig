@@ -110,6 +110,7 @@ meth public abstract void join(io.epona.broker.replica.Agreement$Member,long) th
 meth public abstract void propose(io.epona.broker.replica.Place,byte[])
 meth public boolean changeMembers(long,java.lang.String)
 meth public boolean hasLogRoomForCopies()
+meth public boolean hasSpareRoom()
 meth public boolean isStalled(long)
 meth public boolean resync(io.epona.broker.replica.NodeResyncRequiredException)
 meth public io.epona.broker.replica.PeerClocks peerClocks()
