@@ -3,9 +3,9 @@ package io.epona.cluster.health;
 import java.util.function.LongSupplier;
 
 /**
- * Whether every member has room for more garbage in its journal, besides a Raft log of full length. The room of a member
- * that does not respond is its last known one, less all that the cluster has written since: it has to apply that when it
- * returns. Updated by the monitor's thread, and read by any.
+ * Whether every member has room for more garbage in its journal, besides a Raft log of full length. The room of a
+ * member that does not respond is its last known one, less all that the cluster has written since, which it has to
+ * apply when it returns. Updated by the monitor's thread, and read by any.
  */
 final class SpareRoom {
     /** The position in the Raft log at which the room of the last complete round is used up. */
