@@ -59,6 +59,11 @@ install_engines() {
     fi
 }
 
+# Installs what the part "power-loss" of .ci/full builds its disks with.
+install_disk_tools() {
+    install_debian gcc libc6-dev libfuse3-dev mount e2fsprogs xfsprogs
+}
+
 # Prints the home of a JDK 25, or nothing.
 find_jdk25() {
     local jdk

@@ -26,23 +26,27 @@ import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLSocketFactory;
 
-/** One member of a cluster across the restarts of its process. All of its output goes to one log file. */
-final class ClusterNodeProcess {
+/**
+ * One member of a cluster, or a single broker, across the restarts of its process. All of its output goes to one log
+ * file.
+ */
+public final class ClusterNodeProcess {
     private static final long EXIT_TIMEOUT_MS = 60_000;
     private static final int HTTP_TIMEOUT_MS = 2_000;
 
-    final int number;
+    public final int number;
     final ClusterMember member;
     final int clientPort = Ports.next();
 
     /** Holds the data directory, and may be a file system of its own. */
-    final Path disk;
+    public final Path disk;
 
-    final Path data;
+    public final Path data;
     final Path log;
 
     private final int httpPort = Ports.next();
     private final Path config;
+    private final boolean isMember;
     private List<String> java;
     private Optional<ShiftedWallClock> clock = Optional.empty();
     private long lastActionNs;
@@ -52,8 +56,11 @@ final class ClusterNodeProcess {
     /** Null while the test keeps the node stopped. */
     private volatile ChildProcess process;
 
+    private volatile boolean isExitExpected;
+
     /** @param directory of the cluster, with its {@code epona.conf} */
-    ClusterNodeProcess(int number, String host, Path directory) {
+    ClusterNodeProcess(int number, String host, Path directory, boolean isMember) {
+        this.isMember = isMember;
         this.number = number;
         member = new ClusterMember(host, Ports.nextRange(ClusterMember.PORTS));
         disk = directory.resolve("disk" + number);
@@ -86,12 +93,14 @@ final class ClusterNodeProcess {
         note("clock set: ahead=" + ahead);
     }
 
-    void start() throws IOException {
+    public void start() throws IOException {
         List<String> command = new ArrayList<>(java);
         command.addAll(List.of(EponaCli.class.getName(), "run", "--until-stdin-ends", "--log-level", "info"));
         command.addAll(List.of("--config", config.toString(), "--data", data.toString()));
         command.addAll(List.of("--port", Integer.toString(clientPort), "--http-port", Integer.toString(httpPort)));
-        command.addAll(List.of("--cluster-node", Integer.toString(number)));
+        if (isMember) {
+            command.addAll(List.of("--cluster-node", Integer.toString(number)));
+        }
         note("start");
         ProcessBuilder builder = new ProcessBuilder(command);
         clock.ifPresent(own -> builder.environment().putAll(own.environment()));
@@ -99,7 +108,7 @@ final class ClusterNodeProcess {
     }
 
     /** Reports what the test does to this node, also in the node's log. */
-    void note(String action) throws IOException {
+    public void note(String action) throws IOException {
         lastActionNs = System.nanoTime();
         FaultLogClock.print("  " + this + ": " + action);
         Files.writeString(log, "=== " + action + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
@@ -120,22 +129,41 @@ final class ClusterNodeProcess {
         }
     }
 
-    void kill() throws IOException, InterruptedException {
+    public void kill() throws IOException, InterruptedException {
         kill(List.of(this));
     }
 
-    void terminate() throws IOException, InterruptedException {
+    public void terminate() throws IOException, InterruptedException {
         checkAlive();
         note("SIGTERM");
         process.sendTerminate();
         assertEquals(0, awaitExit(), "exit code after SIGTERM: " + this);
     }
 
+    /** Sends SIGKILL, and does not wait: a process cannot exit while it waits for its disk. */
+    public void sendKill() {
+        checkAlive();
+        expectExit();
+        process.sendKill();
+    }
+
+    /** Lets {@link #checkAlive} pass until the next {@link #awaitExit}. */
+    public void expectExit() {
+        isExitExpected = true;
+    }
+
+    /** Whether the process of the last {@link #start} runs. */
+    public boolean isAlive() {
+        ChildProcess current = process;
+        return current != null && current.isAlive();
+    }
+
     /** Waits for an exit that the test expects, and returns its code. */
-    int awaitExit() throws InterruptedException {
+    public int awaitExit() throws InterruptedException {
         int exitCode = process.awaitExit(EXIT_TIMEOUT_MS)
                 .orElseThrow(() -> new AssertionError("process does not exit: " + this));
         process = null;
+        isExitExpected = false;
         return exitCode;
     }
 
@@ -156,7 +184,7 @@ final class ClusterNodeProcess {
     /** Fails if the process has exited unexpectedly. */
     void checkAlive() {
         ChildProcess current = process;
-        if (current != null && !current.isAlive()) {
+        if (current != null && !current.isAlive() && !isExitExpected) {
             throw new AssertionError("process has exited by itself: " + this + " exitCode=" + current.exitCode());
         }
     }
@@ -170,7 +198,7 @@ final class ClusterNodeProcess {
     }
 
     /** The lines of its log, over all starts, that contain a text. */
-    List<String> logged(String text) {
+    public List<String> logged(String text) {
         try {
             return new String(Files.readAllBytes(log), StandardCharsets.UTF_8)
                     .lines()

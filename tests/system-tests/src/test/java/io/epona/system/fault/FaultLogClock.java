@@ -4,10 +4,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /** Prints what a test does with the time of day, by which it can be found in the nodes' logs. */
-final class FaultLogClock {
+public final class FaultLogClock {
     private FaultLogClock() {}
 
-    static void print(String line) {
+    public static void print(String line) {
         System.out.println(Instant.now().truncatedTo(ChronoUnit.MILLIS) + " " + line);
     }
 }

@@ -33,11 +33,7 @@ final class FaultTrial {
     /** @param arguments the directory for logs and data, and the {@link Needs} that this process meets */
     public static void main(String... arguments) throws Exception {
         Needs available = Needs.valueOf(arguments[1]);
-        if (available != Needs.PROCESSES) {
-            SystemCommands.run("ip", "link", "set", "lo", "up");
-            // The nodes' shared memory ends with the namespace, however this process ends.
-            SystemCommands.run("mount", "-t", "tmpfs", "epona", "/dev/shm");
-        }
+        TrialProcess.begin(available != Needs.PROCESSES);
         new FaultTrial(Path.of(arguments[0]), available).run();
     }
 

@@ -8,10 +8,10 @@ import java.io.IOException;
 import java.util.List;
 
 /** Checks of the nodes' journals, with the tools that an operator has. */
-final class NodeJournalChecks {
+public final class NodeJournalChecks {
     private NodeJournalChecks() {}
 
-    static CliResult verify(ClusterNodeProcess node) {
+    public static CliResult verify(ClusterNodeProcess node) {
         return CliResult.run("", "journal", "verify", node.data.toString());
     }
 
@@ -30,7 +30,7 @@ final class NodeJournalChecks {
     }
 
     /** Stops an idle cluster. All journals must verify, and hold the same messages. */
-    static void stopAndCompare(ProcessCluster cluster) throws IOException, InterruptedException {
+    public static void stopAndCompare(ProcessCluster cluster) throws IOException, InterruptedException {
         cluster.awaitRejoin();
         cluster.leader().terminate();
         for (ClusterNodeProcess node : cluster.others(cluster.leader())) {

@@ -21,8 +21,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
-/** Three node processes with small logs. Used by one thread at a time. */
-final class ProcessCluster implements AutoCloseable {
+/** Three node processes with small logs, or a single broker in their place. Used by one thread at a time. */
+public final class ProcessCluster implements AutoCloseable {
     private static final int SIZE = 3;
     private static final long TIMEOUT_NS = TimeUnit.SECONDS.toNanos(90);
     private static final long POLL_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -32,7 +32,7 @@ final class ProcessCluster implements AutoCloseable {
     private static final List<String> BUGS =
             List.of("audit failed:", "request failed:", "A task raised an exception", "Exception in thread \"");
 
-    final List<ClusterNodeProcess> nodes = new ArrayList<>();
+    public final List<ClusterNodeProcess> nodes = new ArrayList<>();
 
     private final Path directory;
     private final Path memory;
@@ -42,12 +42,17 @@ final class ProcessCluster implements AutoCloseable {
 
     /** @param isIsolated whether this process has its own namespaces, so that each node gets an address and a disk */
     ProcessCluster(Path directory, boolean isIsolated) throws IOException {
+        this(directory, isIsolated, SIZE);
+    }
+
+    /** @param size 1 for a broker without replication */
+    public ProcessCluster(Path directory, boolean isIsolated, int size) throws IOException {
         this.directory = directory;
         this.isIsolated = isIsolated;
         memory = Files.createTempDirectory(Files.isWritable(SHARED_MEMORY) ? SHARED_MEMORY : directory, "epona");
-        for (int number = 0; number < SIZE; number++) {
-            ClusterNodeProcess node =
-                    new ClusterNodeProcess(number, isIsolated ? "127.0.0.1" + number : "127.0.0.1", directory);
+        for (int number = 0; number < size; number++) {
+            ClusterNodeProcess node = new ClusterNodeProcess(
+                    number, isIsolated ? "127.0.0.1" + number : "127.0.0.1", directory, size > 1);
             Files.createDirectories(node.disk);
             node.install(java(node, QuickJvm.options()));
             nodes.add(node);
@@ -72,7 +77,7 @@ final class ProcessCluster implements AutoCloseable {
      * Gives the nodes the users, permissions, certificate and heap of {@link ProductionConditions}. Call it before
      * {@link #start}.
      */
-    void secure() {
+    public void secure() {
         isSecured = true;
         for (ClusterNodeProcess node : nodes) {
             node.install(java(node, QuickJvm.options()));
@@ -83,25 +88,37 @@ final class ProcessCluster implements AutoCloseable {
     /** Starts all nodes for the first time. */
     void start(int heartbeatTimeoutMs, boolean isTls) throws IOException {
         List<String> settings = new ArrayList<>(List.of(
-                nodes.stream()
-                        .map(node -> node.member.host() + ":" + node.member.port())
-                        .collect(Collectors.joining(",", "cluster.members=", "")),
                 "cluster.heartbeatTimeoutMs=" + heartbeatTimeoutMs,
                 "cluster.logLength=67108864",
                 "journal.segmentLength=1048576",
                 "limits.transaction=2000",
                 "transactions.timeoutMs=86400000",
                 "resumeGraceMs=60000"));
-        if (isSecured) {
-            settings.addAll(ProductionConditions.configLines());
-        }
         if (isTls) {
             settings.addAll(createCertificates());
+        }
+        start(settings);
+    }
+
+    /** Starts all nodes for the first time, with these settings besides the members and the logins. */
+    public void start(List<String> ownSettings) throws IOException {
+        List<String> settings = new ArrayList<>(ownSettings);
+        if (isReplicated()) {
+            settings.add(nodes.stream()
+                    .map(node -> node.member.host() + ":" + node.member.port())
+                    .collect(Collectors.joining(",", "cluster.members=", "")));
+        }
+        if (isSecured) {
+            settings.addAll(ProductionConditions.configLines());
         }
         Files.write(directory.resolve("epona.conf"), settings);
         for (ClusterNodeProcess node : nodes) {
             node.start();
         }
+    }
+
+    public boolean isReplicated() {
+        return nodes.size() > 1;
     }
 
     /** The one that all nodes share, if they use TLS. */
@@ -125,7 +142,7 @@ final class ProcessCluster implements AutoCloseable {
         return nodes.stream().map(node -> node.clientPort).toList();
     }
 
-    String uri() {
+    public String uri() {
         return ModelBroker.uri(ports());
     }
 
@@ -138,7 +155,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** The leader at the end of the last {@link #awaitRejoin}. */
-    ClusterNodeProcess leader() {
+    public ClusterNodeProcess leader() {
         return leader;
     }
 
@@ -158,7 +175,7 @@ final class ProcessCluster implements AutoCloseable {
     }
 
     /** Fails at the deadline, or as soon as a node exits unexpectedly. */
-    void await(String what, BooleanSupplier condition) {
+    public void await(String what, BooleanSupplier condition) {
         long startNs = System.nanoTime();
         while (true) {
             nodes.forEach(ClusterNodeProcess::checkAlive);
@@ -166,20 +183,26 @@ final class ProcessCluster implements AutoCloseable {
                 return;
             }
             if (System.nanoTime() - startNs > TIMEOUT_NS) {
-                throw new AssertionError("timed out waiting until " + what + ": nodes=" + statuses());
+                throw new AssertionError(
+                        "timed out waiting until " + what + (isReplicated() ? ": nodes=" + statuses() : ""));
             }
             LockSupport.parkNanos(POLL_INTERVAL_NS);
         }
     }
 
     /** Keeps a fault active for this long. */
-    void hold(long durationMs) {
+    public void hold(long durationMs) {
         long endNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(durationMs);
         await("the fault is over", () -> System.nanoTime() - endNs >= 0);
     }
 
     /** Waits until all nodes are leader or follower in one term, and have what the leader had when they first were. */
-    void awaitRejoin() {
+    public void awaitRejoin() {
+        if (!isReplicated()) {
+            leader = nodes.get(0);
+            await("the broker is ready", () -> leader.get("/health/ready").isPresent());
+            return;
+        }
         await("all nodes have rejoined", () -> isWhole(0));
         long position = NodeStatus.of(leader).logPosition();
         await("all nodes have caught up", () -> isWhole(position));
@@ -209,7 +232,7 @@ final class ProcessCluster implements AutoCloseable {
         return nodes.stream().mapToInt(node -> node.logged(text).size()).sum();
     }
 
-    void checkLogs() {
+    public void checkLogs() {
         for (ClusterNodeProcess node : nodes) {
             BUGS.forEach(bug -> assertEquals(List.of(), node.logged(bug), node + " has logged a bug"));
         }

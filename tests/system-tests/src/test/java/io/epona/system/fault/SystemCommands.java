@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** The system's programs, with which faults are injected. */
-final class SystemCommands {
+public final class SystemCommands {
     private SystemCommands() {}
 
     /** @throws IOException with the command's output if it fails */
-    static void run(String... command) throws IOException, InterruptedException {
+    public static void run(String... command) throws IOException, InterruptedException {
         CommandResult.run(command).requireSuccess();
     }
 
@@ -27,11 +27,11 @@ final class SystemCommands {
         }
     }
 
-    static void copyTree(Path from, Path to) throws IOException, InterruptedException {
+    public static void copyTree(Path from, Path to) throws IOException, InterruptedException {
         run("cp", "-a", from.toString(), to.toString());
     }
 
-    static void deleteTree(Path directory) throws IOException {
+    public static void deleteTree(Path directory) throws IOException {
         List<Path> paths;
         try (Stream<Path> all = Files.walk(directory)) {
             paths = all.sorted(Comparator.reverseOrder()).toList();
