@@ -13,6 +13,7 @@ import io.epona.testing.Seeds;
 import io.epona.testing.driver.ModelDestinationName;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -154,6 +155,23 @@ class ReadErrorTest {
 
         assertEquals("", statusOf("failingJobs"));
         assertTrue(new WireAdmin(disk.simulation()).destinations().containsKey(QUARANTINE));
+    }
+
+    @Test
+    void shouldSortAWholeBacklogAfterAFailure() {
+        start(false);
+        List<ModelDestinationName> queues = IntStream.range(0, 10)
+                .mapToObj(i -> ModelDestinationName.queue("q" + i))
+                .toList();
+        disk.send(queues, 800, 1_000);
+        readers().fail(true);
+        broker.core().sorter().setDelay(SimulatedSite.SORT_DELAY_MS);
+        disk.poll(1);
+
+        assertReportedUntilReadsWork("sorting");
+
+        assertTrue(broker.core().sorter().copiedLength() >= 800 * 1_000);
+        disk.assertLedgerBalances();
     }
 
     @Test

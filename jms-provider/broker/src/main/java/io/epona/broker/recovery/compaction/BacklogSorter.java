@@ -12,6 +12,7 @@ import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.storage.site.SiteStore;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
+import io.epona.journal.job.JobRetry;
 import io.epona.logging.AsyncLogger;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +49,7 @@ public final class BacklogSorter {
     private final SiteStore site;
     private final JournalCompactor compactor;
     private final BrokerEventLoop loop;
+    private final JobRetry retry;
     private final ScatterSurvey survey;
     private final SegmentCopier copier;
     private final QueueScanBudget budget = new QueueScanBudget();
@@ -77,6 +79,7 @@ public final class BacklogSorter {
         this.journal = journal;
         this.compactor = compactor;
         this.loop = loop;
+        retry = journal.jobs().newRetry("sorting");
         effects = state.effects();
         site = state.site();
         int capacity = SortBuffer.capacityFor(heapBudget);
@@ -131,11 +134,12 @@ public final class BacklogSorter {
         if (!survey.hasScattered()) {
             segments.clear();
             copier.close();
+            retry.onSuccess();
         }
     }
 
     private boolean mayWork() {
-        if (isPaused) {
+        if (isPaused || retry.isPaused()) {
             return false;
         } else if (!compactor.acceptsGarbage() || journal.isVolumeBusy()) {
             pause(delayMs);
@@ -197,6 +201,7 @@ public final class BacklogSorter {
         if (progress == Progress.DONE || progress == Progress.OUT_OF_ROOM) {
             copier.close();
             segments.remove();
+            retry.onSuccess();
         }
         if (segments.isEmpty()) {
             survey.onSorted();
@@ -217,8 +222,8 @@ public final class BacklogSorter {
         try {
             return copier.step(appendLimit);
         } catch (JournalFailedException e) {
-            LOGGER.warn("a segment's backlog stays unsorted: position={} cause={}", copier.position(), e.toString());
-            return Progress.DONE;
+            retry.pauseAfter(e, loop::schedule);
+            return Progress.MORE;
         }
     }
 
