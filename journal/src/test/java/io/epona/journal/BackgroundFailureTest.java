@@ -26,7 +26,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The pipeline's jobs on a directory whose operations fail for a while. The test polls the journal, and owns its clock. */
+/**
+ * The pipeline's jobs on a directory whose operations fail for a while. The test polls the journal, and owns its clock.
+ */
 class BackgroundFailureTest implements DurabilityListener {
     private static final String FIRST = SegmentHeader.fileName(0);
 

@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The lasting failures of the background jobs that work on one journal. The journal holds them, because a follower and a
- * standby have no serving broker that could. Any thread.
+ * The lasting failures of the background jobs that work on one journal. The journal holds them, because a follower and
+ * a standby have no serving broker that could. Any thread.
  */
 public final class BackgroundJobs {
     private final LongSupplier nanoTime;

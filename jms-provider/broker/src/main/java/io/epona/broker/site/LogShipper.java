@@ -222,8 +222,8 @@ final class LogShipper {
     }
 
     /**
-     * Returns the problem for a log that cannot be read, after which the standby pauses and repeats its request. A damaged
-     * log is no longer pinned: compaction can then drop the damage, after which a new bootstrap succeeds.
+     * Returns the problem for a log that cannot be read, after which the standby pauses and repeats its request. A
+     * damaged log is no longer pinned: compaction can then drop the damage, after which a new bootstrap succeeds.
      */
     private SiteProblemException unreadable(JournalFailedException cause) {
         cursor = null;

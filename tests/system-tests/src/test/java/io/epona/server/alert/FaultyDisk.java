@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Map;
 
-/** A preloaded library that delays the fsyncs of a process, sets the free space that it sees, and keeps it from removing segments. Linux only. */
+/**
+ * A preloaded library that delays the fsyncs of a process, sets the free space that it sees, and keeps it from removing
+ * segments. Linux only.
+ */
 final class FaultyDisk {
     /** Slow enough that the journal syncs on its own thread on any machine, and not on the event loop. */
     private static final long HEALTHY_SYNC_MS = 1;

@@ -292,8 +292,8 @@ public final class JournalCompactor {
     }
 
     /**
-     * Continues to copy what is needed of the oldest segment, and returns whether it may be dropped. After a failed read,
-     * a later step continues with the same record.
+     * Continues to copy what is needed of the oldest segment, and returns whether it may be dropped. After a failed
+     * read, a later step continues with the same record.
      */
     private boolean copyOldest(long appendLimit) {
         long before = journal.appendPosition();
