@@ -257,9 +257,12 @@ final class ConsumerDispatcher {
         chooseExclusiveConsumer();
     }
 
-    /** Chooses the next exclusive consumer: the highest priority, and among equals the first attached. */
+    /**
+     * Chooses the next exclusive consumer: the highest priority, and among equals the first attached. It waits for
+     * {@link PendingGroupReleases}, or later messages would overtake those groups.
+     */
     void chooseExclusiveConsumer() {
-        if (!isExclusive || exclusiveConsumer != null || lockedCount > 0) {
+        if (!isExclusive || exclusiveConsumer != null || lockedCount > 0 || groups != null && groups.hasRetained()) {
             return;
         }
         for (QueueConsumer each : attached) {

@@ -383,6 +383,7 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         if (dispatcher.groups() == this) {
             onChanged(key, true);
         }
+        dispatcher.chooseExclusiveConsumer();
     }
 
     @Override

@@ -188,6 +188,34 @@ class LostSettlementSimulationTest {
     }
 
     @Test
+    void shouldKeepTheOrderOfAnExclusiveQueueWhileAGroupsAcknowledgementIsNotDurable() {
+        world.run(() -> {
+            SimulatedAdmins.connect(URI, Credentials.ANONYMOUS, world.newPlatform(1))
+                    .setQueueProperties("q", true, Map.of("exclusive", "true"));
+            first.open(JMSContext.SESSION_TRANSACTED);
+            first.sendInGroup("1");
+            first.sendInGroup("2");
+            first.context.createProducer().send(first.context.createQueue("q"), "3");
+            first.context.commit();
+            assertEquals("1", first.receive());
+            second.open(JMSContext.AUTO_ACKNOWLEDGE);
+            first.consumer.close();
+        });
+        List<String> received = new ArrayList<>();
+        Coroutine receive = world.start("second", () -> {
+            received.add(second.receive());
+            received.add(second.receive());
+        });
+        world.pass(1_000);
+
+        broker.stallDisk(STALL_NS);
+        world.run(() -> first.context.commit());
+
+        world.join(receive);
+        assertEquals(List.of("2", "3"), received);
+    }
+
+    @Test
     void shouldLetAPollWaitForAGroupWhoseAcknowledgementIsNotDurable() {
         world.run(() -> {
             openBothWithTwoMessages();
