@@ -225,8 +225,8 @@ public final class RaftLogStartupRepair {
     }
 
     /**
-     * Makes the files fit for Aeron to start from, at a snapshot that the journal reaches. Writes all again that a failed
-     * fsync may have left only in the page cache: the terms, the end of the log, the catalog and the vote.
+     * Makes the files fit for Aeron to start from, at a snapshot that the journal reaches. Writes again what a
+     * failed fsync may have left only in the page cache: the terms, the end of the log, the catalog and the vote.
      *
      * @param lastBatch in the journal
      * @param journalEnd how far the journal reaches in the log

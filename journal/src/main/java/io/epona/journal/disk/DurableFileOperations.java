@@ -118,9 +118,9 @@ public final class DurableFileOperations {
     }
 
     /**
-     * Writes a range of a file again, as far as the file reaches, and syncs it. Use this before trusting what an earlier
-     * process or attempt has written but not synced: after a failed write-back, Linux keeps the pages readable and marks
-     * them clean, so that another fsync alone would succeed without writing them.
+     * Writes a range of a file again, as far as the file reaches, and syncs it. Use this before trusting what an
+     * earlier process or attempt has written but not synced: after a failed write-back, Linux keeps the pages readable
+     * and marks them clean, so that another fsync alone would succeed without writing them.
      */
     public static void rewrite(DiskFile file, long from, long to) throws IOException {
         long end = Math.min(to, file.length());
