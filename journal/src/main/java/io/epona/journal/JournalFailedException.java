@@ -1,5 +1,7 @@
 package io.epona.journal;
 
+import java.io.IOException;
+
 /** Thrown when a journal cannot continue, or cannot read a record. Records that it reported as durable still are. */
 public final class JournalFailedException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -28,5 +30,10 @@ public final class JournalFailedException extends RuntimeException {
     /** Whether this is {@linkplain #damage damage}: only that record is affected, and retrying will not help. */
     public boolean isDamage() {
         return isDamage;
+    }
+
+    /** Whether the file system has failed the read, so that a later attempt may succeed. */
+    public boolean isReadError() {
+        return getCause() instanceof IOException;
     }
 }

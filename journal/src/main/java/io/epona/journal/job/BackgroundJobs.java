@@ -17,7 +17,7 @@ public final class BackgroundJobs {
         this.nanoTime = nanoTime;
     }
 
-    /** @param job its name in the log and in {@link #failures}; no other running job has it */
+    /** @param job its name in the log and in {@link #failures}, where jobs with the same name share one entry */
     public JobRetry newRetry(String job) {
         return new JobRetry(job, nanoTime, causes);
     }

@@ -15,6 +15,7 @@ import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalFailedException;
+import io.epona.journal.job.JobRetry;
 import java.util.ArrayList;
 import java.util.List;
 import org.agrona.concurrent.EpochClock;
@@ -38,6 +39,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     private final SubscriptionProgressStore progress;
     private final EpochClock clock;
     private final Journal journal;
+    private final JobRetry retry;
     private final Runnable onEnd;
     private final MessageQueue queue;
     private final Topic topic;
@@ -81,6 +83,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
         this.progress = progress;
         this.clock = clock;
         this.journal = journal;
+        this.retry = journal.jobs().newRetry("subscription catch-up");
         this.onEnd = onEnd;
         this.queue = queue;
         this.topic = topic;
@@ -147,11 +150,21 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
     private void proceed() {
         boolean isCaughtUp;
         try {
+            long before = history.number();
             boolean reachesEnd = history.extend();
             history.refill();
             effects.deferrable(true).run(this::copySome);
             isCaughtUp = reachesEnd && history.isAtEnd();
+            if (history.number() != before) {
+                retry.onSuccess();
+            }
         } catch (JournalFailedException e) {
+            if (e.isReadError()) {
+                history.reopen();
+                loop.schedule(retry.onFailure(e), this::run);
+                notifyWaitersOfProgress();
+                return;
+            }
             SubscriptionProgressStore.logLoss(queue, e.getMessage());
             isAfterGap = true;
             isCaughtUp = !e.isDamage() && !history.skipGap();
@@ -160,9 +173,13 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
             switchToLive();
         } else {
             history.continueWith(this::run);
-            if (count > 0) {
-                notifyWaiters();
-            }
+            notifyWaitersOfProgress();
+        }
+    }
+
+    private void notifyWaitersOfProgress() {
+        if (count > 0) {
+            notifyWaiters();
         }
     }
 
@@ -180,6 +197,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
 
     private void end() {
         history.close();
+        retry.onSuccess();
         onEnd.run();
         progress.clear(SubscriptionCatchUpProgress.CAUGHT_UP, queue);
         // Release the reader: this object stays reachable, because the subscription still queries the history's end.

@@ -242,6 +242,7 @@ public final class SubscriptionCatchUpCoordinator {
                 clock,
                 deliveries,
                 sendDestinations.backlogs(),
+                journal.journal().jobs().newRetry("subscription seek"),
                 () -> seeks.remove(queue));
         seeks.put(queue, seek);
         return seek;

@@ -17,6 +17,7 @@ import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.JournalFailedException;
+import io.epona.journal.job.JobRetry;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
@@ -47,6 +48,7 @@ final class SubscriptionSeek {
     private final EpochClock clock;
     private final DeliveryScheduler deliveries;
     private final BacklogIndexRegistry backlogs;
+    private final JobRetry retry;
     private final Runnable onEnd;
     private final MessageQueue queue;
     private final MessageHistoryReader reader;
@@ -61,6 +63,9 @@ final class SubscriptionSeek {
     private boolean isOver;
     private String gap;
 
+    /** The pause before the next task if this one has met a read error, otherwise 0. */
+    private long retryDelayMs;
+
     SubscriptionSeek(
             MessageQueue queue,
             MessageHistoryReader reader,
@@ -72,6 +77,7 @@ final class SubscriptionSeek {
             EpochClock clock,
             DeliveryScheduler deliveries,
             BacklogIndexRegistry backlogs,
+            JobRetry retry,
             Runnable onEnd) {
         this.loop = loop;
         this.throttle = throttle;
@@ -81,6 +87,7 @@ final class SubscriptionSeek {
         this.clock = clock;
         this.deliveries = deliveries;
         this.backlogs = backlogs;
+        this.retry = retry;
         this.onEnd = onEnd;
         this.queue = queue;
         this.reader = reader;
@@ -121,19 +128,33 @@ final class SubscriptionSeek {
             deliveries.reader().park(this::run);
             return;
         }
-        reader.continueWith(this::run);
+        if (retryDelayMs > 0) {
+            loop.schedule(retryDelayMs, this::run);
+            retryDelayMs = 0;
+        } else {
+            reader.continueWith(this::run);
+        }
     }
 
     /** The restored messages of one task and its progress are one record group. */
     private void read() {
         try (RecordGroup group = effects.openGroup()) {
             try {
+                long before = reader.number();
                 reader.refill();
                 merge();
                 isRead |= reader.isAtEnd();
+                if (reader.number() != before) {
+                    retry.onSuccess();
+                }
             } catch (JournalFailedException e) {
-                onGap(e.getMessage());
-                isRead = !reader.skipGap();
+                if (e.isReadError()) {
+                    reader.reopen();
+                    retryDelayMs = retry.onFailure(e);
+                } else {
+                    onGap(e.getMessage());
+                    isRead = !reader.skipGap();
+                }
             }
             progress.record(SubscriptionCatchUpProgress.MERGED, queue, reader.number());
             group.end();
@@ -205,6 +226,7 @@ final class SubscriptionSeek {
     void end() {
         isOver = true;
         reader.close();
+        retry.onSuccess();
         onEnd.run();
         progress.clear(SubscriptionCatchUpProgress.SKIP_TO, queue);
         progress.clear(SubscriptionCatchUpProgress.MERGED, queue);

@@ -141,7 +141,7 @@ final class HistoryRunScanner {
         try {
             journal.read(next.position(), record);
         } catch (JournalFailedException e) {
-            number = next.last();
+            number = e.isReadError() ? number : next.last();
             throw e;
         }
         run = next;

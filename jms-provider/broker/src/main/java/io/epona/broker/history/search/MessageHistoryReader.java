@@ -265,6 +265,13 @@ public final class MessageHistoryReader {
         return hasMore;
     }
 
+    /** After {@link #next} has failed with a read error, continues after the last message that it has scanned. */
+    public void reopen() {
+        long after = number();
+        close();
+        open(after);
+    }
+
     /** Releases the pin. */
     public void close() {
         runsPin.release();
