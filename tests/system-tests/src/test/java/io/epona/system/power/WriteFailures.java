@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Fails a write on some machines, checks that their brokers notice it, and restarts those. The page cache stays intact,
@@ -20,6 +21,8 @@ final class WriteFailures {
 
     static final String CHECKPOINT_MAGIC = "EPONACKP";
 
+    private static final String RAFT_FAILURE = "Aeron has terminated";
+
     private final MixedLoad load;
     private final boolean isReplicated;
     private final Random random;
@@ -30,12 +33,29 @@ final class WriteFailures {
         this.random = random;
     }
 
+    /**
+     * A node usually flushes a message to its Raft log first, and then to its journal. If the order is reversed, the
+     * Raft log's write fails instead, which the node survives, and another marked message follows.
+     */
     void failJournalRecords(List<Machine> machines) throws IOException, InterruptedException {
         machines.forEach(machine -> machine.node().expectExit());
-        // A node writes a message to its Raft log first.
-        Map<Machine, Long> failedBefore = arm(machines, load.nextMarkText(), isReplicated ? 1 : 0);
+        int skipCount = isReplicated ? 1 : 0;
+        AtomicInteger raftFailures = new AtomicInteger(countRaftFailures(machines));
+        Map<Machine, Long> pending = arm(machines, load.nextMarkText(), skipCount);
         load.sendMarked();
-        restartAfterExits(failedBefore, () -> {});
+        restartAfterExits(pending, () -> {
+            int count = countRaftFailures(machines);
+            if (raftFailures.getAndSet(count) < count) {
+                pending.keySet().forEach(machine -> machine.disk().failWrite(load.nextMarkText(), skipCount));
+                load.sendMarked();
+            }
+        });
+    }
+
+    private static int countRaftFailures(List<Machine> machines) {
+        return machines.stream()
+                .mapToInt(machine -> machine.countLogged(RAFT_FAILURE))
+                .sum();
     }
 
     /** A header is also written when its segment is prepared. The broker survives that failure, so more follow it. */
@@ -60,7 +80,7 @@ final class WriteFailures {
 
     /** A node starts Aeron again by itself. Half of the time, its process is restarted too. */
     void failRaftLog(List<Machine> machines) throws IOException, InterruptedException {
-        failSurvivably(machines, load.nextMarkText(), "Aeron has terminated", load::sendMarked);
+        failSurvivably(machines, load.nextMarkText(), RAFT_FAILURE, load::sendMarked);
         if (random.nextBoolean()) {
             restart(machines);
         }
