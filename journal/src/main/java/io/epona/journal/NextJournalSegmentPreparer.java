@@ -348,6 +348,7 @@ final class NextJournalSegmentPreparer {
         writeHeader(file, header);
         file.force();
         directory.rename(name, header.fileName());
+        file.onRenamed(header.fileName());
         directory.sync();
     }
 

@@ -9,16 +9,21 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.journal.disk.DiskFile;
+import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.segment.DiskFullSegmentReserve;
+import io.epona.journal.segment.RecoveredJournal;
 import io.epona.journal.segment.SegmentHeader;
+import io.epona.logging.FileErrors;
 import io.epona.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -184,6 +189,18 @@ class FailedWriteBackTest {
         assertEquals(test.appended, TestJournal.recover(killed));
 
         assertArrayEquals(stored, killed.afterCrash(keepingNothing()).content(FIRST));
+    }
+
+    @Test
+    void shouldNameASegmentInAnErrorByItsPresentName(@TempDir Path directory) throws Exception {
+        JournalConfig config = TestJournal.config().build();
+        RecoveredJournal created = new JournalRecovery(new FileSystemDirectory(directory), config, record -> {}).run();
+
+        try (DiskFile file = created.file()) {
+            IOException e = assertThrows(IOException.class, () -> file.write(Long.MAX_VALUE, ByteBuffer.allocate(1)));
+
+            assertTrue(FileErrors.describe(e).contains(FIRST), e::toString);
+        }
     }
 
     /** Returns the disk of a killed process whose second segment has this many confirmed records, and this header. */

@@ -22,6 +22,11 @@ public interface DiskFile extends Closeable {
     /** Makes the content survive a power loss. After a failure nothing is known about what was written before. */
     void force() throws IOException;
 
+    /** Notes the file's new name in its directory, for error messages. */
+    default void onRenamed(String name) {
+        // Only a real file's errors name it.
+    }
+
     /** Length of the file. */
     long length() throws IOException;
 }

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 
 /** A file backed by a {@link FileChannel}. Interrupting a thread in one of its methods closes it. */
 final class FileChannelDiskFile implements DiskFile {
-    private final Path path;
     private final FileChannel channel;
+    private volatile Path path;
 
     FileChannelDiskFile(Path path, FileChannel channel) {
         this.path = path;
@@ -52,6 +52,11 @@ final class FileChannelDiskFile implements DiskFile {
         } catch (IOException e) {
             throw FileErrors.of("fsync", path, e);
         }
+    }
+
+    @Override
+    public void onRenamed(String name) {
+        path = path.resolveSibling(name);
     }
 
     @Override
