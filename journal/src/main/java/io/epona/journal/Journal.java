@@ -259,8 +259,8 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
         return false;
     }
 
-    /** Whether the disks of all replicas, if there are any, are known to have room that nothing else needs. */
-    default boolean haveReplicasSpareRoom() {
+    /** Whether garbage may take free space: no quota is likely to end first, and no replica needs its room. */
+    default boolean isFreeSpaceExpendable() {
         return true;
     }
 

@@ -79,6 +79,7 @@ public final class SegmentJournal implements Journal {
                         segment.previousEnd(),
                         segment.createdMs()));
         capacity = new JournalCapacity(directory, config.segmentLength());
+        capacity.detectQuota();
         capacity.onSegmentsChanged(catalog);
         appender = new JournalRecordAppender(config, hotTail, catalog, capacity, recoveredJournal.endPosition());
         syncLatencyNs = new FsyncLatencyProbe(directory).run(config.level());
@@ -441,6 +442,11 @@ public final class SegmentJournal implements Journal {
     @Override
     public boolean hasRoomFor(long length) {
         return capacity.hasRoomFor(appendPosition(), durablePosition(), length);
+    }
+
+    @Override
+    public boolean isFreeSpaceExpendable() {
+        return !capacity.mayHaveQuota();
     }
 
     @Override

@@ -72,6 +72,20 @@ class DiskQuotaTest {
         assertEquals(test.appended, TestJournal.recover(directory));
     }
 
+    @Test
+    void shouldNotOfferTheFreeSpaceForGarbageOnceAQuotaWasReached() throws Exception {
+        try (TestJournal test = open()) {
+            assertTrue(test.journal().isFreeSpaceExpendable());
+            exhaust(test, Fault.GROWTH);
+            await(() -> test.journal().maintenance().isFull(), "a full disk");
+
+            directory.fault = Fault.NONE;
+            await(() -> !test.journal().isFull(), "room");
+
+            assertFalse(test.journal().isFreeSpaceExpendable());
+        }
+    }
+
     @ParameterizedTest
     @EnumSource(names = {"OPENS", "WRITES", "FSYNCS"})
     void shouldFailIfTheDiskBreaksWhileItWaits(Fault fault) throws Exception {

@@ -1,5 +1,6 @@
 package io.epona.broker;
 
+import io.epona.broker.recovery.compaction.JournalCompactor;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
@@ -62,6 +63,7 @@ public final class BrokerBuilder {
     private Boolean isAnonymousAllowed;
     private boolean verifiesSenders;
     private CoreSettings.XaSettings xa = CoreSettings.XaSettings.DEFAULT;
+    private int compactionFactor = JournalCompactor.DEFAULT_AMPLE_LENGTH_FACTOR;
     private long sortDelayMs = DEFAULT_SORT_DELAY_MS;
     private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
@@ -221,6 +223,7 @@ public final class BrokerBuilder {
                         isShardRequired,
                         durability,
                         scrubRate,
+                        compactionFactor,
                         sortDelayMs,
                         journalSettings,
                         site,
@@ -407,6 +410,19 @@ public final class BrokerBuilder {
      */
     public BrokerBuilder transactionOutcomeRetention(Duration retention) {
         xa = new CoreSettings.XaSettings(xa.timeoutMs(), retention.toMillis());
+        return this;
+    }
+
+    /**
+     * Sets the multiple of its live data to which the journal may grow while the disk has ample room. The minimum is 2,
+     * and the default is 5.
+     */
+    public BrokerBuilder compactionFactor(int factor) {
+        if (factor < JournalCompactor.LENGTH_FACTOR) {
+            throw new IllegalArgumentException(
+                    "compaction factor is too small: factor=" + factor + " minimum=" + JournalCompactor.LENGTH_FACTOR);
+        }
+        compactionFactor = factor;
         return this;
     }
 

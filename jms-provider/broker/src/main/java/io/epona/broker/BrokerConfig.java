@@ -52,6 +52,7 @@ record BrokerConfig(
             boolean isShardRequired,
             Durability durability,
             long scrubRate,
+            int compactionFactor,
             long sortDelayMs,
             UnaryOperator<JournalConfig.Builder> journalSettings,
             SiteSettings site,

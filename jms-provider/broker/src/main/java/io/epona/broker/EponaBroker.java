@@ -230,6 +230,7 @@ public final class EponaBroker implements AutoCloseable {
         supervisedShard = core.supervisedShard();
         supervisedShard.setAbsentGateways(
                 BrokerGateways.otherThan(listeners.gateways().ports().keySet()));
+        core.compactor().setAmpleLengthFactor(config.storage().compactionFactor());
         core.sorter().setDelay(config.storage().sortDelayMs());
         transport.start(core);
         core.startScrubber(config.storage().scrubRate());

@@ -97,6 +97,11 @@ public final class FileSystemDirectory implements StorageDirectory {
     }
 
     @Override
+    public boolean mayHaveQuota() throws IOException {
+        return MountQuotas.mayHaveQuota(store());
+    }
+
+    @Override
     public String type() throws IOException {
         return store().type();
     }

@@ -35,6 +35,11 @@ public interface StorageDirectory {
     /** Bytes that may still be written, as far as the file system knows. */
     long usableSpace() throws IOException;
 
+    /** Whether the file system may have a quota that {@link #usableSpace} does not show. */
+    default boolean mayHaveQuota() throws IOException {
+        return false;
+    }
+
     /** The file system type, as the operating system names it. */
     String type() throws IOException;
 

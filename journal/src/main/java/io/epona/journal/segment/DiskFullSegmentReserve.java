@@ -165,6 +165,9 @@ public final class DiskFullSegmentReserve {
         } catch (IOException e) {
             IOException failure = classifier.classify(e, ZEROS_LENGTH);
             errorCount = failure instanceof OutOfSpaceException ? 0 : errorCount + 1;
+            if (errorCount == 0 && capacity.unallocated(0) > (long) LOW_SEGMENTS * segmentLength) {
+                capacity.onQuotaReached();
+            }
             // Space may have returned before the probe, so a waiting writer must not fail before a new file was tried.
             boolean isRepeated = errorCount > 0 && errorCount < WriteFailureClassifier.MAX_ATTEMPTS;
             if (!isRepeated) {

@@ -36,6 +36,7 @@ public final class JournalCapacity {
     private volatile long oversize;
     private volatile long addedReserve;
     private volatile long wantedFreeSpace;
+    private volatile boolean mayHaveQuota;
 
     public JournalCapacity(StorageDirectory directory, int segmentLength) {
         this.directory = directory;
@@ -78,6 +79,25 @@ public final class JournalCapacity {
             usable = UNLIMITED;
         }
         return Math.max(0, usable - segmentLength / MARGIN_FRACTION) / segmentLength * segmentLength;
+    }
+
+    /** Asks the file system whether it may have a quota. Called at the start. */
+    public void detectQuota() {
+        try {
+            mayHaveQuota = directory.mayHaveQuota();
+        } catch (IOException e) {
+            LOGGER.warn("cannot determine whether the disk has a quota: directory={}", directory, e);
+        }
+    }
+
+    /** Pipeline thread: the disk has refused a file although it reports plenty of free space. */
+    void onQuotaReached() {
+        mayHaveQuota = true;
+    }
+
+    /** Whether the log may be unable to reach its {@link #end}, because the free space does not show a quota. */
+    public boolean mayHaveQuota() {
+        return mayHaveQuota;
     }
 
     /** The free space required for another segment, and for the part of the reserve that has no spares. */

@@ -13,6 +13,7 @@ import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.recovery.ConsistencyCheck;
 import io.epona.broker.recovery.compaction.BacklogSorter;
 import io.epona.broker.recovery.compaction.Checkpointer;
+import io.epona.broker.recovery.compaction.JournalCompactor;
 import io.epona.broker.recovery.integrity.JournalCorruptionScanner;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -260,6 +261,10 @@ public final class BrokerCore {
 
     public MessageNumberSequence numbers() {
         return numbers;
+    }
+
+    public JournalCompactor compactor() {
+        return dutyCycle.maintenance().compactor();
     }
 
     public BacklogSorter sorter() {

@@ -49,6 +49,10 @@ final class JournalMaintenance {
         this.gracePeriod = gracePeriod;
     }
 
+    JournalCompactor compactor() {
+        return compactor;
+    }
+
     BacklogSorter sorter() {
         return sorter;
     }

@@ -484,8 +484,8 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     @Override
-    public boolean haveReplicasSpareRoom() {
-        return consensus.hasSpareRoom();
+    public boolean isFreeSpaceExpendable() {
+        return journal.isFreeSpaceExpendable() && consensus.hasSpareRoom();
     }
 
     @Override

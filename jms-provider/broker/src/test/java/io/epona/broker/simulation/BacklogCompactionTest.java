@@ -489,6 +489,36 @@ class BacklogCompactionTest {
     }
 
     @Test
+    void shouldKeepTheLogWithinTwiceTheLiveDataOnAMountWithQuotas() {
+        start(Seeds.any(), 100, false);
+        broker.site().store().enableQuotas();
+        disk.kill();
+
+        assertLogGrowsTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 8})
+    void shouldLetTheLogGrowByTheConfiguredFactor(int factor) {
+        start(Seeds.any(), 100, false);
+        broker.core().compactor().setAmpleLengthFactor(factor);
+
+        assertLogGrowsTo(factor);
+    }
+
+    private void assertLogGrowsTo(int factor) {
+        disk.store(QUEUES, 5_000, 4L * SEGMENT_LENGTH);
+        long liveLength = disk.journal().liveLength();
+        long longest = 0;
+        for (int i = 0; i < 40; i++) {
+            stream(1);
+            longest = Math.max(longest, disk.journal().logLength());
+        }
+        long excess = longest - factor * liveLength;
+        assertTrue(excess > -SEGMENT_LENGTH && excess <= 4L * SEGMENT_LENGTH, "excess=" + excess);
+    }
+
+    @Test
     void shouldNotFillAStandbyOfTheRecommendedSize() {
         start(Seeds.any(), 100, false);
         SimulatedSites sites = disk.addStandby(2 * 6 + 6 + 2 - 100);

@@ -38,6 +38,7 @@ public final class BrokerConfigurer {
                 .transactionTimeout(Duration.ofMillis(configuration.number(ConfigKey.TRANSACTION_TIMEOUT_MS)))
                 .transactionOutcomeRetention(Duration.ofMillis(configuration.number(ConfigKey.OUTCOME_RETENTION_MS)))
                 .destinations(configuration.destinations())
+                .compactionFactor(configuration.integer(ConfigKey.COMPACTION_FACTOR))
                 .sortDelay(Duration.ofMillis(configuration.number(ConfigKey.SORT_DELAY_MS)))
                 .scrubRate(configuration.number(ConfigKey.SCRUB_RATE))
                 .journal(journal -> journal.segmentLength(configuration.integer(ConfigKey.SEGMENT_LENGTH))

@@ -87,6 +87,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             ConfigKey.QUEUE_CACHE,
             ConfigKey.MAX_MESSAGE_SIZE,
             ConfigKey.SCRUB_RATE,
+            ConfigKey.COMPACTION_FACTOR,
             ConfigKey.SORT_DELAY_MS,
             ConfigKey.INHERIT,
             ConfigKey.VERIFY_SENDER,

@@ -343,6 +343,13 @@ public enum ConfigKey {
             "4194304",
             ConfigValueRule.number(0, 1L << 30, "bytes"),
             "maximum read rate per second of the daily [scrub](../operations/integrity.md#scrub); 0: disabled"),
+    /** Compaction. */
+    COMPACTION_FACTOR(
+            "journal.compactionFactor",
+            "5",
+            ConfigValueRule.number(2, 100, ""),
+            "the multiple of its live data to which the journal may [grow](storage.md#compaction-and-startup) on a disk"
+                    + " with ample room"),
     /** Sorting. */
     SORT_DELAY_MS(
             "journal.sortDelayMs",

@@ -42,10 +42,10 @@ public final class JournalCompactor {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalCompactor.class);
 
     /** The log may grow to this multiple of its live data, plus one segment. */
-    private static final int LENGTH_FACTOR = 2;
+    public static final int LENGTH_FACTOR = 2;
 
-    /** The same while the disk has ample room. A standing backlog then adds a quarter to the traffic's writes. */
-    private static final int AMPLE_LENGTH_FACTOR = 5;
+    /** The default while the disk has ample room. A standing backlog then adds a quarter to the traffic's writes. */
+    public static final int DEFAULT_AMPLE_LENGTH_FACTOR = 5;
 
     /** Sorting needs room for this fraction of the live data. Its garbage is mostly dropped without copies. */
     private static final int SORT_ROOM_DIVISOR = 4;
@@ -110,6 +110,7 @@ public final class JournalCompactor {
     private final ExternalBodyCompactor bodyCompactor;
     private final CompactedStateSizeTracker compactedSize = new CompactedStateSizeTracker();
 
+    private int ampleLengthFactor = DEFAULT_AMPLE_LENGTH_FACTOR;
     private JournalCompactionEvent event;
     private long segmentEnd;
 
@@ -181,6 +182,11 @@ public final class JournalCompactor {
         bodyCompactor = new ExternalBodyCompactor(journal, state, retention, clock);
         seenAppended = journal.appendPosition();
         seenLive = journal.liveLength();
+    }
+
+    /** Sets the multiple of its live data to which the log may grow while the disk has ample room. */
+    public void setAmpleLengthFactor(int factor) {
+        ampleLengthFactor = factor;
     }
 
     /**
@@ -384,10 +390,10 @@ public final class JournalCompactor {
         // A standby keeps the same log, and does not report how much room it has.
         boolean isAmple = mustCopy
                 && site.state().role() == SiteRole.NONE
-                && journal.haveReplicasSpareRoom()
+                && journal.isFreeSpaceExpendable()
                 && pass.hasAmpleRoom(passLength());
         long lengthLimit =
-                (isAmple ? AMPLE_LENGTH_FACTOR : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
+                (isAmple ? ampleLengthFactor : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
         boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart, isAmple);
         boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition())) && !mustCopy;
         boolean isDue = isFree
