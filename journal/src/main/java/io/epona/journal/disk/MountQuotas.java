@@ -15,12 +15,12 @@ final class MountQuotas {
     /** A project's quota is left out, since Linux reports it as the free space. */
     private static final Pattern QUOTA_OPTION = Pattern.compile("(^|,)(usr|grp)j?quota[,=]");
 
-    /** A client cannot see whether its server has quotas. */
-    private static final Pattern NETWORK_TYPE = Pattern.compile("nfs\\d?");
+    /** The mount options of these types do not show whether they have quotas. */
+    private static final Pattern OPAQUE_TYPE = Pattern.compile("nfs\\d?|cifs|smb.*|ceph|lustre|gpfs|btrfs|zfs");
 
     private MountQuotas() {}
 
-    /** Reads Linux's mount table. Other systems are taken to have no quotas. */
+    /** Reads Linux's mount table. On other systems, only the type decides. */
     static boolean mayHaveQuota(FileStore store) throws IOException {
         List<String> mounts =
                 Files.exists(MOUNTS) ? Files.readAllLines(MOUNTS, StandardCharsets.ISO_8859_1) : List.of();
@@ -29,7 +29,7 @@ final class MountQuotas {
 
     /** @param mounts lines with a device, a mount point, a type and options */
     static boolean mayHaveQuota(String device, String type, List<String> mounts) {
-        return NETWORK_TYPE.matcher(type).matches()
+        return OPAQUE_TYPE.matcher(type).matches()
                 || mounts.stream()
                         .map(line -> line.split(" "))
                         .anyMatch(fields -> fields.length > 3

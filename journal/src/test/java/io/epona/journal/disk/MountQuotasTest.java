@@ -18,7 +18,8 @@ class MountQuotasTest {
                 "xfs | rw,inode64,noquota | false",
                 "xfs | rw,inode64,usrquota,prjquota | true",
                 "xfs | rw,inode64,uqnoenforce | false",
-                "nfs4 | rw,vers=4.2 | true"
+                "nfs4 | rw,vers=4.2 | true",
+                "btrfs | rw,subvol=/data | true"
             })
     void shouldFindAQuotaThatTheFreeSpaceDoesNotShow(String type, String options, boolean expected) {
         List<String> mounts =
