@@ -4,7 +4,7 @@ import io.epona.journal.disk.DiskFile;
 import io.epona.journal.segment.SegmentHeader;
 import java.io.IOException;
 
-/** What the records in a segment file prove about it, whatever its header says. */
+/** The state of a segment file as its records show it, whatever its header says. */
 public enum SegmentContent {
     /** The file has no valid record at its beginning, and no valid batch record anywhere. */
     NO_RECORDS,

@@ -39,7 +39,7 @@ class BacklogCompactionTest {
     private static final int LENGTH = 1_000;
     private static final int COUNT = 800;
 
-    /** What the manual adds to a message's body for its size. */
+    /** The size that the manual assumes for the headers of a message. */
     private static final int HEADERS_LENGTH = 100;
 
     /** Each queue has one run for each of the segments that the backlog took. */

@@ -155,7 +155,7 @@ final class MixedLoad {
         return LedgerMessages.markText(markCount + 1);
     }
 
-    /** Has a marked message sent to a backlog, and does not wait for it. */
+    /** Requests that a marked message is sent to a backlog, and does not wait for it. */
     void sendMarked() {
         pendingMark.set(++markCount);
     }

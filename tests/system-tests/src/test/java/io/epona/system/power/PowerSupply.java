@@ -7,7 +7,7 @@ import java.util.Random;
 
 /** Cuts the power of machines, and starts them again. Confined to one thread. */
 final class PowerSupply {
-    /** What every write contains. */
+    /** The marker that matches every write. */
     static final String ANY_WRITE = "";
 
     /** How long a process outlives its disk. A broker that does not wait for its fsync confirms messages meanwhile. */

@@ -1,6 +1,6 @@
 package io.epona.system.power;
 
-/** What a trial runs on. It follows from the seed, so that any four consecutive seeds cover all combinations. */
+/** The deployment of a trial. The seed decides it, so any four consecutive seeds cover all combinations. */
 record Setup(int machineCount, FileSystemType fileSystem) {
     static final int COUNT = 4;
 

@@ -76,7 +76,7 @@ final class XaMover implements Client.Step {
             if (message == null) {
                 return;
             }
-            // The messages of a branch that is rolled back come again after those that were prefetched meanwhile.
+            // The messages of a branch that is rolled back are redelivered after those that were prefetched meanwhile.
             LedgerMessages.delivered(received, message, ReceivedMessages.UNORDERED);
             LedgerMessages.send(session, producer, target, transaction.next(target), 1 + random.nextInt(MAX_LENGTH));
         }
