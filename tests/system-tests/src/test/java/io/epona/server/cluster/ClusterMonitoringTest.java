@@ -49,12 +49,12 @@ class ClusterMonitoringTest {
         assertResponse(nodes.get(node, "/api/cluster"), 200, "\"leader\":" + leader, "\"findings\":[]");
         HttpResponse<String> metrics = nodes.get(node, "/metrics");
         assertResponse(metrics, 200, "epona_cluster_role{role=\"follower\"} 1", "epona_cluster_has_quorum 1");
-        assertResponse(metrics, 200, "epona_build_info{", "jvm_memory_used_bytes{");
+        assertResponse(metrics, 200, "epona_build_info{", "jvm_memory_used_bytes{", "epona_background_job_failing 0");
         assertTrue(
                 metrics.body()
                         .lines()
-                        .allMatch(line ->
-                                line.matches("(#|jvm_|process_|epona_(cluster|build|reload|sync|disk_free)_).*")),
+                        .allMatch(line -> line.matches(
+                                "(#|jvm_|process_|epona_(cluster|build|reload|sync|disk_free|background_job)_).*")),
                 metrics.body());
         assertReportsItsDisk(metrics.body());
     }

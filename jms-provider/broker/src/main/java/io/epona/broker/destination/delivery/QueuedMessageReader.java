@@ -76,9 +76,7 @@ public final class QueuedMessageReader implements RunVerifier {
         this.corruption = corruption;
     }
 
-    /**
-     * Like {@link #fetch(QueueEntryChunk, int, int)}, for a reader that goes through the whole queue.
-     */
+    /** Like {@link #fetch(QueueEntryChunk, int, int)}, for a reader that goes through the whole queue. */
     public boolean fetch(QueueEntryChunk chunk, int index) {
         return fetch(chunk, index, Integer.MAX_VALUE);
     }

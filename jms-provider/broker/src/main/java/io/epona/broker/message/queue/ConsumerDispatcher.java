@@ -482,7 +482,8 @@ final class ConsumerDispatcher {
             consumer.putBack(chunk, index);
             skipTooLong(consumer, chunk.length(index));
             return true;
-        } else if (!turn.admitsDelivery(consumer, chunk, index)) {
+        } else if (!turn.admitsDelivery(
+                consumer.queue().horizon(), chunk, index, consumer.room(), consumer.lastDeliveryId())) {
             // The consumer keeps its place at the head of the line, so it gets the next token.
             consumer.putBack(chunk, index);
             return true;

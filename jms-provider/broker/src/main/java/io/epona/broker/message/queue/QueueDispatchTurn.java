@@ -107,23 +107,26 @@ public final class QueueDispatchTurn {
     /**
      * Called for a message that a consumer could take. Ends the turn unless the rate and the horizon allow it,
      * and it is in memory.
+     *
+     * @param horizon null if the queue has none
+     * @param room how many messages the consumer could take
+     * @param takenCount how many it has taken so far
      */
-    boolean admitsDelivery(QueueConsumer consumer, QueueEntryChunk chunk, int index) {
-        DeliveryHorizon horizon = consumer.queue().horizon();
+    boolean admitsDelivery(DeliveryHorizon horizon, QueueEntryChunk chunk, int index, int room, long takenCount) {
         runLimit = horizon == null ? Long.MAX_VALUE : horizon.admit(chunk, index, durablePosition());
         if (allowance <= 0 || runLimit == 0) {
             blockedBy = allowance <= 0 ? DispatchStopReason.THROTTLED : DispatchStopReason.AT_HORIZON;
             limit = 0;
-        } else if (!verifier.fetch(chunk, index, aheadCount(consumer, index))) {
+        } else if (!verifier.fetch(chunk, index, aheadCount(index, room, takenCount))) {
             awaitRead();
         }
         return blockedBy == null;
     }
 
     /** The further messages that a consumer has room for, and at most as many again as it has taken so far. */
-    private int aheadCount(QueueConsumer consumer, int index) {
-        long extra = Math.min(consumer.lastDeliveryId(), index == 0 ? CHUNK_READ_AHEAD : MISS_READ_AHEAD);
-        return (int) (Math.max(0, Math.min(allowance, consumer.room()) - 1) + extra);
+    private int aheadCount(int index, int room, long takenCount) {
+        long extra = Math.min(takenCount, index == 0 ? CHUNK_READ_AHEAD : MISS_READ_AHEAD);
+        return (int) (Math.max(0, Math.min(allowance, room) - 1) + extra);
     }
 
     /** Ends the turn for all consumers, until the read has ended that the last fetch has missed. */
