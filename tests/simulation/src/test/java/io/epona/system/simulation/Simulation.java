@@ -174,6 +174,10 @@ final class Simulation implements AutoCloseable {
             awaitLostConnections();
             operate("recovery", connection -> coordinator.recover(xaResource(connection), connection));
             shardOperator.finish(() -> operate("make room", this::makeRoom));
+            if (scenario.has(Feature.JOBS) && scenario.has(Feature.TINY_DISK)) {
+                // Backlogs without a consumer may fill the disk, and then no poison message can be dead-lettered.
+                operate("make room", this::makeRoom);
+            }
             await(List.of(), () -> !workload.hasHang());
             workload.startDraining();
             await(List.of(), () -> applications.stream().allMatch(Application::isDone));
