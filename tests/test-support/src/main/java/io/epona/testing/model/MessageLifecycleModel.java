@@ -206,6 +206,7 @@ final class MessageLifecycleModel {
         for (ModelQueue source : topology.sources()) {
             source.released.clear();
             source.groupsHeldAfterIsolation.clear();
+            source.acknowledgedGroups.clear();
         }
         expiries.clear();
         keyedArrivals.clear();

@@ -54,7 +54,9 @@ final class ModelDispatchRules {
                 break;
             } else if (precedes(other, copy)) {
                 Verdict verdict = verdict(consumer, other);
-                boolean mayWait = mayStillWaitForGroup(other) || wasHeldByBranch(other) && !wasHeldByBranch(copy);
+                boolean mayWait = mayStillWaitForGroup(other)
+                        || mayAwaitDurability(other, copy, consumer)
+                        || wasHeldByBranch(other) && !wasHeldByBranch(copy);
                 boolean isSkipped = other.sharesGroupWith(copy) && isSamePriority(other, copy)
                         ? verdict != Verdict.NEVER
                         : isAlone && verdict == Verdict.MUST && !mayWait;
@@ -117,6 +119,15 @@ final class ModelDispatchRules {
                 .anyMatch(other -> other.sharesGroupWith(copy)
                         && !other.isInFlight()
                         && ModelMessageCopy.DELIVERY_ORDER.compare(other, copy) < 0);
+    }
+
+    /** Where consumers compete, other messages may pass a group until its last acknowledgement is durable. */
+    private static boolean mayAwaitDurability(ModelMessageCopy copy, ModelMessageCopy later, ModelConsumer consumer) {
+        return copy.source.acknowledgedGroups.contains(
+                        copy.message().properties().group())
+                && !copy.sharesGroupWith(later)
+                && copy.source.exclusivity != ModelQueue.Exclusivity.ON
+                && !isUncontested(consumer);
     }
 
     private static boolean wasHeldByBranch(ModelMessageCopy copy) {

@@ -31,6 +31,9 @@ public final class ModelQueue {
     /** The groups that an XA branch held in this step while it ended an isolation. */
     final Set<String> groupsHeldAfterIsolation = new LinkedHashSet<>();
 
+    /** The groups of which a message was acknowledged in this step. They move only once that is durable. */
+    final Set<String> acknowledgedGroups = new LinkedHashSet<>();
+
     /** The step in which a pause of its receivers last ended. */
     long resumedStep = -1;
 

@@ -165,7 +165,13 @@ public final class TransactionsModel {
                     .toList();
             topology.publishSent(send.message(), copies, branch.sender());
         }
-        branch.consumed().forEach(ModelMessageCopy::remove);
+        for (ModelMessageCopy copy : branch.consumed()) {
+            String group = copy.message().properties().group();
+            if (group != null) {
+                copy.source.acknowledgedGroups.add(group);
+            }
+            copy.remove();
+        }
     }
 
     /** Drops what the transaction has sent, and requeues what the application has seen. */
