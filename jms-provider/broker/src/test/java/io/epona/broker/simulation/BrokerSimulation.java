@@ -451,7 +451,7 @@ final class BrokerSimulation implements FaultDriver {
         Journal journal = broker.journal();
         int fanOutLength = SUBSCRIPTIONS_LENGTH + (standby.isPresent() ? REDELIVERY_FLAGS_LENGTH : 0);
         // The disk has ample room, but a primary does not know that of its standby.
-        int factor = standby.isPresent() ? 2 : 5;
+        int factor = broker.site().hasAgent() ? 2 : 5;
         long bound = factor
                         * (journal.liveLength()
                                 + retainedLength
