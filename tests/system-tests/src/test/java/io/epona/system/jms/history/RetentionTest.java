@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.epona.broker.BrokerBuilder;
 import io.epona.jms.EponaJms;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
@@ -43,6 +44,12 @@ class RetentionTest extends HistoryFixture {
 
     private Instant start;
     private Queue audit;
+
+    /** The tests count the files of a log that compaction keeps within twice its live data. */
+    @Override
+    protected BrokerBuilder store(BrokerBuilder builder) {
+        return super.store(builder).compactionFactor(2);
+    }
 
     @BeforeEach
     void create() throws JMSException {
