@@ -21,9 +21,7 @@ class SiteColdReadTest {
 
     @BeforeEach
     void bootstrapStandby() {
-        scenario.write(1);
-        standby.start();
-        sites.catchUp(primary);
+        scenario.bootstrapStandby();
     }
 
     @Test

@@ -34,9 +34,7 @@ class SiteProblemsTest {
 
     @BeforeEach
     void bootstrapStandby() {
-        scenario.write(1);
-        standby.start();
-        sites.catchUp(primary);
+        scenario.bootstrapStandby();
     }
 
     private void awaitProblem(Kind kind, SimulatedSite... reporting) {

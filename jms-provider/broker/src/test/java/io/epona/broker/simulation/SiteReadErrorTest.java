@@ -23,9 +23,7 @@ class SiteReadErrorTest {
 
     @BeforeEach
     void bootstrapStandby() {
-        scenario.write(1);
-        standby.start();
-        sites.catchUp(primary);
+        scenario.bootstrapStandby();
     }
 
     @Test

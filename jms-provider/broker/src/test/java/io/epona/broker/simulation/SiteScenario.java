@@ -150,6 +150,13 @@ final class SiteScenario {
         }
     }
 
+    /** Starts the second site, and waits until it has copied the first segment of the log. */
+    void bootstrapStandby() {
+        write(1);
+        sites.second.start();
+        sites.catchUp(sites.first);
+    }
+
     /** Runs transactions until the log has grown by so many segments. */
     void write(int segments) {
         repeat(this::transact, segments);
