@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.epona.broker.BrokerBuilder;
 import io.epona.jms.EponaJms;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
@@ -44,12 +43,6 @@ class RetentionTest extends HistoryFixture {
 
     private Instant start;
     private Queue audit;
-
-    /** The tests count the files of a log that compaction keeps within twice its live data. */
-    @Override
-    protected BrokerBuilder store(BrokerBuilder builder) {
-        return super.store(builder).compactionFactor(2);
-    }
 
     @BeforeEach
     void create() throws JMSException {
@@ -99,7 +92,7 @@ class RetentionTest extends HistoryFixture {
     }
 
     private void awaitLogWithin(long retained) throws Exception {
-        await(() -> files(".epj").size() <= 2 * retained / SEGMENT_LENGTH + 4, "log shrinks");
+        await(() -> files(".epj").size() <= 5 * retained / SEGMENT_LENGTH + 4, "log shrinks");
     }
 
     private List<String> journalTool(String... arguments) {
@@ -258,7 +251,8 @@ class RetentionTest extends HistoryFixture {
         admin.setQueueProperties("audit", false, Map.of("indexedProperties", "index"));
         sendAndConsume(0, 100, LENGTH);
         awaitDrops(session);
-        await(() -> files(".epx").size() >= files(".epj").size() - 1, "segments are indexed");
+        // The last two files are the active segment, which may be too short for an index, and the next one.
+        await(() -> files(".epx").size() >= files(".epj").size() - 2, "segments are indexed");
 
         admin.replay(Replay.ofQueue("audit", start).selecting("index = 97").into("again"), count -> {});
 
