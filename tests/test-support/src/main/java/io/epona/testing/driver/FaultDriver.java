@@ -47,7 +47,7 @@ public interface FaultDriver {
 
     /**
      * Fails unless the log shrinks to the documented bound. Nothing is queued any more, and at most so many bytes are
-     * retained.
+     * retained as history or in schedules.
      */
     void checkLogIsBounded(long retainedLength);
 }

@@ -19,6 +19,8 @@ public final class SchedulesModel {
      */
     private final Map<ModelScheduleSpec, Wait> waits = new HashMap<>();
 
+    private long addedLength;
+
     private record Wait(ModelDestination target, int propertyChanges) {}
 
     SchedulesModel(DestinationTopologyModel topology) {
@@ -29,7 +31,13 @@ public final class SchedulesModel {
         return List.copyOf(nextDueMs.keySet());
     }
 
+    /** The size of the bodies of all schedules so far. Compaction counts a deleted one until it drops its last copy. */
+    public long addedLength() {
+        return addedLength;
+    }
+
     public void add(ModelScheduleSpec schedule) {
+        addedLength += schedule.body().length();
         nextDueMs.put(schedule, (topology.nowMs / ModelScheduleSpec.PERIOD_MS + 1) * ModelScheduleSpec.PERIOD_MS);
     }
 

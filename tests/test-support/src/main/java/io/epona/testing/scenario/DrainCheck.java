@@ -58,7 +58,8 @@ final class DrainCheck {
         if (trial.oneIn(3)) {
             setOnAll(trial, Map.of("retentionMs", "0", "retentionBytes", "0"));
         }
-        trial.faults.checkLogIsBounded(trial.model.history().maxRetainedLength());
+        trial.faults.checkLogIsBounded(trial.model.history().maxRetainedLength()
+                + trial.model.schedules().addedLength());
     }
 
     private static void setOnAll(TrialContext trial, Map<String, String> changes) {
