@@ -264,6 +264,16 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
         return true;
     }
 
+    /**
+     * Keeps more spare segments while garbage takes free space. They let compaction shorten the log, should a quota
+     * that was not detected end that space.
+     *
+     * @return false while too many of them are missing
+     */
+    default boolean keepExtraSpares(boolean areWanted) {
+        return true;
+    }
+
     /** How much can be appended now, the reserve included. Negative while appended records wait for disk space. */
     default long freeLength() {
         return Long.MAX_VALUE;

@@ -307,6 +307,7 @@ final class JournalWriter implements Runnable {
                         maintenance.describeSpace());
             }
             stalledTarget = target;
+            maintenance.onWriteRefused();
             if (maintenance.syncedGroupsPosition() < durablePosition) {
                 // Dropped segments are removed only then.
                 syncWritten();

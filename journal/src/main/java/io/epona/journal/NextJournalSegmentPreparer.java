@@ -222,7 +222,8 @@ final class NextJournalSegmentPreparer {
                 // Each attempt costs a spare, which the reserve fills again at once.
                 return DiskFullSegmentReserve.RETRY_NS;
             }
-            taken = pool.take();
+            // A sparse file serves a busy disk as well, and there is no time to replace an extra spare.
+            taken = pool.take(isDiskBusy && !isUrgent ? pool.extraCount() : 0);
             if (taken != null) {
                 // From here on the writer would have to wait, so a segment that has started is never touched.
                 hole = file;

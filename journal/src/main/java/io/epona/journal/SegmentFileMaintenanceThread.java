@@ -53,6 +53,7 @@ final class SegmentFileMaintenanceThread {
     private final JournalCapacity capacity;
     private final WriteFailureClassifier classifier;
     private final DiskFullSegmentReserve reserve;
+    private final Runnable refusalTask;
     private final JournalSegmentRecycler recycler;
     private final NextJournalSegmentPreparer next;
     private final BackgroundSegmentFsyncs fsyncs;
@@ -75,6 +76,9 @@ final class SegmentFileMaintenanceThread {
     private volatile long unsyncedHeaderBase = HEADER_DURABLE;
 
     private volatile long keptPosition = Long.MAX_VALUE;
+
+    // Owner thread
+    private boolean areExtraSparesWanted;
 
     // Pipeline thread
     private final ArrayDeque<WaitingTask> waiting = new ArrayDeque<>();
@@ -120,6 +124,7 @@ final class SegmentFileMaintenanceThread {
                 journal.isWholeFileLeft(),
                 jobs,
                 threading);
+        refusalTask = reserve::onWriteRefused;
         next = new NextJournalSegmentPreparer(
                 directory,
                 config,
@@ -286,6 +291,22 @@ final class SegmentFileMaintenanceThread {
         }
     }
 
+    /** Owner thread. See {@link Journal#keepExtraSpares}. */
+    boolean keepExtraSpares(boolean areWanted) {
+        if (areWanted != areExtraSparesWanted) {
+            areExtraSparesWanted = areWanted;
+            tasks.add(() -> reserve.setExtraSpares(areWanted));
+        }
+        return reserve.hasExtraSpares();
+    }
+
+    /** Writer thread: the disk has no room for a batch. */
+    void onWriteRefused() {
+        if (pool.extraCount() > 0 && !tasks.contains(refusalTask)) {
+            tasks.add(refusalTask);
+        }
+    }
+
     private void updateKeptFiles() {
         recycler.keepDroppedAfter(capacity.isNearlyFull() ? Long.MAX_VALUE : keptPosition);
     }
@@ -392,7 +413,7 @@ final class SegmentFileMaintenanceThread {
 
     private long prepareNext() {
         recycler.refill(syncedGroupsPosition);
-        return next.step(isBusy());
+        return next.step(isBusy() && !reserve.isSpaceLow());
     }
 
     private long runSynced() {

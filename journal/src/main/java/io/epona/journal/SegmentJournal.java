@@ -450,6 +450,11 @@ public final class SegmentJournal implements Journal {
     }
 
     @Override
+    public boolean keepExtraSpares(boolean areWanted) {
+        return maintenance.keepExtraSpares(areWanted);
+    }
+
+    @Override
     public long freeLength() {
         return capacity.end() - appendPosition();
     }

@@ -67,7 +67,7 @@ class SegmentDropsTest {
         assertEquals(2, segmentCount());
         recycler.refill(END);
         assertEquals(2, segmentCount(), "there is a spare");
-        assertTrue(pool.take().isRecycled());
+        assertTrue(pool.take(0).isRecycled());
         recycler.refill(END);
         assertEquals(1, segmentCount());
         assertEquals(1, pool.recycledCount());
@@ -86,8 +86,8 @@ class SegmentDropsTest {
     @ValueSource(ints = {8, DiskFile.PAGE_LENGTH, DiskFile.PAGE_LENGTH + 8})
     void shouldAllocateAllOfARestoredSegmentThatEndsWithItsRecords(int unusedLength) throws IOException {
         recycler.step(END, true);
-        pool.take();
-        pool.take();
+        pool.take(0);
+        pool.take(0);
         long base = 3L * SEGMENT_LENGTH;
         int recordsLength = SEGMENT_LENGTH - unusedLength;
         disk.put(SegmentHeader.fileName(base), new byte[recordsLength]);
@@ -95,7 +95,7 @@ class SegmentDropsTest {
 
         recycler.step(END, true);
 
-        assertEquals(SEGMENT_LENGTH, disk.forcedLength(pool.take().name()));
+        assertEquals(SEGMENT_LENGTH, disk.forcedLength(pool.take(0).name()));
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.epona.broker;
 
-import io.epona.broker.recovery.compaction.JournalCompactor;
+import io.epona.broker.recovery.compaction.LogLengthLimit;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Budgets;
 import io.epona.broker.settings.DestinationSettings;
@@ -63,7 +63,7 @@ public final class BrokerBuilder {
     private Boolean isAnonymousAllowed;
     private boolean verifiesSenders;
     private CoreSettings.XaSettings xa = CoreSettings.XaSettings.DEFAULT;
-    private int compactionFactor = JournalCompactor.DEFAULT_AMPLE_LENGTH_FACTOR;
+    private int compactionFactor = LogLengthLimit.DEFAULT_AMPLE_FACTOR;
     private long sortDelayMs = DEFAULT_SORT_DELAY_MS;
     private long scrubRate = DEFAULT_SCRUB_RATE;
     private UnaryOperator<JournalConfig.Builder> journalSettings = UnaryOperator.identity();
@@ -418,9 +418,9 @@ public final class BrokerBuilder {
      * and the default is 5.
      */
     public BrokerBuilder compactionFactor(int factor) {
-        if (factor < JournalCompactor.LENGTH_FACTOR) {
+        if (factor < LogLengthLimit.FACTOR) {
             throw new IllegalArgumentException(
-                    "compaction factor is too small: factor=" + factor + " minimum=" + JournalCompactor.LENGTH_FACTOR);
+                    "compaction factor is too small: factor=" + factor + " minimum=" + LogLengthLimit.FACTOR);
         }
         compactionFactor = factor;
         return this;

@@ -42,6 +42,12 @@ public final class DiskFullSegmentReserve {
      */
     private static final long FILL_DELAY_NS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** Enough for compaction to start a pass before history has to give way. */
+    private static final int MAX_EXTRA_COUNT = 8;
+
+    /** The extra spares take at most this fraction of the room, since other files need some. */
+    private static final int EXTRA_ROOM_DIVISOR = 4;
+
     private static final int LOW_SEGMENTS = 4;
     private static final int ZEROS_LENGTH = 128 * 1024;
 
@@ -65,6 +71,9 @@ public final class DiskFullSegmentReserve {
     /** When a spare was last found missing. Initially there is no delay. */
     private long incompleteAtNs;
 
+    /** When a spare last gave way to the writer. No new spare may take that space before the writer has tried again. */
+    private long yieldedAtNs;
+
     /** Whether a full-size file exists that has to be zero-filled again. */
     private boolean isWholeFileLeft;
 
@@ -81,6 +90,7 @@ public final class DiskFullSegmentReserve {
     private boolean isSpaceLow;
 
     private boolean wasFull;
+    private boolean areExtraSparesWanted;
 
     /**
      * @param logStart where the oldest segment file starts
@@ -99,6 +109,7 @@ public final class DiskFullSegmentReserve {
             JournalThreading threading) {
         this.threading = threading;
         incompleteAtNs = threading.nanoTime() - FILL_DELAY_NS;
+        yieldedAtNs = threading.nanoTime() - RETRY_NS;
         this.isWholeFileLeft = isWholeFileLeft;
         this.directory = directory;
         this.limiter = limiter;
@@ -111,11 +122,68 @@ public final class DiskFullSegmentReserve {
         measure();
     }
 
+    /**
+     * Keeps more spares while the log relies on the free space. If a quota ends that space without warning, they are
+     * the room in which compaction shortens the log. A busy writer does not use them up.
+     */
+    public void setExtraSpares(boolean areWanted) {
+        areExtraSparesWanted = areWanted;
+    }
+
+    private int wantedCount() {
+        return COUNT + pool.extraCount();
+    }
+
+    /** Follows the wanted number of extra spares, and returns whether it has given one up. */
+    private boolean adjustExtraSpares() {
+        long room = !areExtraSparesWanted ? 0 : unallocated() / segmentLength + pool.count();
+        int count = (int) Math.min(MAX_EXTRA_COUNT, room / EXTRA_ROOM_DIVISOR);
+        boolean isLower = count < pool.extraCount();
+        pool.setExtraCount(isLower ? pool.extraCount() - 1 : count);
+        if (isLower) {
+            delete(pool.takeSurplus(wantedCount()));
+        }
+        return isLower;
+    }
+
+    /** Whether at least half of the wanted extra spares exist. Any thread. */
+    public boolean hasExtraSpares() {
+        return pool.count() >= pool.extraCount() / 2 + Math.min(COUNT, pool.extraCount());
+    }
+
+    /** The writer has found no space. Its segment may be a sparse file, to which a spare then gives way. */
+    public void onWriteRefused() {
+        SpareSegmentPool.Spare spare = pool.take(0);
+        if (spare != null) {
+            onOutOfSpace(new OutOfSpaceException("No room for the newest segment", null));
+            discard();
+            delete(spare);
+            yieldedAtNs = threading.nanoTime();
+            measure();
+        }
+    }
+
+    private void onOutOfSpace(IOException failure) {
+        lastFailure = failure;
+        if (capacity.unallocated(0) > (long) LOW_SEGMENTS * segmentLength) {
+            capacity.onQuotaReached();
+        }
+    }
+
+    /** Whether the disk may have no room for a sparse file. */
+    public boolean isSpaceLow() {
+        return isSpaceLow;
+    }
+
+    private long unallocated() {
+        return capacity.unallocated(filling == null || isWholeFileLeft ? 0 : filledLength);
+    }
+
     private void measure() {
-        long unallocated = capacity.unallocated(filling == null || isWholeFileLeft ? 0 : filledLength);
+        long unallocated = unallocated();
         isSpaceLeft = unallocated > 0;
         // The usable space does not reflect quotas and reserved blocks.
-        boolean isDenied = lastFailure instanceof OutOfSpaceException && pool.count() < COUNT;
+        boolean isDenied = lastFailure instanceof OutOfSpaceException && pool.count() < wantedCount();
         isSpaceLow = isDenied || unallocated <= (long) LOW_SEGMENTS * segmentLength;
         long allocatedEnd = pool.allocatedEnd(segmentLength) + (isWholeFileLeft ? segmentLength : 0);
         capacity.update(logStart.getAsLong(), allocatedEnd, isDenied ? 0 : unallocated);
@@ -145,7 +213,10 @@ public final class DiskFullSegmentReserve {
      * @return the nanoseconds until the next step, or {@link #NOTHING_TO_DO}
      */
     public long step(boolean isDiskBusy) {
-        if (filling != null && !isWholeFileLeft && pool.count() >= COUNT) {
+        if (adjustExtraSpares()) {
+            return 0;
+        }
+        if (filling != null && !isWholeFileLeft && pool.count() >= wantedCount()) {
             // Recycling has completed the reserve meanwhile.
             discard();
         }
@@ -156,7 +227,7 @@ public final class DiskFullSegmentReserve {
                 return waitNs;
             }
         }
-        if (isDiskBusy && !isSpaceLow) {
+        if (isDiskBusy && !isSpaceLow && pool.count() >= pool.extraCount()) {
             return BUSY_NS;
         }
         try {
@@ -165,18 +236,18 @@ public final class DiskFullSegmentReserve {
         } catch (IOException e) {
             IOException failure = classifier.classify(e, ZEROS_LENGTH);
             errorCount = failure instanceof OutOfSpaceException ? 0 : errorCount + 1;
-            if (errorCount == 0 && capacity.unallocated(0) > (long) LOW_SEGMENTS * segmentLength) {
-                capacity.onQuotaReached();
-            }
+            boolean isFirst = lastFailure == null;
             // Space may have returned before the probe, so a waiting writer must not fail before a new file was tried.
             boolean isRepeated = errorCount > 0 && errorCount < WriteFailureClassifier.MAX_ATTEMPTS;
-            if (!isRepeated) {
+            if (errorCount == 0) {
+                onOutOfSpace(failure);
+            } else if (!isRepeated) {
                 lastFailure = failure;
             }
             if (errorCount > 0) {
                 // The pause does not grow, since the writer will soon need a spare.
                 retry.onFailure(failure);
-            } else if (!wasFull) {
+            } else if (isFirst && !wasFull) {
                 LOGGER.warn(
                         "segment cannot be prepared: directory={} length={} filledLength={}",
                         directory,
@@ -195,18 +266,22 @@ public final class DiskFullSegmentReserve {
     private long untilNeeded() {
         boolean wasComplete = isComplete;
         int count = pool.count();
-        isComplete = count >= COUNT;
+        isComplete = count >= wantedCount();
         if (wasComplete && !isComplete) {
             incompleteAtNs = threading.nanoTime();
         }
         if (isComplete) {
             onSpareAvailable();
             return wasFull ? RETRY_NS : NOTHING_TO_DO;
+        } else if (threading.nanoTime() - yieldedAtNs < RETRY_NS) {
+            return RETRY_NS;
         } else if (!isSpaceLeft && !isWholeFileLeft) {
             lastFailure = new OutOfSpaceException("No room for another segment", null);
             return RETRY_NS;
         }
-        return count == 0 || isSpaceLow ? 0 : Math.max(0, incompleteAtNs + FILL_DELAY_NS - threading.nanoTime());
+        return count <= pool.extraCount() || isSpaceLow
+                ? 0
+                : Math.max(0, incompleteAtNs + FILL_DELAY_NS - threading.nanoTime());
     }
 
     /** Writes and syncs zeros, so that later fsyncs of the file need not update metadata. */
@@ -272,12 +347,22 @@ public final class DiskFullSegmentReserve {
         isWholeFileLeft = false;
         String name = unsyncedName == null ? PREPARED_FILE : unsyncedName;
         unsyncedName = null;
+        delete(name);
+    }
+
+    private void delete(SpareSegmentPool.Spare spare) {
+        if (spare != null) {
+            delete(spare.name());
+        }
+    }
+
+    private void delete(String name) {
         try {
             if (directory.list().contains(name)) {
                 directory.deleteGradually(name);
             }
         } catch (IOException e) {
-            // The failure that has led here is logged. The next attempt or startup reuses the file.
+            // The next attempt or startup reuses the file.
             LOGGER.debug("prepared segment cannot be deleted: directory={} file={}", directory, name, e);
         }
     }

@@ -246,7 +246,8 @@ public final class JournalSegmentRecycler {
             return spareName;
         }
         pool.add(new SpareSegmentPool.Spare(spareName, segment.base));
-        SpareSegmentPool.Spare surplus = pool.takeSurplus(Math.max(spareSegments, DiskFullSegmentReserve.COUNT));
+        int limit = Math.max(spareSegments, DiskFullSegmentReserve.COUNT) + pool.extraCount();
+        SpareSegmentPool.Spare surplus = pool.takeSurplus(limit);
         return surplus == null ? null : surplus.name();
     }
 

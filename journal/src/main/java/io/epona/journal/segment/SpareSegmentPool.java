@@ -25,6 +25,7 @@ public final class SpareSegmentPool {
     /** Up to where the segments that have started have their disk space. */
     private long begunEnd;
 
+    private int extraCount;
     private int lastNumber;
 
     public SpareSegmentPool(List<Spare> found, long begunEnd) {
@@ -68,14 +69,23 @@ public final class SpareSegmentPool {
         lastNumber = Math.max(lastNumber, spare.number());
     }
 
+    /** How many {@linkplain DiskFullSegmentReserve#setExtraSpares extra spares} the pool should have. */
+    public synchronized int extraCount() {
+        return extraCount;
+    }
+
+    synchronized void setExtraCount(int count) {
+        extraCount = count;
+    }
+
     /** Removes and returns a zero-filled spare if the pool exceeds a limit; null if it does not, or has none. */
     public synchronized Spare takeSurplus(int limit) {
         return count() > limit ? zeroed.poll() : null;
     }
 
-    /** Takes a file out, or returns null if there is none. */
-    public synchronized Spare take() {
-        return recycled.isEmpty() ? zeroed.poll() : recycled.poll();
+    /** Takes out a recycled spare, or else a zero-filled one if the pool exceeds a limit; null if there is neither. */
+    public synchronized Spare take(int limit) {
+        return recycled.isEmpty() ? takeSurplus(limit) : recycled.poll();
     }
 
     /** Notes which spare is named as the next segment; null if none is. */

@@ -27,7 +27,7 @@ class DiskFullSegmentReserveTest {
             () -> 0,
             false,
             new BackgroundJobs(System::nanoTime),
-            JournalThreading.THREADED);
+            new JournalThreading(false, () -> 0));
 
     private void fill() {
         while (reserve.step(false) == 0) {}
@@ -37,7 +37,7 @@ class DiskFullSegmentReserveTest {
     @Test
     void shouldNotPreallocateIfADroppedSegmentCanBeRecycled() {
         fill();
-        pool.take();
+        pool.take(0);
 
         assertTrue(reserve.step(false) > 0);
         assertFalse(disk.list().contains(DiskFullSegmentReserve.PREPARED_FILE));
@@ -49,11 +49,38 @@ class DiskFullSegmentReserveTest {
     @Test
     void shouldPreallocateAtOnceIfNoSpareIsLeft() {
         fill();
-        pool.take();
+        pool.take(0);
         reserve.step(false);
-        pool.take();
+        pool.take(0);
 
         assertEquals(0, reserve.step(false));
+    }
+
+    @Test
+    void shouldMakeExtraSparesOnABusyDiskAndDeleteThemAfterwards() {
+        reserve.setExtraSpares(true);
+        reserve.step(true);
+        assertFalse(reserve.hasExtraSpares());
+
+        while (reserve.step(true) == 0) {}
+        assertTrue(reserve.hasExtraSpares());
+        assertEquals(8, disk.list().size());
+
+        reserve.setExtraSpares(false);
+        fill();
+        assertEquals(DiskFullSegmentReserve.COUNT, disk.list().size());
+    }
+
+    @Test
+    void shouldLeaveTheSpaceOfASpareToAWriterThatWasRefused() {
+        reserve.setExtraSpares(true);
+        while (reserve.step(true) == 0) {}
+
+        reserve.onWriteRefused();
+
+        assertEquals(DiskFullSegmentReserve.RETRY_NS, reserve.step(false));
+        assertEquals(7, disk.list().size());
+        assertTrue(reserve.isSpaceLow());
     }
 
     @Test

@@ -489,6 +489,11 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     @Override
+    public boolean keepExtraSpares(boolean areWanted) {
+        return journal.keepExtraSpares(areWanted);
+    }
+
+    @Override
     public boolean shouldDeferCopies() {
         return space.shouldDeferCopies();
     }

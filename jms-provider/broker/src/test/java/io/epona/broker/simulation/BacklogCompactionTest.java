@@ -76,10 +76,7 @@ class BacklogCompactionTest {
     }
 
     private void stream(int segments) {
-        for (int i = 0; i < 2 * segments; i++) {
-            assertTrue(disk.send(List.of(STREAM), 4, SEGMENT_LENGTH / 9), disk.journal()::describeSpace);
-            disk.drain(STREAM, 4);
-        }
+        disk.stream(STREAM, segments);
     }
 
     /** The simulated pipeline takes one task at a time and gets one for each fsync, so removals would lag. */

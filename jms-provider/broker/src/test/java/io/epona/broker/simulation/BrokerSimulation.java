@@ -450,9 +450,7 @@ final class BrokerSimulation implements FaultDriver {
     private void checkLogLength(long retainedLength) {
         Journal journal = broker.journal();
         int fanOutLength = SUBSCRIPTIONS_LENGTH + (standby.isPresent() ? REDELIVERY_FLAGS_LENGTH : 0);
-        // The disk has ample room, but a primary does not know that of its standby.
-        int factor = broker.site().hasAgent() ? 2 : 5;
-        long bound = factor
+        long bound = broker.site().compactionFactor()
                         * (journal.liveLength()
                                 + retainedLength
                                 + (setup.has(ModelTestFeature.FAN_OUT) ? fanOutLength : 0))

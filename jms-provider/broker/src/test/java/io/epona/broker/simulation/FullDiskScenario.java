@@ -252,6 +252,14 @@ final class FullDiskScenario {
         ledger.remove(topic);
     }
 
+    /** Sends and consumes about so many segments. Each message must be accepted. */
+    void stream(ModelDestinationName queue, int segments) {
+        for (int i = 0; i < 2 * segments; i++) {
+            assertTrue(send(List.of(queue), 4, SEGMENT_LENGTH / 9), journal()::describeSpace);
+            drain(queue, 4);
+        }
+    }
+
     private int open(ModelSessionId session, ModelDestinationName queue) {
         ModelConsumerSpec.Kind kind = ModelConsumerSpec.Kind.PLAIN;
         var spec = new ModelConsumerSpec(++lastConsumer, session, queue, ModelSelector.ALL, kind, "", false, 0, 0);

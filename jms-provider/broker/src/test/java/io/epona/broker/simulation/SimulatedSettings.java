@@ -3,6 +3,7 @@ package io.epona.broker.simulation;
 import io.epona.broker.message.page.SimulatedScratchFile;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueMemorySettings;
+import io.epona.broker.recovery.compaction.LogLengthLimit;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.settings.Addressing;
 import io.epona.broker.settings.AutoDeletion;
@@ -45,7 +46,8 @@ import org.agrona.concurrent.EpochClock;
  * @param diskLatencyNs of each write or fsync; on a slow disk the event loop leaves them to the writer
  * @param pipelineOneIn how seldom the journal's pipeline gets to run
  */
-record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLatencyNs, int pipelineOneIn) {
+record SimulatedSettings(
+        CoreSettings core, JournalConfig journal, long diskLatencyNs, int pipelineOneIn, int compactionFactor) {
     static final int SLOW_PIPELINE_ONE_IN = 200;
 
     /** Longer than compaction on a slow disk keeps the loop busy, while clients wait for their turn to resume. */
@@ -57,6 +59,10 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
     private static final Users USERS = readUsers();
+
+    SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLatencyNs, int pipelineOneIn) {
+        this(core, journal, diskLatencyNs, pipelineOneIn, LogLengthLimit.DEFAULT_AMPLE_FACTOR);
+    }
 
     private static Users readUsers() {
         try {
@@ -131,7 +137,11 @@ record SimulatedSettings(CoreSettings core, JournalConfig journal, long diskLate
                 // Half of the trials give ordinary messages an external body.
                 oneOf(random, 600, 20_000, Protocol.MAX_FRAME_LENGTH, Protocol.MAX_FRAME_LENGTH));
         return new SimulatedSettings(
-                core.withDuplicateIdLimit(setup.duplicateIdLimit()), journal, diskLatencyNs, pipelineOneIn);
+                core.withDuplicateIdLimit(setup.duplicateIdLimit()),
+                journal,
+                diskLatencyNs,
+                pipelineOneIn,
+                oneOf(random, 2, 5, 5, 8));
     }
 
     /** Mostly a cache of one chunk or a few, and now and then a disk without room for all pages. */

@@ -158,6 +158,7 @@ final class SimulatedSite implements DurabilityListener {
             onDone.accept(null);
         });
         core.sorter().setDelay(SORT_DELAY_MS);
+        core.compactor().setAmpleLengthFactor(settings.compactionFactor());
         core.start();
         loop.requestCycle();
     }
@@ -478,6 +479,11 @@ final class SimulatedSite implements DurabilityListener {
     /** Null for a single broker. */
     SimulatedCluster cluster() {
         return cluster;
+    }
+
+    /** The multiple of its live data that the log may reach. A primary does not know whether its standby has room. */
+    int compactionFactor() {
+        return hasAgent() ? 2 : settings.compactionFactor();
     }
 
     /** How many chunks the last recovery has left with a page. */

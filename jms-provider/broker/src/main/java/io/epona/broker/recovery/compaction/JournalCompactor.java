@@ -41,12 +41,6 @@ import org.agrona.concurrent.EpochClock;
 public final class JournalCompactor {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalCompactor.class);
 
-    /** The log may grow to this multiple of its live data, plus one segment. */
-    public static final int LENGTH_FACTOR = 2;
-
-    /** The default while the disk has ample room. A standing backlog then adds a quarter to the traffic's writes. */
-    public static final int DEFAULT_AMPLE_LENGTH_FACTOR = 5;
-
     /** Sorting needs room for this fraction of the live data. Its garbage is mostly dropped without copies. */
     private static final int SORT_ROOM_DIVISOR = 4;
 
@@ -105,12 +99,12 @@ public final class JournalCompactor {
     private final XaBranchStore branches;
     private final DiskReserve reserve;
     private final FullDiskPass pass;
+    private final LogLengthLimit lengthLimit;
     private final SegmentCopier copier;
     private final ExternalBodyStore bodies;
     private final ExternalBodyCompactor bodyCompactor;
     private final CompactedStateSizeTracker compactedSize = new CompactedStateSizeTracker();
 
-    private int ampleLengthFactor = DEFAULT_AMPLE_LENGTH_FACTOR;
     private JournalCompactionEvent event;
     private long segmentEnd;
 
@@ -176,6 +170,7 @@ public final class JournalCompactor {
         branches = state.branches();
         reserve = effects.reserve();
         pass = new FullDiskPass(journal, reserve, retention);
+        lengthLimit = new LogLengthLimit(journal);
         copier = new SegmentCopier(
                 journal, state, clock, SortBuffer.capacityFor(heapBudget), this::hasRoomFor, (record, queue) -> true);
         bodies = state.bodies();
@@ -186,7 +181,7 @@ public final class JournalCompactor {
 
     /** Sets the multiple of its live data to which the log may grow while the disk has ample room. */
     public void setAmpleLengthFactor(int factor) {
-        ampleLengthFactor = factor;
+        lengthLimit.setAmpleFactor(factor);
     }
 
     /**
@@ -388,17 +383,15 @@ public final class JournalCompactor {
         long keptLength = bodies.pinnedLength() + retention.length() + stateLength;
         boolean mustCopy = mustCopyOldest();
         // A standby keeps the same log, and does not report how much room it has.
-        boolean isAmple = mustCopy
+        boolean isAmple = (mustCopy || lengthLimit.isOldestBeforeCopies())
                 && site.state().role() == SiteRole.NONE
                 && journal.isFreeSpaceExpendable()
                 && pass.hasAmpleRoom(passLength());
-        long lengthLimit =
-                (isAmple ? ampleLengthFactor : LENGTH_FACTOR) * (journal.liveLength() + keptLength) + spareLength;
+        boolean isTooLong = lengthLimit.check(
+                retainedStart - journal.oldestPosition() - spareLength, journal.liveLength() + keptLength, isAmple);
         boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart, isAmple);
         boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition())) && !mustCopy;
-        boolean isDue = isFree
-                || retainedStart - journal.oldestPosition() > lengthLimit
-                || reports.isDropDue(journal.oldestPosition());
+        boolean isDue = isFree && !isAmple || isTooLong || reports.isDropDue(journal.oldestPosition());
         isOnlyForEarlyPass = !isDue && pass.isEarly();
         return isDue || isInPass;
     }
@@ -424,6 +417,9 @@ public final class JournalCompactor {
         segmentEnd = journal.oldestEndPosition();
         long start = journal.isOldestRetained() ? journal.oldestPosition() : segmentEnd;
         copier.open(start, segmentEnd);
+        if (mustCopyOldest()) {
+            lengthLimit.onCopy();
+        }
         copiedLength = 0;
         copiedRecordsLength = 0;
         return true;
