@@ -293,7 +293,8 @@ final class SegmentFileMaintenanceThread {
 
     /** Owner thread. See {@link Journal#keepExtraSpares}. */
     boolean keepExtraSpares(boolean areWanted) {
-        if (areWanted != areExtraSparesWanted) {
+        // Filling them would take a saturated volume's bandwidth from the log.
+        if (areWanted != areExtraSparesWanted && !(areWanted && load.isBusy())) {
             areExtraSparesWanted = areWanted;
             tasks.add(() -> reserve.setExtraSpares(areWanted));
         }
