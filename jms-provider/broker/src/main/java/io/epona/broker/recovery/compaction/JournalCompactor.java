@@ -387,8 +387,10 @@ public final class JournalCompactor {
                 && site.state().role() == SiteRole.NONE
                 && journal.isFreeSpaceExpendable()
                 && pass.hasAmpleRoom(passLength());
-        boolean isTooLong = lengthLimit.check(
-                retainedStart - journal.oldestPosition() - spareLength, journal.liveLength() + keptLength, isAmple);
+        long length = retainedStart - journal.oldestPosition() - spareLength;
+        // Garbage goes as soon as a new segment begins, or the journal would zero-fill a spare in its place.
+        long restOfSegment = mustCopy ? 0 : Math.floorMod(-length, journal.segmentLength());
+        boolean isTooLong = lengthLimit.check(length + restOfSegment, journal.liveLength() + keptLength, isAmple);
         boolean isInPass = pass.needsOldest(keptLength, journal.appendPosition() - retainedStart, isAmple);
         boolean isFree = (!isStateLarge || logStart.isDropped(journal.oldestEndPosition())) && !mustCopy;
         boolean isDue = isFree && !isAmple || isTooLong || reports.isDropDue(journal.oldestPosition());
