@@ -62,6 +62,10 @@ final class BrokerSimulation implements FaultDriver {
     private final Optional<ModelStandby> standby;
     private final List<WireApplication> clients = new ArrayList<>();
     private final List<ObservedDelivery> deliveries = new ArrayList<>();
+
+    /** The clients from before the last change of sites. Their broker may have disconnected them when it stopped. */
+    private List<WireApplication> abandoned = List.of();
+
     private long lastId;
     private boolean hasCrashed;
     private boolean isCrashDeferred;
@@ -154,6 +158,7 @@ final class BrokerSimulation implements FaultDriver {
         broker.moveTo(site);
         backups.changeDirectory();
         deliveries.clear();
+        abandoned = List.copyOf(clients);
         List.of(0, 1, ADMIN).forEach(this::replace);
     }
 
@@ -254,7 +259,9 @@ final class BrokerSimulation implements FaultDriver {
         ModelViolation.unless(broker.core().failedRequestCount() == 0, "request has failed", () -> "see the log");
         for (WireApplication client : clients) {
             ModelViolation.unless(
-                    client.wire.disconnection() == null, "client is disconnected", client.wire::disconnection);
+                    client.wire.disconnection() == null || abandoned.contains(client),
+                    "client is disconnected",
+                    client.wire::disconnection);
         }
     }
 
