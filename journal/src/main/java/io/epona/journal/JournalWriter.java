@@ -307,7 +307,7 @@ final class JournalWriter implements Runnable {
                         maintenance.describeSpace());
             }
             stalledTarget = target;
-            maintenance.onWriteRefused();
+            maintenance.onWriteRefused(writePosition);
             if (maintenance.syncedGroupsPosition() < durablePosition) {
                 // Dropped segments are removed only then.
                 syncWritten();

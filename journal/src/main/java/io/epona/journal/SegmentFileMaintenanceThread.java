@@ -53,7 +53,6 @@ final class SegmentFileMaintenanceThread {
     private final JournalCapacity capacity;
     private final WriteFailureClassifier classifier;
     private final DiskFullSegmentReserve reserve;
-    private final Runnable refusalTask;
     private final JournalSegmentRecycler recycler;
     private final NextJournalSegmentPreparer next;
     private final BackgroundSegmentFsyncs fsyncs;
@@ -76,6 +75,9 @@ final class SegmentFileMaintenanceThread {
     private volatile long unsyncedHeaderBase = HEADER_DURABLE;
 
     private volatile long keptPosition = Long.MAX_VALUE;
+
+    // Writer thread
+    private long refusedPosition = -1;
 
     // Owner thread
     private boolean areExtraSparesWanted;
@@ -124,7 +126,6 @@ final class SegmentFileMaintenanceThread {
                 journal.isWholeFileLeft(),
                 jobs,
                 threading);
-        refusalTask = reserve::onWriteRefused;
         next = new NextJournalSegmentPreparer(
                 directory,
                 config,
@@ -301,10 +302,11 @@ final class SegmentFileMaintenanceThread {
         return reserve.hasExtraSpares();
     }
 
-    /** Writer thread: the disk has no room for a batch. */
-    void onWriteRefused() {
-        if (pool.extraCount() > 0 && !tasks.contains(refusalTask)) {
-            tasks.add(refusalTask);
+    /** Writer thread: the disk has no room at a position. If one spare's space does not help there, no more would. */
+    void onWriteRefused(long position) {
+        if (pool.extraCount() > 0 && position != refusedPosition) {
+            refusedPosition = position;
+            tasks.add(reserve::onWriteRefused);
         }
     }
 

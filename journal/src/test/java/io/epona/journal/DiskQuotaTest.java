@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -83,6 +84,25 @@ class DiskQuotaTest {
             await(() -> !test.journal().isFull(), "room");
 
             assertFalse(test.journal().isFreeSpaceExpendable());
+        }
+    }
+
+    @Test
+    void shouldGiveUpOnlyOneSpareForAWriteThatStaysRefused() throws Exception {
+        try (TestJournal test = open()) {
+            SegmentFileMaintenanceThread maintenance = test.journal().maintenance();
+            maintenance.keepExtraSpares(true);
+            await(() -> maintenance.spareCount() == 10, "extra spares");
+            directory.fault = Fault.GROWTH;
+
+            for (int attempt = 0; attempt < 5; attempt++) {
+                maintenance.onWriteRefused(4_096);
+            }
+
+            CompletableFuture<Integer> count = new CompletableFuture<>();
+            maintenance.execute(() -> count.complete(maintenance.spareCount()));
+            assertEquals(9, count.get(1, TimeUnit.MINUTES));
+            directory.fault = Fault.NONE;
         }
     }
 
