@@ -14,6 +14,7 @@ import io.epona.journal.timing.FlightRecorderDetector;
 import io.epona.journal.timing.JournalFsyncEvent;
 import io.epona.journal.timing.JournalSegmentRollEvent;
 import io.epona.journal.timing.JournalThreading;
+import io.epona.journal.timing.TypicalWriteTime;
 import io.epona.logging.AsyncLogger;
 import java.io.Closeable;
 import java.io.IOException;
@@ -37,13 +38,8 @@ final class JournalWriter implements Runnable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(JournalWriter.class);
     private static final long SPACE_RETRY_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
-    /** An fsync up to this duration is done inline rather than by waking the writer thread. */
-    private static final long QUICK_NS = 300_000;
-
     /** An fsync is expected to be slow once more than one part in this many of a segment is unsynced. */
     private static final int LONG_SYNC_DIVISOR = 16;
-
-    private static final long TYPICAL_STEP_NS = 10_000;
 
     /**
      * The approximate maximum size of a batch. A larger one would not raise throughput, and clients waiting for its
@@ -89,14 +85,9 @@ final class JournalWriter implements Runnable {
     private long endPosition;
 
     private boolean endsWithCloseMarker;
-    /**
-     * The typical duration of a batch with and without fsync. Approximates the recent median, since one outlier says
-     * little about the next batch.
-     */
-    private long typicalSyncNs = QUICK_NS;
 
-    private long typicalWriteNs = QUICK_NS;
-
+    private final TypicalWriteTime timeWithSync = new TypicalWriteTime();
+    private final TypicalWriteTime timeWithoutSync = new TypicalWriteTime();
     private final DurationHistogram syncTimes = new DurationHistogram();
 
     JournalWriter(
@@ -175,9 +166,9 @@ final class JournalWriter implements Runnable {
         }
         try {
             boolean isSynced = level == DurabilityLevel.FSYNC || isSyncDue(position);
-            long typicalNs = isSynced ? typicalSyncNs : typicalWriteNs;
+            TypicalWriteTime typical = isSynced ? timeWithSync : timeWithoutSync;
             // A buffer boundary may be a segment boundary, and rolling can take long.
-            boolean isSlow = typicalNs > QUICK_NS || head.next() != null || maintenance.hasBackgroundSyncs();
+            boolean isSlow = !typical.isQuick() || head.next() != null || maintenance.hasBackgroundSyncs();
             if (failure != null || stalledTarget != 0 || isSlow) {
                 return false;
             }
@@ -430,10 +421,10 @@ final class JournalWriter implements Runnable {
 
     private void measure(long spentNs, boolean isSynced) {
         if (isSynced) {
-            typicalSyncNs += spentNs > typicalSyncNs ? TYPICAL_STEP_NS : -TYPICAL_STEP_NS;
+            timeWithSync.add(spentNs);
             syncTimes.add(spentNs);
         } else {
-            typicalWriteNs += spentNs > typicalWriteNs ? TYPICAL_STEP_NS : -TYPICAL_STEP_NS;
+            timeWithoutSync.add(spentNs);
         }
     }
 
