@@ -66,6 +66,9 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version with the seal of a shard's shutdown, and the limit of what a primary has shipped. */
     public static final int SITE_LOG_ENDS = 22;
 
+    /** The first version whose nodes recycle the files of their Raft log. An older one would take that for damage. */
+    public static final int RECYCLED_RAFT_LOG = 24;
+
     /** These two are journaled as activations, which every release ignores below its active version. */
     private static final int RESTORED = 0;
 
