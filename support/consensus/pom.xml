@@ -56,6 +56,17 @@
                         </exclusions>
                     </dependency>
                     <dependency>
+                        <groupId>io.aeron</groupId>
+                        <artifactId>aeron-archive</artifactId>
+                        <version>${aeron.version}</version>
+                        <exclusions>
+                            <exclusion>
+                                <groupId>*</groupId>
+                                <artifactId>*</artifactId>
+                            </exclusion>
+                        </exclusions>
+                    </dependency>
+                    <dependency>
                         <groupId>org.ow2.asm</groupId>
                         <artifactId>asm-commons</artifactId>
                         <version>${asm.version}</version>

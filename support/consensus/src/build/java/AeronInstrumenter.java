@@ -17,12 +17,16 @@ import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
 /**
- * A build step that prepares Aeron Cluster's classes for the corrections, without changing any logic. It relocates
- * them, so that no other Aeron on an application's class path can take their place. It opens a few for inheritance, and
- * makes Aeron create Epona's subclasses of them.
+ * A build step that prepares the classes of Aeron Cluster and of its archive for the corrections, without changing any
+ * logic. It relocates them, so that no other Aeron on an application's class path can take their place. It opens a few
+ * for inheritance, and makes Aeron create Epona's subclasses of them.
  */
 final class AeronInstrumenter extends ClassVisitor {
     private static final String AERON = "io/aeron/cluster/";
+
+    /** Only this package is relocated. The archive's client and codecs are below it, and stay as they are. */
+    private static final String ARCHIVE = "io/aeron/archive/";
+
     private static final String SHADED = "io/epona/shaded/";
     private static final String PUBLISHER = AERON + "ConsensusPublisher";
     private static final String CLAIM = "io/aeron/logbuffer/BufferClaim";
@@ -37,7 +41,9 @@ final class AeronInstrumenter extends ClassVisitor {
             PUBLISHER,
             "io/epona/consensus/VersionedPublisher",
             AERON + "service/ClusteredServiceAgent",
-            "io/epona/consensus/CorrectedServiceAgent");
+            "io/epona/consensus/CorrectedServiceAgent",
+            ARCHIVE + "RecordingSession",
+            "io/epona/consensus/CorrectedRecordingSession");
 
     /** These lose {@code final}, and they and their members become public. */
     private static final Set<String> OPENED = Set.of(
@@ -50,7 +56,16 @@ final class AeronInstrumenter extends ClassVisitor {
             AERON + "RecordingLog",
             AERON + "RecordingLog$Entry",
             AERON + "service/ClusteredServiceAgent",
-            AERON + "service/ConsensusModuleProxy");
+            AERON + "service/ConsensusModuleProxy",
+            ARCHIVE + "Archive$Context",
+            ARCHIVE + "RecordingSession");
+
+    /** These become public, but their members do not. A subclass names them in its constructor. */
+    private static final Set<String> PARAMETER_TYPES = Set.of(
+            ARCHIVE + "ArchiveConductor",
+            ARCHIVE + "ArchiveConductor$Recorder",
+            ARCHIVE + "ControlSession",
+            ARCHIVE + "RecordingEventsProxy");
 
     /** These fields lose {@code final}, so that the members can change. */
     private static final Set<String> MEMBER_FIELDS = Set.of("activeMembers", "rankedPositions", "clusterMembers");
@@ -64,25 +79,34 @@ final class AeronInstrumenter extends ClassVisitor {
         this.replaced = replaced;
     }
 
-    /** Reads Aeron Cluster from the class path, and writes its classes into the directory that the argument names. */
+    /** Reads Aeron from the class path, and writes its classes into the directory that the argument names. */
     public static void main(String[] arguments) throws IOException {
-        JarURLConnection source = (JarURLConnection)
-                ClassLoader.getSystemResource(AERON + "Election.class").openConnection();
         Set<String> replaced = new HashSet<>();
+        instrumentJarOf(AERON + "Election.class", arguments[0], replaced);
+        instrumentJarOf(ARCHIVE + "Archive.class", arguments[0], replaced);
+        if (!replaced.equals(SUBCLASSES.keySet())) {
+            throw new IllegalStateException("Aeron does not create all corrected classes: created=" + replaced);
+        }
+    }
+
+    private static boolean isRelocated(String name) {
+        return name.startsWith(AERON) || name.startsWith(ARCHIVE) && name.indexOf('/', ARCHIVE.length()) < 0;
+    }
+
+    private static void instrumentJarOf(String resource, String directory, Set<String> replaced) throws IOException {
+        JarURLConnection source =
+                (JarURLConnection) ClassLoader.getSystemResource(resource).openConnection();
         try (JarFile jar = source.getJarFile()) {
             for (JarEntry entry : jar.stream().toList()) {
-                if (entry.getName().startsWith(AERON) && entry.getName().endsWith(".class")) {
+                if (isRelocated(entry.getName()) && entry.getName().endsWith(".class")) {
                     ClassWriter writer = new ClassWriter(0);
                     new ClassReader(jar.getInputStream(entry))
                             .accept(new AeronInstrumenter(new ClassRemapper(writer, new Relocation()), replaced), 0);
-                    Path target = Path.of(arguments[0], SHADED + entry.getName());
+                    Path target = Path.of(directory, SHADED + entry.getName());
                     Files.createDirectories(target.getParent());
                     Files.write(target, writer.toByteArray());
                 }
             }
-        }
-        if (!replaced.equals(SUBCLASSES.keySet())) {
-            throw new IllegalStateException("Aeron does not create all corrected classes: created=" + replaced);
         }
     }
 
@@ -91,7 +115,7 @@ final class AeronInstrumenter extends ClassVisitor {
     }
 
     private static int classAccess(String name, int access) {
-        return OPENED.contains(name) ? asPublic(access) & ~Opcodes.ACC_FINAL : access;
+        return OPENED.contains(name) || PARAMETER_TYPES.contains(name) ? asPublic(access) & ~Opcodes.ACC_FINAL : access;
     }
 
     private int memberAccess(int access) {
@@ -164,7 +188,7 @@ final class AeronInstrumenter extends ClassVisitor {
 
         @Override
         public String map(String name) {
-            return name.startsWith(AERON) ? SHADED + name : name;
+            return isRelocated(name) ? SHADED + name : name;
         }
 
         @Override

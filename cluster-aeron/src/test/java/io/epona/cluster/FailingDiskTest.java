@@ -20,17 +20,16 @@ class FailingDiskTest {
             cluster.start(0, 1, 2);
             cluster.send("before");
             int leader = cluster.awaitHealthy();
-            // The log's second file cannot be created through this link.
-            Path link = Files.createSymbolicLink(
+            // The log's second file cannot be created where this directory is.
+            Path obstacle = Files.createDirectory(
                     RaftLogStartupRepair.archive(cluster.settings(leader).directory())
-                            .resolve("0-" + NodeSettings.LOG_FILE_LENGTH + ".rec"),
-                    directory.resolve("missing").resolve("file"));
+                            .resolve("0-" + NodeSettings.LOG_FILE_LENGTH + ".rec"));
 
             cluster.sendBulk(NodeSettings.LOG_FILE_LENGTH / LocalCluster.MIB + 1, false);
             cluster.send("after");
 
             assertEquals(List.of("before", "after"), cluster.browse());
-            Files.deleteIfExists(link);
+            Files.deleteIfExists(obstacle);
             assertNotEquals(leader, cluster.awaitHealthy());
             for (int node = 0; node < 3; node++) {
                 assertEquals(0, cluster.view(node).counters().resyncs());

@@ -8,15 +8,14 @@ import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.LocalCluster.Spot;
+import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
-import io.epona.cluster.log.RaftLogPreallocator;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.testing.Extended;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,33 +82,6 @@ class RaftLogFilesTest {
         fresh();
     }
 
-    /** Marks the space behind the log, reports steps that lead to its end, and returns how many zeros follow it. */
-    private int zeroedAfterSteps(int count, int length, int firstMark) throws IOException {
-        fresh();
-        byte[] marks = new byte[LocalCluster.MIB];
-        Arrays.fill(marks, firstMark, marks.length, (byte) 1);
-        try (RandomAccessFile file = new RandomAccessFile(last.file().toFile(), "rw")) {
-            file.seek(end);
-            file.write(marks);
-            RaftLogPreallocator preallocator = new RaftLogPreallocator(files);
-            for (int left = count; left >= 0; left--) {
-                preallocator.onRecorded(0, end - (long) left * length);
-            }
-            file.seek(end);
-            file.readFully(marks);
-        }
-        return Arrays.mismatch(marks, new byte[marks.length]);
-    }
-
-    @Test
-    void shouldPreallocateOnlyBehindALogThatGrowsInSmallSteps() throws IOException {
-        assertEquals(4, zeroedAfterSteps(31, 8_192, 4));
-        assertEquals(4, zeroedAfterSteps(32, 8_193, 4));
-        assertEquals(0, zeroedAfterSteps(32, 8_192, 0));
-        assertEquals(256 * 1024, zeroedAfterSteps(32, 8_192, 4));
-        assertEquals(end, new RaftLogStartupRepair(files).scrub(end, length -> {}));
-    }
-
     /** An fsync alone would not write pages whose write-back has failed. */
     @Test
     void shouldWriteAgainWhatAFailedFsyncMayHaveLeftInThePageCache() throws IOException {
@@ -118,7 +90,9 @@ class RaftLogFilesTest {
 
         Map<Path, Long> synced = FileWrites.syncedBy(() -> recover(0), directory);
 
-        assertEquals(LocalCluster.MIB, synced.get(last.file()));
+        // On a disk with ample room, the rest of the file is zero-filled too.
+        long zerosLength = synced.get(last.file()) - LocalCluster.MIB;
+        assertTrue(zerosLength == 0 || zerosLength == NodeSettings.LOG_FILE_LENGTH - end, synced::toString);
         for (Path index : RaftLogStartupRepair.indexFiles(files)) {
             assertTrue(synced.getOrDefault(index, 0L) > 0, () -> index + " is not in " + synced);
         }

@@ -4,7 +4,7 @@ import io.epona.journal.timing.DurationHistogram;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/** The durations of the writes to a node's Raft log, each with its fsync. The Raft thread adds; any thread reads. */
+/** The durations of the writes to a node's Raft log, each with its fsync. Thread-safe. */
 public final class RaftLogSyncTimes {
     private static final int RECENT_COUNT = 31;
 

@@ -1,14 +1,18 @@
 package io.epona.cluster.log;
 
 import io.epona.journal.disk.DurableFileOperations;
+import io.epona.journal.disk.FileSystemDirectory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A recording in Aeron's archive: the Raft log or a snapshot.
@@ -18,6 +22,8 @@ import java.util.stream.Stream;
  */
 record AeronArchiveRecording(Path archive, long id, long start, long stop, Layout layout, boolean isIntact) {
     static final long OPEN = -1;
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(AeronArchiveRecording.class);
 
     /** How Aeron cuts it into files, terms and frames. */
     record Layout(int segmentLength, int termLength, int initialTermId, int mtu) {}
@@ -29,11 +35,16 @@ record AeronArchiveRecording(Path archive, long id, long start, long stop, Layou
     }
 
     Path segment(long base) {
-        return segment(archive, id, base);
+        return archive.resolve(segmentName(id, base));
     }
 
-    static Path segment(Path archive, long recording, long base) {
-        return archive.resolve(recording + "-" + base + ".rec");
+    static String segmentName(long recording, long base) {
+        return recording + "-" + base + ".rec";
+    }
+
+    /** The key in the {@link RecyclingMarker}; empty if the log has only zeros after its last frame. */
+    OptionalLong recyclingKey() throws IOException {
+        return RecyclingMarker.read(new FileSystemDirectory(archive));
     }
 
     /** The bases of the segment files that exist, in ascending order. */
@@ -48,21 +59,45 @@ record AeronArchiveRecording(Path archive, long id, long start, long stop, Layou
         }
     }
 
-    /**
-     * Erases all from a position on, and files before the start that a crash has left. Returns when that is durable.
-     */
+    /** Deletes the files before the start, which a crash has left. Only while Aeron is stopped. */
+    void deletePurged() throws IOException {
+        for (long base : segmentBases()) {
+            if (base < segmentBase(start)) {
+                Files.delete(segment(base));
+            }
+        }
+    }
+
+    /** Erases all from a position on. Returns when that is durable. */
     void cutAt(long end) throws IOException {
         for (long base : segmentBases()) {
-            if (base >= end || base < segmentBase(start)) {
+            if (base >= end) {
                 Files.delete(segment(base));
             } else if (base == segmentBase(end)) {
                 try (RandomAccessFile file = new RandomAccessFile(segment(base).toFile(), "rw")) {
                     file.setLength(end - base);
                     file.setLength(layout.segmentLength());
+                    if (RaftLogSpare.isAffordable(archive.toFile().getUsableSpace(), layout.segmentLength())) {
+                        zeroFill(file, end - base);
+                    }
                     file.getChannel().force(true);
                 }
             }
         }
         new DurableFileOperations().sync(archive);
+    }
+
+    /** Writes the blocks of a hole, so that the fsyncs of the log's next entries need not commit metadata. */
+    private void zeroFill(RandomAccessFile file, long from) {
+        byte[] zeros = new byte[RaftLogSpare.STEP_LENGTH];
+        try {
+            file.seek(from);
+            for (long at = from; at < layout.segmentLength(); at = file.getFilePointer()) {
+                file.write(zeros, 0, (int) (zeros.length - at % zeros.length));
+            }
+        } catch (IOException e) {
+            // The hole reads as zeros too, and the fsync that follows reports a failing disk.
+            LOGGER.debug("end of the Raft log's last file stays sparse: cause={}", e.toString());
+        }
     }
 }

@@ -46,6 +46,11 @@ final class AeronFrame {
         return bytes.getInt(offset + DataHeaderFlyweight.TERM_ID_FIELD_OFFSET);
     }
 
+    /** Where the write began that contained the frame. Meaningless if the frame was written with another key. */
+    long writeStart(long key) {
+        return bytes.getLong(offset + DataHeaderFlyweight.RESERVED_VALUE_OFFSET) ^ key;
+    }
+
     /** Returns the length of the payload. */
     int copyPayload(MutableDirectBuffer target, int targetOffset) {
         int length = frameLength() - DataHeaderFlyweight.HEADER_LENGTH;

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.OptionalLong;
 import java.util.zip.CRC32C;
 import org.agrona.BitUtil;
 
@@ -18,7 +19,7 @@ import org.agrona.BitUtil;
  * Reads the frames of a recording and checks their headers and checksums. Missing bytes read as zeros. For one thread.
  */
 final class AeronRecordingScanner {
-    /** The most that Aeron's archive writes between two syncs. */
+    /** The most that this release, or an earlier one, writes between two syncs. */
     static final int MAX_WRITE_LENGTH = 1 << 20;
 
     private static final int SECTOR = 512;
@@ -120,7 +121,8 @@ final class AeronRecordingScanner {
 
     /**
      * Whether a crash explains what follows the last valid frame. It leaves at most one write incomplete, and the
-     * sectors that this write has not reached are still zero. A flipped bit or a shortened file looks different.
+     * sectors that this write has not reached are still zero. A flipped bit or a shortened file looks different. In a
+     * recycled file those sectors may contain anything, so only a later write proves damage.
      */
     boolean isTornAt(long position) throws IOException {
         if (isEmptyFrom(position)) {
@@ -130,7 +132,10 @@ final class AeronRecordingScanner {
         Path file = recording.segment(base);
         boolean isWhole =
                 Files.exists(file) && Files.size(file) == recording.layout().segmentLength();
-        if (!isWhole || !isEmptyFrom(position + MAX_WRITE_LENGTH)) {
+        OptionalLong key = recording.recyclingKey();
+        if (isWhole && key.isPresent()) {
+            return !hasWriteAfter(position, key.getAsLong());
+        } else if (!isWhole || !isEmptyFrom(position + MAX_WRITE_LENGTH)) {
             return false;
         }
         long frameEnd = position + (hasValidHeader(position) ? frame.frameLength() : HEADER);
@@ -140,5 +145,18 @@ final class AeronRecordingScanner {
             }
         }
         return false;
+    }
+
+    /** Whether a write began after a position, which it did only once that position was synced. */
+    private boolean hasWriteAfter(long position, long key) throws IOException {
+        long fileEnd = recording.segmentBase(position) + recording.layout().segmentLength();
+        for (long at = position + HEADER; at < fileEnd; at += HEADER) {
+            if (hasValidHeader(at)
+                    && (frame.writeStart(key) > position && frame.writeStart(key) <= at
+                            || at - position >= MAX_WRITE_LENGTH)) {
+                return true;
+            }
+        }
+        return Files.exists(recording.segment(fileEnd));
     }
 }

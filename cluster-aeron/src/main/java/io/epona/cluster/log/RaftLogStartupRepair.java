@@ -55,9 +55,10 @@ public final class RaftLogStartupRepair {
      *
      * @param snapshots the positions of those that can be loaded, in ascending order
      * @param mtu that the log was created with, 0 if there is no log yet
+     * @param segmentLength of its files, 0 if there is no log yet
      * @param committed how far the journal shows the log to be committed
      */
-    public record Recovered(RaftLogExtent extent, List<Long> snapshots, int mtu, long committed) {}
+    public record Recovered(RaftLogExtent extent, List<Long> snapshots, int mtu, int segmentLength, long committed) {}
 
     /** Reads the catalog, the terms and the vote in a node's cluster directory. */
     public RaftLogStartupRepair(Path directory) throws IOException {
@@ -236,7 +237,8 @@ public final class RaftLogStartupRepair {
             throw damage("Raft log lacks a term that the journal has: term=" + lastBatch.term() + " lastTerm="
                     + lastTermId());
         }
-        Recovered recovered = new Recovered(RaftLogExtent.EMPTY, List.of(), 0, 0);
+        Recovered recovered = new Recovered(RaftLogExtent.EMPTY, List.of(), 0, 0, 0);
+        Files.deleteIfExists(archive(directory).resolve(RaftLogFileSupply.SPARE_FILE));
         if (log != null) {
             NavigableSet<Long> snapshots = usableSnapshots().headSet(journalEnd, true);
             if (snapshots.isEmpty() && log.start() > 0) {
@@ -247,10 +249,15 @@ public final class RaftLogStartupRepair {
             }
             long from = snapshots.isEmpty() ? 0 : snapshots.last();
             recovered = new Recovered(
-                    scan(from, journalEnd), List.copyOf(snapshots), log.layout().mtu(), journalEnd);
+                    scan(from, journalEnd),
+                    List.copyOf(snapshots),
+                    log.layout().mtu(),
+                    log.layout().segmentLength(),
+                    journalEnd);
             invalidateSnapshotsAfter(from);
             DurableFileOperations.rewrite(
                     agreement(directory).resolve(RecordingLog.RECORDING_LOG_FILE_NAME), 0, Long.MAX_VALUE);
+            log.deletePurged();
             log.cutAt(recovered.extent().end());
             rewriteLastWrite(from, recovered.extent().end());
         }

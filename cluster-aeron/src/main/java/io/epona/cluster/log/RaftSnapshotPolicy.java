@@ -42,6 +42,11 @@ public final class RaftSnapshotPolicy {
         return Math.max(log.start(), log.end() - (CATCH_UP_FACTOR - 1) * logLength);
     }
 
+    /** About how much of a log of this length one purge removes. */
+    public static long purgeLength(long logLength) {
+        return logLength / SNAPSHOTS_PER_LOG;
+    }
+
     public void limit(RaftLogRoom newRoom) {
         room = newRoom;
     }

@@ -3,6 +3,7 @@ package io.epona.cluster.membership;
 import io.epona.broker.replica.Agreement;
 import io.epona.broker.replica.ClusterView.Role;
 import io.epona.broker.replica.Place;
+import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.log.RaftLogRoom;
@@ -186,6 +187,9 @@ final class CommittedEventApplier {
         trimDueNs = lifecycle.nowNs() + TRIM_INTERVAL_NS;
         RaftLogRoom room = logRoom;
         snapshotPolicy.limit(room);
+        current.configureSpares(
+                room.pressure() == RaftLogRoom.Pressure.NONE,
+                member.activeEffectsVersion() >= EffectsSchemaVersions.RECYCLED_RAFT_LOG);
         snapshotIfDue(current);
         syncedLogPosition = Math.max(syncedLogPosition, member.syncedLogPosition());
         long wanted = snapshotPolicy.wantedForSpace(logPosition);

@@ -2,10 +2,7 @@ package io.epona.cluster.raft;
 
 import io.aeron.Aeron;
 import io.aeron.CncFileDescriptor;
-import io.aeron.Counter;
 import io.aeron.RethrowingErrorHandler;
-import io.aeron.archive.Archive;
-import io.aeron.archive.ArchiveThreadingMode;
 import io.aeron.archive.checksum.Checksums;
 import io.aeron.archive.client.AeronArchive;
 import io.aeron.driver.Configuration;
@@ -17,8 +14,12 @@ import io.epona.cluster.base.NodeDiskBudget;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.SteadyClock;
 import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.consensus.CorrectedArchiveContext;
 import io.epona.consensus.CorrectedContext;
+import io.epona.consensus.LogRecorder;
 import io.epona.journal.disk.PrivateFileModes;
+import io.epona.shaded.io.aeron.archive.Archive;
+import io.epona.shaded.io.aeron.archive.ArchiveThreadingMode;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.service.ClusteredServiceContainer;
 import io.epona.shaded.io.aeron.cluster.service.RecoveryState;
@@ -31,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
-import java.util.function.LongConsumer;
 import org.agrona.CloseHelper;
 import org.agrona.ErrorHandler;
 import org.agrona.concurrent.Agent;
@@ -81,7 +81,7 @@ final class AeronAgentLauncher {
     private final AeronAgentLoop loop;
     private final DiskWaitHeartbeats heartbeats;
     private final AeronErrorLogger errors;
-    private final LongConsumer onLogWrite;
+    private final LogRecorder recorder;
 
     private final NodeSharedMemory sharedMemory;
     private final String memory;
@@ -95,15 +95,14 @@ final class AeronAgentLauncher {
     private ConsensusModule consensus;
     private boolean hasWriteFailed;
 
-    /** @param onLogWrite is given the nanoseconds of each write to a recording, with its fsync */
     AeronAgentLauncher(
             NodeSettings settings,
             AeronAgentLoop loop,
             DiskWaitHeartbeats heartbeats,
             AeronErrorLogger errors,
-            LongConsumer onLogWrite,
+            LogRecorder recorder,
             SteadyClock clock) {
-        this.onLogWrite = onLogWrite;
+        this.recorder = recorder;
         this.clock = clock;
         this.settings = settings;
         this.loop = loop;
@@ -127,7 +126,7 @@ final class AeronAgentLauncher {
         buffers = sharedMemory.create();
         launchDriver(network);
         PrivateFileModes.createDirectories(RaftLogStartupRepair.archive(settings.directory()));
-        launchArchive();
+        launchArchive(module.logStreamId());
         PrivateFileModes.createDirectories(RaftLogStartupRepair.agreement(settings.directory()));
         launchService(log);
         launchConsensus(module, isNewCluster ? FIRST_CANVASS_MS : 0);
@@ -237,9 +236,9 @@ final class AeronAgentLauncher {
         loop.driver.set(dutyCycle(driver.sharedAgentInvoker()));
     }
 
-    private void launchArchive() {
+    private void launchArchive(int logStreamId) {
         Aeron client = connect();
-        archive = Archive.launch(new Archive.Context()
+        archive = Archive.launch(new CorrectedArchiveContext(recorder, logStreamId)
                 .aeron(client)
                 .ownsAeronClient(true)
                 .errorCounter(client.addCounter(ERROR_COUNTER_TYPE, "archive errors"))
@@ -262,23 +261,8 @@ final class AeronAgentLauncher {
                 .recordChecksum(Checksums.crc32c())
                 .replayChecksum(Checksums.crc32c())
                 .errorHandler(endingAtWriteFailure(errors::onArchiveError)));
-        IntSupplier cycle = measuringSyncs(dutyCycle(archive.invoker()));
+        IntSupplier cycle = dutyCycle(archive.invoker());
         loop.archive.set(() -> heartbeats.during(cycle));
-    }
-
-    /** A duty cycle of the archive writes and syncs one block of the log at most. */
-    private IntSupplier measuringSyncs(IntSupplier archiveCycle) {
-        Counter totalNs = archive.context().totalWriteTimeCounter();
-        Counter totalBytes = archive.context().totalWriteBytesCounter();
-        return () -> {
-            long beforeNs = totalNs.isClosed() ? 0 : totalNs.get();
-            long beforeBytes = totalBytes.isClosed() ? 0 : totalBytes.get();
-            int work = archiveCycle.getAsInt();
-            if (work > 0 && !totalBytes.isClosed() && totalBytes.get() > beforeBytes) {
-                onLogWrite.accept(totalNs.get() - beforeNs);
-            }
-            return work;
-        };
     }
 
     private static String udp(String endpoint) {

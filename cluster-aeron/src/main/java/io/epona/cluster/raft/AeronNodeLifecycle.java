@@ -10,6 +10,7 @@ import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogExtent;
+import io.epona.cluster.log.RaftLogFileSupply;
 import io.epona.cluster.log.RaftLogRoom.Pressure;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.AeronUdpSocketSelector;
@@ -30,7 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
-import java.util.function.LongConsumer;
+import java.util.function.LongUnaryOperator;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.NanoClock;
 import org.slf4j.Logger;
@@ -64,6 +65,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     private final AeronUdpSocketSelector sockets;
     private final AeronAgentLoop loop;
     private final DiskWaitHeartbeats heartbeats;
+    private final RaftLogThreads logThreads;
     private final AeronAgentLauncher agents;
     private final PendingRaftProposals proposals;
     private final RaftTaskQueue tasks;
@@ -151,9 +153,13 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         sockets = clusterSocketFactory.openSockets(clock);
         loop = new AeronAgentLoop(sockets, clock);
         heartbeats = new DiskWaitHeartbeats(clock, settings.heartbeatTimeoutMs());
-        LongConsumer onLogWrite =
-                spentNs -> counters.syncTimes.add(platform.onLogWrite().applyAsLong(spentNs));
-        agents = new AeronAgentLauncher(settings, loop, heartbeats, errors, onLogWrite, platform.clock());
+        LongUnaryOperator onSync = spentNs -> {
+            long reportedNs = platform.onLogWrite().applyAsLong(spentNs);
+            counters.syncTimes.add(reportedNs);
+            return reportedNs;
+        };
+        logThreads = new RaftLogThreads(settings, log, platform, onSync, loop::wake);
+        agents = new AeronAgentLauncher(settings, loop, heartbeats, errors, logThreads.writer(), platform.clock());
         proposals = new PendingRaftProposals(loop, clock);
         tasks = new RaftTaskQueue(loop::wake);
         status = RaftStatus.starting(log.extent());
@@ -179,6 +185,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
 
     private void run() {
         try {
+            logThreads.start(status.log().lastTerm() < 0);
             launch();
             launched.complete(null);
             while (isRunning()) {
@@ -215,7 +222,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         isStopping = true;
         leaderTerm = NOT_LEADER;
         onChange.run();
-        CloseHelper.closeAll(errors, proposals::disconnect, agents::close, sockets);
+        CloseHelper.closeAll(errors, proposals::disconnect, agents::close, logThreads, sockets);
         hasShutDown = true;
     }
 
@@ -232,6 +239,10 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         return heartbeats;
     }
 
+    RaftLogThreads logThreads() {
+        return logThreads;
+    }
+
     void launch() throws IOException {
         wasVoter = settings.isVoter();
         MediaDriver.Context driver =
@@ -240,7 +251,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
                 events, settings.membership(), onCommitted.andThen(proposals::onCommitted), cause -> fault = cause);
         agents.launch(driver, receiver, module, status.log().lastTerm() < 0);
         client = agents.connect();
-        archive = new RaftLogArchive(settings, agents, client, status.log());
+        archive = new RaftLogArchive(settings, agents, client, logThreads.files(), status.log());
 
         replication = new ReplicationMonitor(client, module, settings, sockets, datagramLength, probeSupport);
         IntSupplier consensus = agents.consensusCycle();
@@ -297,8 +308,6 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         }
         if (hasMoved) {
             return 0;
-        } else if (election == ElectionState.CLOSED && !agents.hasEnded()) {
-            heartbeats.execute(archive::preallocate);
         }
         boolean isUrgent = election != ElectionState.CLOSED || isOfferPending;
         return isUrgent ? ELECTION_TICK_MS : isLogMoving ? BUSY_TICK_MS : IDLE_TICK_MS;
@@ -414,6 +423,11 @@ public final class AeronNodeLifecycle implements AutoCloseable {
     /** Makes all nodes take a snapshot, if this one is the leader and none is in progress. */
     public void takeSnapshot() {
         tasks.submit(() -> ClusterControl.ToggleState.SNAPSHOT.toggle(module.controlToggleCounter()));
+    }
+
+    /** See {@link RaftLogFileSupply#configure}. */
+    public void configureSpares(boolean hasDiskRoom, boolean mayRecycle) {
+        logThreads.files().configure(hasDiskRoom, mayRecycle);
     }
 
     /** Purges the log before a snapshot, unless it is pinned. */

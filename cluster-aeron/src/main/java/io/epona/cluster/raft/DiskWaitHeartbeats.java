@@ -7,8 +7,8 @@ import java.util.function.Supplier;
 import org.agrona.concurrent.NanoClock;
 
 /**
- * Keeps a node's heartbeats and streams alive from a second thread while the Raft thread waits for the disk. Handing
- * each fsync to another thread would instead slow down every commit on a fast disk.
+ * Keeps a node's heartbeats and streams alive from a second thread while the Raft thread waits for the disk. It does
+ * so for the log's writes on a fast disk, for one that has stalled, and for snapshots, purges and the list of terms.
  *
  * <p>The Raft thread lends Aeron's driver and the consensus publications to {@link #tick} for the time of a wait, and
  * this object's lock takes them back. A wait that exceeds the limit silences the node, so that the others replace a

@@ -11,9 +11,8 @@ import io.epona.cluster.base.MembershipStore;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.files.ResyncedNodeFile;
-import io.epona.cluster.log.PurgedRaftSegments;
 import io.epona.cluster.log.RaftLogExtent;
-import io.epona.cluster.log.RaftLogPreallocator;
+import io.epona.cluster.log.RaftLogFileSupply;
 import io.epona.cluster.log.RaftLogRoom.Pressure;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
@@ -48,19 +47,22 @@ final class RaftLogArchive {
     private final Set<Long> purgedSnapshots = new HashSet<>();
     private final ChangedConditionLogger failureLogger = new ChangedConditionLogger();
     private NavigableMap<Long, Long> termBases = new TreeMap<>();
-    private final RaftLogPreallocator preallocator;
-    private long recording = Aeron.NULL_VALUE;
-    private int positionCounter = CountersReader.NULL_COUNTER_ID;
+    private final RaftLogFileSupply supply;
     private long purgedBefore = -1;
     private long start;
     private long end;
 
     /** @param recovered the log as it was before Aeron started */
-    RaftLogArchive(NodeSettings settings, AeronAgentLauncher agents, Aeron client, RaftLogExtent recovered) {
+    RaftLogArchive(
+            NodeSettings settings,
+            AeronAgentLauncher agents,
+            Aeron client,
+            RaftLogFileSupply supply,
+            RaftLogExtent recovered) {
         this.settings = settings;
         this.agents = agents;
         this.client = client;
-        preallocator = new RaftLogPreallocator(settings.directory());
+        this.supply = supply;
         start = recovered.start();
         end = recovered.end();
     }
@@ -75,8 +77,7 @@ final class RaftLogArchive {
             return RaftLogExtent.EMPTY;
         }
         CountersReader counters = client.countersReader();
-        recording = last.recordingId;
-        positionCounter = RecordingPos.findCounterIdByRecording(counters, last.recordingId, agents.archiveId());
+        int positionCounter = RecordingPos.findCounterIdByRecording(counters, last.recordingId, agents.archiveId());
         end = positionCounter >= 0
                 ? counters.getCounterValue(positionCounter)
                 : agents.module()
@@ -84,14 +85,6 @@ final class RaftLogArchive {
                         .orElse(Math.max(
                                 end, agents.module().commitPositionCounter().get()));
         return new RaftLogExtent(last.leadershipTermId, start, end);
-    }
-
-    /** Between duty cycles, and not during an election, which may truncate the log. */
-    void preallocate() {
-        CountersReader counters = client.countersReader();
-        if (positionCounter >= 0 && RecordingPos.isActive(counters, positionCounter, recording)) {
-            preallocator.onRecorded(recording, counters.getCounterValue(positionCounter));
-        }
     }
 
     /** Never changed afterwards. */
@@ -153,12 +146,12 @@ final class RaftLogArchive {
         long newStart =
                 AeronArchive.segmentFileBasePosition(start, snapshot, NodeSettings.LOG_TERM_LENGTH, segmentLength);
         if (newStart > start) {
-            long freedLaterEnd = pressure == Pressure.NONE ? newStart : start;
-            PurgedRaftSegments purged = new PurgedRaftSegments(
-                    RaftLogStartupRepair.archive(settings.directory()), log, start, freedLaterEnd, segmentLength);
-            try (purged) {
+            if (pressure == Pressure.NONE) {
+                // Freeing a file takes tens of milliseconds, so even those that are not recycled leave this thread.
+                archive.detachSegments(log, newStart);
+                supply.addPurged(log, start, newStart);
+            } else {
                 archive.purgeSegments(log, newStart);
-                purged.confirm();
             }
             LOGGER.info("Raft log purged: start={} end={} snapshot={}", start, newStart, snapshot);
             start = newStart;
@@ -198,10 +191,13 @@ final class RaftLogArchive {
                         file.getFileName().toString().replace(".rec", "").split("-", 2);
                 long id = Long.parseLong(parts[0]);
                 long base = Long.parseLong(parts[1]);
+                if (id == log && base < start) {
+                    // This purged file may be deleted or recycled at any moment.
+                    continue;
+                }
                 long length =
                         id == log ? Math.min(Files.size(file), recorded - base) : snapshotLengths.getOrDefault(id, 0L);
-                // Leave out purged files that are still waiting for their deletion.
-                if (length > 0 && (id != log || base >= start)) {
+                if (length > 0) {
                     files.add(ResyncedNodeFile.of("archive", file, length));
                 }
             }

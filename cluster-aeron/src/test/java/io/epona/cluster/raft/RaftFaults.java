@@ -98,7 +98,7 @@ final class RaftFaults {
         List<String> all = new ArrayList<>();
         TRIGGERS.forEach(state -> all.add(state.name()));
         List.of(Fault.values()).forEach(fault -> all.add(fault.name()));
-        all.addAll(List.of("delayed write", "failed write"));
+        all.addAll(List.of("delayed write", "failed write", "torn write"));
         return all;
     }
 
@@ -167,11 +167,8 @@ final class RaftFaults {
                 network.separate(List.of(node.id), random.nextInt(MemberEndpoints.PORTS), Effect.DROP);
             case HELD_DATAGRAMS -> network.separate(List.of(node.id), SimulatedNetwork.ALL_CHANNELS, Effect.HOLD);
             case PACKET_LOSS -> network.separate(List.of(node.id), SimulatedNetwork.ALL_CHANNELS, Effect.DROP_SOME);
-            case POWER_LOSS_EVERYWHERE -> {
-                for (SimulatedNode each : nodes) {
-                    disturb(Fault.POWER_LOSS, each);
-                }
-            }
+            case POWER_LOSS -> losePowerWhileWriting(node, List.of(node));
+            case POWER_LOSS_EVERYWHERE -> losePowerWhileWriting(node, nodes);
             case SNAPSHOT -> nodes.stream().filter(SimulatedNode::isServing).forEach(SimulatedNode::takeSnapshot);
             case SLOW_DISK -> node.diskHealth.slowDownTo(millis(1 << random.nextInt(11)));
             case HANGING_DISK -> node.diskHealth.hangFor(millis(random.nextInt(1 << random.nextInt(10, 16))));
@@ -179,6 +176,18 @@ final class RaftFaults {
             case FALSE_HINT ->
                 nodes.stream().filter(each -> random.nextInt(4) > 0).forEach(SimulatedNode::suspectLeader);
             default -> disturb(fault, node);
+        }
+    }
+
+    /** Cuts the power of one node or of all, mostly during a write. */
+    void losePowerSoon() throws Exception {
+        inject(random.nextBoolean() ? Fault.POWER_LOSS : Fault.POWER_LOSS_EVERYWHERE, pick(nodes));
+    }
+
+    private void losePowerWhileWriting(SimulatedNode writing, List<SimulatedNode> targets) throws Exception {
+        cluster.run(random.nextInt(3) == 0 ? 0 : millis(200), writing::isWriting);
+        for (SimulatedNode target : targets) {
+            disturb(Fault.POWER_LOSS, target);
         }
     }
 

@@ -40,6 +40,13 @@ final class RaftScenario {
         nodes = cluster.nodes();
     }
 
+    /** A seed with which the network's delays let the scenario take its course. */
+    static long seedOf(Correction correction) {
+        return correction == Correction.TERM_BEFORE_ACKNOWLEDGEMENT || correction == Correction.REPLAYED_SNAPSHOTS
+                ? 5
+                : 3;
+    }
+
     static RaftSimulation.Result run(Correction correction, RaftSimulation simulation) throws Exception {
         return simulation.run(NEED_FIVE_NODES.contains(correction) ? 5 : 3, ELECTION_TIMEOUT_MS, cluster -> {
             cluster.awaitRecovery(cluster::startAll);

@@ -3,6 +3,7 @@ package io.epona.cluster.raft;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.cluster.LoopbackMembers;
 import io.epona.cluster.base.MemberEndpoints;
+import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.consensus.Correction;
 import java.nio.file.Files;
@@ -23,6 +24,7 @@ import java.util.stream.IntStream;
 final class RaftSimulation {
     private static final int FAULT_COUNT = 24;
     private static final int RESTART_COUNT = 8;
+    private static final int RECYCLING_FAULT_COUNT = 3;
 
     /** No socket is real, but the ports name the nodes' shared memory, so they must differ between JVMs. */
     private static final List<MemberEndpoints> MEMBERS = LoopbackMembers.create(SimulatedMembers.MACHINES).stream()
@@ -114,6 +116,26 @@ final class RaftSimulation {
             Collections.shuffle(reasons, random);
             for (NodeResyncReason reason : reasons) {
                 resyncs.resync(reason);
+            }
+            return cluster.awaitService(faults::restartNodes);
+        });
+    }
+
+    /** The log grows into its third file, which is its first one recycled, and power losses tear the writes there. */
+    Result runRecycling() throws Exception {
+        return run(3, 1_000, cluster -> {
+            RaftFaults faults = new RaftFaults(cluster, random, coverage);
+            cluster.monitor((node, state) -> {});
+            cluster.awaitRecovery(cluster::startAll);
+            long end = 2L * NodeSettings.LOG_FILE_LENGTH - (2 << 20) + random.nextInt(5 << 20);
+            cluster.loadUpTo(end);
+            cluster.await(() -> {}, "log does not grow", () -> cluster.leader().commitPosition() >= end);
+            cluster.loadUpTo(end + random.nextInt(4 << 20));
+            for (int count = 0; count < RECYCLING_FAULT_COUNT; count++) {
+                faults.losePowerSoon();
+                faults.next();
+                faults.end();
+                cluster.awaitRecovery(faults::restartNodes);
             }
             return cluster.awaitService(faults::restartNodes);
         });

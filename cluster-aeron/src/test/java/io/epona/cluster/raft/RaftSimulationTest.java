@@ -75,7 +75,9 @@ class RaftSimulationTest {
     @EnumSource
     @Extended
     void shouldSurviveTheScenarioOfEachCorrection(Correction correction) throws Exception {
-        assertTrue(RaftScenario.run(correction, new RaftSimulation(3, ALL)).terms() > 1);
+        assertTrue(RaftScenario.run(correction, new RaftSimulation(RaftScenario.seedOf(correction), ALL))
+                        .terms()
+                > 1);
     }
 
     /** A node that refuses a truncation has passed the check of its log, and so has kept the entries. */
@@ -83,7 +85,8 @@ class RaftSimulationTest {
     @EnumSource
     @Full
     void shouldFailWithoutEachCorrection(Correction correction) throws Exception {
-        RaftSimulation simulation = new RaftSimulation(3, EnumSet.complementOf(EnumSet.of(correction)));
+        RaftSimulation simulation =
+                new RaftSimulation(RaftScenario.seedOf(correction), EnumSet.complementOf(EnumSet.of(correction)));
         String harm =
                 switch (correction) {
                     case OWN_TERM_ACKNOWLEDGEMENTS, TERM_BOUNDARIES, DELAYED_ANNOUNCEMENTS ->

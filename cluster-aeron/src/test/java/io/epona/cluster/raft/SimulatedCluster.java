@@ -11,6 +11,7 @@ import io.epona.cluster.simulation.SimulatedDisk;
 import io.epona.cluster.simulation.SimulatedHost.Task;
 import io.epona.cluster.simulation.SimulatedNetwork;
 import io.epona.consensus.Correction;
+import io.epona.journal.disk.StorageDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -163,8 +164,8 @@ final class SimulatedCluster {
         preferredLeaders = numbers;
     }
 
-    RaftPlatform platform(Set<Correction> corrections, LongUnaryOperator onLogWrite) {
-        return new RaftPlatform(clock, new Random(random.nextLong()), corrections, onLogWrite);
+    RaftPlatform platform(Set<Correction> corrections, LongUnaryOperator onLogWrite, StorageDirectory log) {
+        return new RaftPlatform(clock, new Random(random.nextLong()), corrections, onLogWrite, archive -> log);
     }
 
     long electionTimeoutNs() {

@@ -8,15 +8,18 @@ import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.RecordedMembers;
+import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.membership.NodeState;
 import io.epona.cluster.node.ClusterNode;
 import io.epona.cluster.simulation.SimulatedDisk;
+import io.epona.cluster.simulation.TearingDirectory;
 import io.epona.consensus.Correction;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Optional;
@@ -217,7 +220,18 @@ final class SimulatedNode {
     }
 
     void checkLog() throws IOException {
-        invariants.checkLog(id, (position, stamp) -> disk.holds(recording, position, stamp), committed);
+        long unsynced = unsyncedPosition();
+        invariants.checkLog(
+                id, (position, stamp) -> position <= unsynced && disk.holds(recording, position, stamp), committed);
+    }
+
+    private long unsyncedPosition() {
+        return isUp() ? process().logFiles().unsyncedPosition() : Long.MAX_VALUE;
+    }
+
+    /** Whether entries are written to its Raft log, but not synced. */
+    boolean isWriting() {
+        return unsyncedPosition() != Long.MAX_VALUE;
     }
 
     /** The time until a job runs, or until its result arrives. */
@@ -358,9 +372,10 @@ final class SimulatedNode {
         }
     }
 
-    /** The Raft log was synced, but for a last write. The journal and the files of a copy lose what was not. */
+    /** Tears the Raft log's last write. The journal and the files of a copy lose what was not synced. */
     void losePower() throws IOException {
-        boolean isWriting = isUp() && !isDamaged();
+        boolean mayTear = isUp() && !isDamaged();
+        TearingDirectory unsyncedLog = isWriting() ? process().logFiles() : null;
         if (runner.broker() != null && runner.broker().journal.losePower(load)) {
             cluster.cover("unsynced batches lost");
         }
@@ -368,7 +383,11 @@ final class SimulatedNode {
             cluster.cover("unsynced copy lost");
         }
         crash(timing);
-        if (isWriting) {
+        if (unsyncedLog != null) {
+            Path archive = RaftLogStartupRepair.archive(disk.directory());
+            cluster.cover(Files.exists(archive.resolve("recycling")) ? "torn write in a recycled log" : "torn write");
+            unsyncedLog.tear(archive, timing);
+        } else if (mayTear) {
             disk.tearWrite();
         }
     }

@@ -8,6 +8,7 @@ import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.simulation.SimulatedHost;
+import io.epona.cluster.simulation.TearingDirectory;
 import io.epona.consensus.Correction;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.ElectionState;
@@ -17,6 +18,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
@@ -24,7 +26,7 @@ import org.agrona.concurrent.AgentTerminationException;
 
 /**
  * One incarnation of a real {@link AeronNodeLifecycle}, whose duty cycles the simulation calls in place of the Raft
- * thread.
+ * thread. It also takes the place of the threads that write the Raft log and prepare its files.
  */
 final class SimulatedProcess {
     /**
@@ -37,11 +39,20 @@ final class SimulatedProcess {
     /** As long as the health monitor tolerates a blocked Raft thread. */
     private static final long MAX_BLOCKED_NS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The fsync time that a third of the incarnations report, so that their Raft thread does the writes itself. */
+    private static final long QUICK_SYNC_NS = TimeUnit.MICROSECONDS.toNanos(100);
+
     private final SimulatedCluster cluster;
     private final int node;
     private final SimulatedHost host;
     private final SimulatedDiskHealth disk;
+    private final long healthySyncNs;
     private AeronNodeLifecycle lifecycle;
+    private TearingDirectory logFiles;
+
+    /** When the writer thread began the fsync that is under way. */
+    private OptionalLong writeStartNs = OptionalLong.empty();
+
     private boolean isEntered;
     private long blockedNs;
     private long dueNs;
@@ -60,6 +71,8 @@ final class SimulatedProcess {
         this.cluster = cluster;
         this.node = node;
         host = new SimulatedHost(node, cluster.network(), this::block);
+        boolean isQuick = (node + TimeUnit.NANOSECONDS.toMillis(cluster.nowNs())) % 3 == 0;
+        healthySyncNs = isQuick ? QUICK_SYNC_NS : SimulatedDiskHealth.HEALTHY_SYNC_NS;
     }
 
     void start(
@@ -70,6 +83,7 @@ final class SimulatedProcess {
             Runnable onChange,
             Runnable onUnreadableLog)
             throws Exception {
+        logFiles = new TearingDirectory(RaftLogStartupRepair.archive(settings.directory()), this::beforeFsync);
         enter(() -> {
             lifecycle = new AeronNodeLifecycle(
                     settings,
@@ -84,7 +98,7 @@ final class SimulatedProcess {
                     log,
                     onChange,
                     batchId -> {},
-                    cluster.platform(corrections, spentNs -> onLogWrite()));
+                    cluster.platform(corrections, spentNs -> onLogWrite(), logFiles));
             lifecycle.launch();
             IntSupplier consensus = lifecycle.loop().consensus.get();
             lifecycle.loop().consensus.set(() -> awaitedSyncs > 0 || hasWriteFailed ? 0 : consensus.getAsInt());
@@ -93,9 +107,48 @@ final class SimulatedProcess {
         });
     }
 
+    private void beforeFsync() throws IOException {
+        if (disk.isFailing()) {
+            hasWriteFailed = true;
+            cluster.cover("failed write");
+            throw new IOException("Input/output error");
+        }
+    }
+
     private long onLogWrite() {
-        sync(1, true);
-        return Math.max(SimulatedDiskHealth.HEALTHY_SYNC_NS, disk.doneNs(cluster.nowNs(), 1) - cluster.nowNs());
+        long startNs = writeStartNs.orElse(cluster.nowNs());
+        writeStartNs = OptionalLong.empty();
+        if (isEntered) {
+            sync(1, true);
+            waitStartNs = startNs;
+        }
+        return Math.max(healthySyncNs, disk.doneNs(startNs, 1) - startNs);
+    }
+
+    /** When the writer thread's fsync returns. */
+    private long writeDoneNs() {
+        return writeStartNs.isEmpty()
+                ? Long.MAX_VALUE
+                : Math.max(writeStartNs.getAsLong() + healthySyncNs, disk.doneNs(writeStartNs.getAsLong(), 1));
+    }
+
+    private void runLogThreads() {
+        RaftLogThreads threads = lifecycle.logThreads();
+        if (cluster.nowNs() >= writeDoneNs()) {
+            threads.writer().awaitWrite();
+            writeStartNs = OptionalLong.empty();
+        }
+        if (awaitedSyncs == 0 && threads.writer().beginWrite()) {
+            writeStartNs = OptionalLong.of(cluster.nowNs());
+        }
+        long waitNs = 0;
+        while (waitNs == 0) {
+            waitNs = threads.files().step();
+        }
+    }
+
+    TearingDirectory logFiles() {
+        return logFiles;
     }
 
     /** Makes the Raft thread wait for fsyncs, or fail, at the end of its duty cycle. */
@@ -145,7 +198,7 @@ final class SimulatedProcess {
         if (isEntered || !isRunning()) {
             return Long.MAX_VALUE;
         }
-        long wantedNs = host.hasArrival() && busyCount == 0 ? 0 : dueNs;
+        long wantedNs = host.hasArrival() && busyCount == 0 ? 0 : Math.min(dueNs, writeDoneNs());
         return Math.max(
                 pausedUntilNs, awaitedSyncs > 0 ? Math.min(dueNs, disk.doneNs(waitStartNs, awaitedSyncs)) : wantedNs);
     }
@@ -160,11 +213,13 @@ final class SimulatedProcess {
         lifecycle.heartbeats().endWait();
         host.run(() -> lifecycle.loop().await(0));
         host.clearArrival();
+        runLogThreads();
         enter(() -> {
             long idleMs = lifecycle.turn();
             busyCount = idleMs > 0 ? 0 : Math.min(MAX_BUSY_FACTOR, busyCount + 1);
             dueNs = cluster.nowNs() + TimeUnit.MILLISECONDS.toNanos(idleMs) + busyCount * BUSY_NS;
         });
+        runLogThreads();
         if (awaitedSyncs > 0 && sendsHeartbeats) {
             lifecycle.heartbeats().beginWait();
         }
