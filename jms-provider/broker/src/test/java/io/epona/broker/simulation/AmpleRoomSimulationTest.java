@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What the disk sees of a log that grows beyond twice its live data, because the free space looks ample. */
+/** The disk usage and writes of a log that grows beyond twice its live data, because the free space looks ample. */
 class AmpleRoomSimulationTest {
     private static final ModelDestinationName BACKLOG = ModelDestinationName.queue("backlog");
     private static final ModelDestinationName STREAM = ModelDestinationName.queue("stream");
