@@ -1,8 +1,11 @@
 package io.epona.system.power;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import io.epona.system.fault.ProcessCluster;
 import io.epona.system.fault.SystemCommands;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -61,6 +64,7 @@ final class PowerFaults {
                     new Fault("lose-one", 1, () -> lose(some(1))),
                     new Fault("lose-two", 1, () -> lose(some(2))),
                     new Fault("lose-after-purge", 1, () -> loseAllAfter(this::purgeRaftLogs)),
+                    new Fault("lose-after-recycling", 1, () -> loseAllAfter(this::recycleRaftLogs)),
                     new Fault("lose-leader-disk", 1, this::loseLeaderDisk),
                     new Fault("fail-raft-leader", 1, () -> loseAllAfter(() -> writes.failRaftLog(List.of(leader())))),
                     new Fault("fail-raft-follower", 1, this::relyOnFollowerAfterFailedWrite)));
@@ -104,6 +108,18 @@ final class PowerFaults {
             load.await(machine + " purges its Raft log", () -> machine.countLogged(PURGED) > count);
         }
         load.setBulky(false);
+    }
+
+    /** A purged file becomes the next file but one. Each purge is one file after the last. */
+    private void recycleRaftLogs() {
+        for (int count = 0; count < 3; count++) {
+            purgeRaftLogs();
+        }
+        for (Machine machine : all) {
+            assertTrue(
+                    Files.exists(machine.node().data.resolve("cluster/archive/recycling")),
+                    machine + " has recycled no file");
+        }
     }
 
     private void loseLeaderDisk() throws IOException, InterruptedException {
