@@ -42,9 +42,7 @@ final class RaftScenario {
 
     /** A seed with which the network's delays let the scenario take its course. */
     static long seedOf(Correction correction) {
-        return correction == Correction.TERM_BEFORE_ACKNOWLEDGEMENT || correction == Correction.REPLAYED_SNAPSHOTS
-                ? 5
-                : 3;
+        return correction == Correction.REPLAYED_SNAPSHOTS ? 5 : 3;
     }
 
     static RaftSimulation.Result run(Correction correction, RaftSimulation simulation) throws Exception {
@@ -111,7 +109,7 @@ final class RaftScenario {
             }
         }
         restartKilled();
-        SimulatedNode second = await(node -> node != first && node.election() == ElectionState.LEADER_READY);
+        SimulatedNode second = await(node -> node != first && node.election() == ElectionState.LEADER_REPLAY);
         isolate(second);
         int confirmed = cluster.invariants().confirmedCount();
         await(() -> cluster.invariants().confirmedCount() > confirmed);
