@@ -33,6 +33,7 @@ class ReleaseFilesTest {
 
     /** The library of each relocated package. */
     private static final Map<String, String> RELOCATED = Map.of(
+            "io/aeron/archive/", "io.aeron/aeron-archive",
             "io/aeron/cluster/", "io.aeron/aeron-cluster",
             "io/netty/", "io.netty/netty-common",
             "io/netty/channel/epoll/", "io.netty/netty-transport-native-epoll",
