@@ -32,7 +32,7 @@ class ClusterFsyncSystemTest {
     private static final int NODE_COUNT = 3;
     private static final int QUORUM = 2;
     private static final int HEARTBEAT_TIMEOUT_MS = 3_000;
-    private static final String RAFT_LOG_WRITER = "RecordingWriter";
+    private static final String RAFT_LOG_WRITER = "RaftLogWriter";
 
     private static Path root;
     private static FsyncHistory history;
