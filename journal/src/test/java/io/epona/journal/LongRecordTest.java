@@ -121,7 +121,8 @@ class LongRecordTest {
             await(() -> journal.journal().maintenance().spareCount() == DiskFullSegmentReserve.COUNT, "reserve");
             disk.limitTo(disk.usedSpace() + 5L * SEGMENT_LENGTH);
             assertTrue(journal.journal().hasRoomFor(ROOM));
-            assertTrue(journal.journal().hasRoomFor(4 * SEGMENT_LENGTH));
+            // The pipeline counts a new spare before it measures the capacity again.
+            await(() -> journal.journal().hasRoomFor(4 * SEGMENT_LENGTH), "room for four segments");
             assertFalse(journal.journal().hasRoomFor(5 * SEGMENT_LENGTH));
 
             journal.appendGroup(2 * SEGMENT_LENGTH);
