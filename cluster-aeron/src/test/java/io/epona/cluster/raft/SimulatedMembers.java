@@ -362,7 +362,7 @@ final class SimulatedMembers {
         firewall.open();
         isSettling = true;
         runRound();
-        if (random.nextBoolean() && toleratesLoss()) {
+        if (toleratesLoss() && random.nextInt(4) > 0) {
             List<SimulatedMachine> candidates = at(random.nextBoolean() ? latest.members() : latest.target());
             lost = candidates.get(random.nextInt(candidates.size()));
             cluster.trace(lost.node.id, "is lost for good");

@@ -51,6 +51,7 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
     private long stepDueNs;
     private long roundDueNs;
     private boolean isDead;
+    private boolean hasLaunched;
 
     /** Null while the journal is closed. */
     private SimulatedBroker broker;
@@ -214,6 +215,11 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
     @Override
     public AeronNodeLifecycle start(
             RaftLogStartupRepair.Recovered log, Runnable onChange, Consumer<BatchId> onCommitted) throws IOException {
+        if (hasLaunched && machine.diskHealth.isFailing()) {
+            // Recovery syncs the Raft log's files before each start. The disk fails only after the first.
+            throw new IOException("Input/output error");
+        }
+        hasLaunched = true;
         Set<Correction> corrections = machine.onLaunch();
         aeron = new SimulatedProcess(cluster, machine.id, machine.diskHealth);
         assertDoesNotThrow(() -> aeron.start(settings, corrections, counters, log, onChange, node::scrub));
