@@ -28,6 +28,7 @@ final class RaftScenario {
     private static final int MAX_ELECTIONS = 40;
     private static final long VOTE_NS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long SLOW_FSYNC_NS = TimeUnit.MILLISECONDS.toNanos(400);
+    private static final long FOLLOWER_FSYNC_NS = TimeUnit.MILLISECONDS.toNanos(40);
     private static final long STEP_LIMIT_NS = TimeUnit.SECONDS.toNanos(6);
 
     private final SimulatedCluster cluster;
@@ -68,6 +69,7 @@ final class RaftScenario {
             case ADAPTIVE_BALLOTS -> this::votesAreSyncedSlowly;
             case ELECTION_TIMEOUTS -> this::leaderDiesBeforeItsFirstCommit;
             case STALE_SESSIONS -> this::leadersChangeQuickly;
+            case CATCH_UP_UNDER_LOAD -> this::slowFollowerRestartsUnderLoad;
         };
     }
 
@@ -265,6 +267,24 @@ final class RaftScenario {
             network.heal();
             cluster.awaitRecovery(cluster::startAll);
         }
+    }
+
+    /** The leader would always have a batch that the follower has not synced yet. */
+    private void slowFollowerRestartsUnderLoad() throws Exception {
+        SimulatedNode follower = await(SimulatedNode::isServing);
+        follower.shutDown();
+        SimulatedNode leader = await(SimulatedNode::isServing);
+        leader.propose(TAIL_ENTRIES);
+        follower.diskHealth.slowDownTo(FOLLOWER_FSYNC_NS);
+        follower.start();
+        long deadlineNs = cluster.nowNs() + STEP_LIMIT_NS;
+        while (!cluster.run(FOLLOWER_FSYNC_NS / 4, () -> follower.election() == ElectionState.CLOSED)) {
+            if (cluster.nowNs() > deadlineNs) {
+                throw new AssertionError("catch-up does not end: state=" + follower.election());
+            }
+            leader.propose(0);
+        }
+        follower.diskHealth.heal();
     }
 
     private SimulatedNode isolateLeaderWithTail() throws Exception {

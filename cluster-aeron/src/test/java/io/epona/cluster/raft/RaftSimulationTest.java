@@ -97,6 +97,7 @@ class RaftSimulationTest {
                         "cluster does not reach the scenario's next step";
                     case REPLAYED_SNAPSHOTS -> "a node does not catch up";
                     case STALE_SESSIONS -> "no leader confirms a new batch";
+                    case CATCH_UP_UNDER_LOAD -> "catch-up does not end: state=FOLLOWER_CATCHUP";
                 };
 
         AssertionError failure = assertThrows(AssertionError.class, () -> RaftScenario.run(correction, simulation));

@@ -15,16 +15,27 @@ import java.util.OptionalLong;
 
 /** Checks consensus messages before Aeron handles them, and guards its truncations. Confined to the module's thread. */
 public final class CorrectedAgent extends ConsensusModuleAgent {
+    /**
+     * A follower joins the log's stream when it is 4 MiB behind, and the stream can retransmit 8 MiB. So one that is
+     * this close needs no replay. One that keeps up is that close, since it syncs up to 1 MiB at a time.
+     */
+    private static final long NEAR_END_LENGTH = 2 << 20;
+
     private final CorrectedContext context;
     private final TermGuard guard;
     private final MemberListSwitch members;
 
-    /** By member, the last term in which it has asked this node for a catch-up. */
-    private final Map<ClusterMember, Long> catchUpTerms = new IdentityHashMap<>();
+    /** By member, its last request to this node for a catch-up. */
+    private final Map<ClusterMember, CatchUp> catchUps = new IdentityHashMap<>();
 
     private boolean hasJoinFailed;
     private boolean hasCompletedElection;
     private OptionalLong repeatedHeartbeatNs = OptionalLong.empty();
+
+    /** @param logEnd where this node's log ended at the request */
+    private record CatchUp(long term, long logEnd) {
+        static final CatchUp NONE = new CatchUp(Aeron.NULL_VALUE, Long.MAX_VALUE);
+    }
 
     /** Called by Aeron. */
     public CorrectedAgent(ConsensusModule.Context context) {
@@ -54,7 +65,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
 
     /** Stops the replay to a node that has left, or whose leader this node no longer is. */
     void endCatchUp(ClusterMember member) {
-        catchUpTerms.remove(member);
+        catchUps.remove(member);
         stopExistingCatchupReplay(member);
     }
 
@@ -207,7 +218,7 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
     @Override
     public void onCatchupPosition(long term, long logPosition, int followerId, String endpoint) {
         if (term == leaderTerm() && clusterMemberByIdMap.containsKey(followerId)) {
-            catchUpTerms.put(clusterMemberByIdMap.get(followerId), term);
+            catchUps.put(clusterMemberByIdMap.get(followerId), new CatchUp(term, logPublisher.position()));
         } else if (context.has(Correction.OWN_TERM_ACKNOWLEDGEMENTS)) {
             return;
         }
@@ -224,9 +235,27 @@ public final class CorrectedAgent extends ConsensusModuleAgent {
         ClusterMember follower = clusterMemberByIdMap.get(followerId);
         if (role == Cluster.Role.LEADER
                 && follower != null
-                && (isCatchupAppendPosition(flags) ? catchUpTerms.getOrDefault(follower, -1L) : term) == leaderTerm()) {
+                && (isCatchupAppendPosition(flags) ? catchUpOf(follower).term() : term) == leaderTerm()) {
             super.updateMemberLogPosition(follower, leaderTerm(), logPosition);
             trackCatchupCompletion(follower, term, flags);
+        }
+    }
+
+    private CatchUp catchUpOf(ClusterMember follower) {
+        return catchUps.getOrDefault(follower, CatchUp.NONE);
+    }
+
+    /** Aeron would wait until the follower has acknowledged the very end of the log. */
+    @Override
+    public void trackCatchupCompletion(ClusterMember follower, long term, short flags) {
+        if (isCatchupAppendPosition(flags)
+                && context.has(Correction.CATCH_UP_UNDER_LOAD)
+                && follower.logPosition()
+                        >= Math.max(catchUpOf(follower).logEnd(), logPublisher.position() - NEAR_END_LENGTH)) {
+            stopExistingCatchupReplay(follower);
+            consensusPublisher.stopCatchup(follower.publication(), term, follower.id());
+        } else {
+            super.trackCatchupCompletion(follower, term, flags);
         }
     }
 

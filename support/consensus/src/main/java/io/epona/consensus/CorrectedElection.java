@@ -254,6 +254,25 @@ public final class CorrectedElection extends Election {
                 : work + super.followerReplay(nowNs);
     }
 
+    /** Aeron would also wait until this node has synced all that is committed, which a slower disk never has. */
+    @Override
+    public int followerCatchup(long nowNs) {
+        int work = super.followerCatchup(nowNs);
+        long position = context.commitPositionCounter().getPlain();
+        if (state != ElectionState.FOLLOWER_CATCHUP
+                || !context.has(Correction.CATCH_UP_UNDER_LOAD)
+                || position < catchupJoinPosition
+                || consensusModuleAgent.liveLogDestination() == null
+                || consensusModuleAgent.catchupLogDestination() != null
+                || consensusModuleAgent.state() == ConsensusModule.State.SNAPSHOT) {
+            return work;
+        }
+        appendPosition = position;
+        logPosition = position;
+        state(ElectionState.FOLLOWER_LOG_INIT, nowNs, "");
+        return work + 1;
+    }
+
     @Override
     public void onReplayNewLeadershipTermEvent(long term, long position, long timestamp, long termBase) {
         long logTerm = logLeadershipTermId;

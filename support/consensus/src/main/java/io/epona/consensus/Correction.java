@@ -46,5 +46,7 @@ public enum Correction {
      * A new leader closes the sessions of former ones. After a few quick elections they would leave no room for its
      * own.
      */
-    STALE_SESSIONS
+    STALE_SESSIONS,
+    /** A catch-up ends near the end of the leader's log, which a follower never quite reaches under a steady load. */
+    CATCH_UP_UNDER_LOAD
 }
