@@ -11,7 +11,7 @@ groups:
           summary: "{{ $labels.instance }} is down"
       # Service discovery drops a pod that is deleted or cannot be scheduled, and EponaDown then has no series to look at.
       - alert: EponaTargetVanished
-        expr: max_over_time(up{job="epona"}[1d]) unless up{job="epona"}
+        expr: max_over_time(up{job="epona"}[1d]) unless on (namespace, instance) up{job="epona"}
         for: 5m
         labels:
           severity: critical

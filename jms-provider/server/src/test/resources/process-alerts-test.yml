@@ -39,6 +39,17 @@ tests:
         exp_samples:
           - {labels: '{alertname="EponaDown", instance="down"}', value: 1}
           - {labels: '{alertname="EponaTargetVanished", instance="gone"}', value: 1}
+  - name: a target that gains a label has not vanished, but one whose name is also used in another namespace has
+    interval: 1m
+    input_series:
+      - {series: 'up{job="epona", namespace="a", instance="n0"}', values: '1x10 stale'}
+      - {series: 'up{job="epona", namespace="a", instance="n0", deployment="a/shop"}', values: '_x11 1x109'}
+      - {series: 'up{job="epona", namespace="b", instance="n0"}', values: '1x10 stale'}
+    promql_expr_test:
+      - expr: group by (alertname, namespace) (count_over_time(ALERTS{alertstate="firing"}[2h]))
+        eval_time: 2h
+        exp_samples:
+          - {labels: '{alertname="EponaTargetVanished", namespace="b"}', value: 1}
   - name: the last target to vanish fires for a day
     interval: 1m
     input_series:
