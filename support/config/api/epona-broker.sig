@@ -165,6 +165,7 @@ CLSS public final io.epona.broker.replica.ClusterView
 cons public init(int,long,java.util.List<io.epona.broker.replica.ClusterView$Member>,io.epona.broker.replica.ClusterView$Counters,java.util.Map<java.lang.Integer,java.lang.Long>)
 cons public init(int,long,java.util.List<io.epona.broker.replica.ClusterView$Member>,io.epona.broker.replica.ClusterView$Counters,java.util.Map<java.lang.Integer,java.lang.Long>,java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Fitness>)
 cons public init(int,long,java.util.List<io.epona.broker.replica.ClusterView$Member>,io.epona.broker.replica.ClusterView$Counters,java.util.Map<java.lang.Integer,java.lang.Long>,java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Fitness>,java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Disk>)
+cons public init(int,long,java.util.List<io.epona.broker.replica.ClusterView$Member>,io.epona.broker.replica.ClusterView$Counters,java.util.Map<java.lang.Integer,java.lang.Long>,java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Fitness>,java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Disk>,java.util.Map<java.lang.Integer,java.lang.String>)
 fld public final static long MAX_LAG_MS = 3000
 innr public final static !enum Role
 innr public final static Counters
@@ -192,6 +193,7 @@ meth public java.util.List<io.epona.broker.replica.ClusterView$Member> members()
 meth public java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Disk> disks()
 meth public java.util.Map<java.lang.Integer,io.epona.broker.replica.ClusterView$Fitness> fitness()
 meth public java.util.Map<java.lang.Integer,java.lang.Long> clockOffsetsMs()
+meth public java.util.Map<java.lang.Integer,java.lang.String> sendErrors()
 meth public java.util.Optional<io.epona.broker.replica.ClusterView$Member> leader()
 meth public long clockOffsetMs(io.epona.broker.replica.ClusterView$Member)
 meth public long clusterId()

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.CloseHelper;
 import org.agrona.concurrent.EpochClock;
@@ -345,7 +346,13 @@ public final class AeronAgreement implements Agreement {
                 counters.read(dropped),
                 clocks.offsetsMs(settings.node()),
                 FitnessRule.of(reports, settings.members()),
-                peers.disks(own)));
+                peers.disks(own),
+                reports.stream()
+                        .filter(report -> !report.health().sendErrors().isEmpty())
+                        .collect(Collectors.toMap(
+                                NodeStatusReport::node,
+                                report -> report.health().sendErrors(),
+                                (first, second) -> first))));
     }
 
     /** The system's clocks and threads, and the broker's configuration. */

@@ -13,6 +13,7 @@ import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.peer.ClusterNodeHealth;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.raft.RaftStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -120,7 +121,11 @@ public final class NodeDiskSpaceMonitor {
                 isSuspended || membership.isEmpty() || directory.resyncReason().isPresent();
         usage = isFull || isOut ? directory.diskUsage() + directory.draftUsage() + free - usable : 0;
         String failingJobs = membership.map(ClusterParticipation::failingJobs).orElse("");
-        return new ClusterNodeHealth(isFull, usable, syncMicros, commonSettings, reloadError, failingJobs);
+        String sendErrors = membership
+                .flatMap(ClusterParticipation::status)
+                .map(RaftStatus::sendErrors)
+                .orElse("");
+        return new ClusterNodeHealth(isFull, usable, syncMicros, commonSettings, reloadError, failingJobs, sendErrors);
     }
 
     boolean isSuspended() {

@@ -60,6 +60,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
     private final int logPort;
     private final IdleUdpPorts idlePorts;
     private final FailoverPortProber failoverPorts;
+    private final UdpSendErrors sendErrors;
     private final Set<Integer> takenPorts = new HashSet<>();
 
     /** The open sending sockets by the {@code HOST:PORT} to which they send. */
@@ -102,6 +103,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         logPort = own.logPort();
         idlePorts = new IdleUdpPorts(bindAddress, own.port());
         failoverPorts = new FailoverPortProber(this, clock);
+        sendErrors = new UdpSendErrors(clock);
     }
 
     /** Makes a driver use these sockets. */
@@ -189,6 +191,11 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         return socket == null ? OptionalLong.empty() : socket.echoNs;
     }
 
+    /** See {@link UdpSendErrors#describe}. */
+    public String sendErrors() {
+        return sendErrors.describe();
+    }
+
     private static void onReadable(SelectionKey key) {
         ((Readiness) key.attachment()).isReadable = true;
     }
@@ -245,7 +252,11 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         selector.close();
     }
 
-    /** Sends data, and receives status messages and requests to retransmit. */
+    /**
+     * Sends data, and receives status messages and requests to retransmit. Whatever goes wrong on the way to a peer is
+     * packet loss for that peer alone. So the socket is never connected: without a route that would fail, and an ICMP
+     * error would fail a later call.
+     */
     private class Outbound extends SendChannelEndpoint {
         private final Readiness readiness = new Readiness();
         private final String endpoint;
@@ -261,9 +272,17 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
 
         @Override
         public void openDatagramChannel(AtomicCounter status) {
+            InetSocketAddress peer = connectAddress;
+            connectAddress = null;
             super.openDatagramChannel(status);
+            connectAddress = peer;
             register(this, readiness);
             outbound.put(endpoint, this);
+        }
+
+        @Override
+        public void updateEndpoint(InetSocketAddress address, AtomicCounter status) {
+            connectAddress = address;
         }
 
         @Override
@@ -290,16 +309,16 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         }
 
         void probe(int length) {
-            if (sendDatagramChannel.isConnected()) {
-                UdpReachabilityProbe.send(sendDatagramChannel, length);
-            }
+            transmit(UdpReachabilityProbe.probe(length), connectAddress);
         }
 
         @Override
         public InetSocketAddress receive(ByteBuffer buffer) {
             InetSocketAddress from = readiness.isReadable ? super.receive(buffer) : null;
             readiness.isReadable = from != null;
-            if (from != null && UdpReachabilityProbe.isEcho(buffer)) {
+            if (connectAddress != null && !connectAddress.equals(from)) {
+                return null;
+            } else if (from != null && UdpReachabilityProbe.isEcho(buffer)) {
                 echoNs = OptionalLong.of(clock.nanoTime());
                 return null;
             }
@@ -329,25 +348,31 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
 
         @Override
         public int send(ByteBuffer buffer) {
-            int length = buffer.remaining();
-            return super.send(seal(buffer, receiver)) > 0 ? length : 0;
+            return send(buffer, connectAddress);
         }
 
         @Override
         public int send(ByteBuffer buffer, InetSocketAddress to) {
             int length = buffer.remaining();
-            return sendSealed(seal(buffer, receiver), to) > 0 ? length : 0;
+            return transmit(seal(buffer, receiver), to) > 0 ? length : 0;
         }
 
-        final int sendSealed(ByteBuffer datagram, InetSocketAddress to) {
-            return super.send(datagram, to);
+        /** Returns 0 only if the socket's buffer is full. Aeron then offers the datagram again, and nothing else. */
+        final int transmit(ByteBuffer datagram, InetSocketAddress to) {
+            int length = datagram.remaining();
+            try {
+                return sendDatagramChannel.send(datagram, to);
+            } catch (IOException e) {
+                sendErrors.add(to.getAddress(), e);
+                return length;
+            }
         }
     }
 
     /** The socket of the leader's log, which alone has several destinations. */
     private final class LogOutbound extends Outbound {
         private final LogFanOut fanOut =
-                new LogFanOut(plain -> seal(plain, ClusterDatagramCipher.ANY_RECEIVER), this::sendSealed, clock);
+                new LogFanOut(plain -> seal(plain, ClusterDatagramCipher.ANY_RECEIVER), this::transmit, clock);
 
         LogOutbound(UdpChannel channel, AtomicCounter status, MediaDriver.Context driver) {
             super(channel, status, driver);

@@ -51,15 +51,6 @@ public final class UdpReachabilityProbe {
         return false;
     }
 
-    /** Sends a probe on a connected channel, without waiting for the echo. */
-    static void send(DatagramChannel channel, int length) {
-        try {
-            channel.write(probe(length));
-        } catch (IOException e) {
-            // No echo comes, as for a probe that is lost.
-        }
-    }
-
     static ByteBuffer probe(int length) {
         return ByteBuffer.wrap(Arrays.copyOf(PROBE, length));
     }

@@ -18,6 +18,7 @@ import java.util.TreeSet;
  * @param settings a hash of each setting that must be equal on all nodes, by key
  * @param reloadError why it cannot load a changed file, or an empty string
  * @param failingJobs see {@link ClusterView.Disk#failingJobs}
+ * @param sendErrors see {@link ClusterView#sendErrors}
  */
 public record ClusterNodeHealth(
         boolean isFull,
@@ -25,9 +26,10 @@ public record ClusterNodeHealth(
         long syncMicros,
         Map<String, Integer> settings,
         String reloadError,
-        String failingJobs) {
+        String failingJobs,
+        String sendErrors) {
     /** For a node that reports no health; it is assumed to be healthy. */
-    public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, 0, Map.of(), "", "");
+    public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, 0, Map.of(), "", "", "");
 
     /** Distinguishes this response from an earlier release's, which starts with a node number. */
     private static final int MAGIC = 0x4845414C;
@@ -43,6 +45,9 @@ public record ClusterNodeHealth(
 
     /** Likewise. */
     private static final String FAILING_JOBS = "failingJobs ";
+
+    /** Likewise. */
+    private static final String SEND_ERRORS = "sendErrors ";
 
     public ClusterView.Disk disk() {
         return new ClusterView.Disk(usableSpace, syncMicros, failingJobs);
@@ -73,6 +78,9 @@ public record ClusterNodeHealth(
         if (!failingJobs.isEmpty()) {
             sent.put(FAILING_JOBS + failingJobs, 0);
         }
+        if (!sendErrors.isEmpty()) {
+            sent.put(SEND_ERRORS + sendErrors, 0);
+        }
         out.writeInt(sent.size());
         for (Map.Entry<String, Integer> setting : sent.entrySet()) {
             out.writeUTF(setting.getKey());
@@ -89,6 +97,7 @@ public record ClusterNodeHealth(
         Map<String, Integer> settings = new LinkedHashMap<>();
         String reloadError = "";
         String failingJobs = "";
+        String sendErrors = "";
         long syncMicros = 0;
         for (int left = in.readInt(); left > 0; left--) {
             String key = in.readUTF();
@@ -97,12 +106,14 @@ public record ClusterNodeHealth(
                 reloadError = key.substring(RELOAD_ERROR.length());
             } else if (key.startsWith(FAILING_JOBS)) {
                 failingJobs = key.substring(FAILING_JOBS.length());
+            } else if (key.startsWith(SEND_ERRORS)) {
+                sendErrors = key.substring(SEND_ERRORS.length());
             } else if (key.matches(SYNC_MICROS + "\\d{1,18}")) {
                 syncMicros = Long.parseLong(key.substring(SYNC_MICROS.length()));
             } else {
                 settings.put(key, hash);
             }
         }
-        return new ClusterNodeHealth(isFull, usableSpace, syncMicros, settings, reloadError, failingJobs);
+        return new ClusterNodeHealth(isFull, usableSpace, syncMicros, settings, reloadError, failingJobs, sendErrors);
     }
 }

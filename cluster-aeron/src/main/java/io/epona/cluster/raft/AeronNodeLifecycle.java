@@ -349,7 +349,8 @@ public final class AeronNodeLifecycle implements AutoCloseable {
                 log,
                 archive.termBases(),
                 electedNs,
-                replication.update(term, log.end()));
+                replication.update(term, log.end()),
+                sockets.sendErrors());
         statusDueNs = clock.nanoTime() + STATUS_INTERVAL_NS;
     }
 

@@ -16,6 +16,7 @@ import java.util.function.IntPredicate;
  * @param term the leadership term that it has last joined
  * @param termBases for each term in its log, where that begins
  * @param electedNs when its last election ended
+ * @param sendErrors see {@link io.epona.broker.replica.ClusterView#sendErrors}
  */
 public record RaftStatus(
         Role role,
@@ -24,10 +25,11 @@ public record RaftStatus(
         RaftLogExtent log,
         NavigableMap<Long, Long> termBases,
         long electedNs,
-        List<PeerProgress> peers) {
+        List<PeerProgress> peers,
+        String sendErrors) {
     /** Before its first election. */
     static RaftStatus starting(RaftLogExtent log) {
-        return new RaftStatus(Role.ELECTING, log.lastTerm(), 0, log, new TreeMap<>(), 0, List.of());
+        return new RaftStatus(Role.ELECTING, log.lastTerm(), 0, log, new TreeMap<>(), 0, List.of(), "");
     }
 
     /** @param node the number of this node */

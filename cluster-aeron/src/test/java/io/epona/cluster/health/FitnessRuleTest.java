@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class FitnessRuleTest {
     private static ClusterNodeHealth health(Map<String, Integer> settings, String portError) {
-        return new ClusterNodeHealth(false, 0, 0, FitnessRule.advertise(settings, Map.of(7667, portError)), "", "");
+        return new ClusterNodeHealth(false, 0, 0, FitnessRule.advertise(settings, Map.of(7667, portError)), "", "", "");
     }
 
     private static Fitness compare(Map<String, Integer> leader, Map<String, Integer> follower) {

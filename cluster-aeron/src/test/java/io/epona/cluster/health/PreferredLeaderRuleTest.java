@@ -92,7 +92,7 @@ class PreferredLeaderRuleTest {
                 .toList();
         ClusterView view = new ClusterView(
                 0, 1, members, new ClusterView.Counters(0, 0, 0, 0, 0), Map.of(1, clockOffsetMs), Map.of(), disks);
-        List<ClusterNodeHealth> peers = List.of(new ClusterNodeHealth(false, 0, 0, peerSettings, "", ""));
+        List<ClusterNodeHealth> peers = List.of(new ClusterNodeHealth(false, 0, 0, peerSettings, "", "", ""));
         for (int second = 0; second < limitS; second++) {
             if (rule.run(view, peers, isChanging, TimeUnit.SECONDS.toNanos(nowS++))) {
                 return second;

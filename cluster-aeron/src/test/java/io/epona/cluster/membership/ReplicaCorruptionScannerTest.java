@@ -52,7 +52,7 @@ class ReplicaCorruptionScannerTest implements DurabilityListener {
                 "",
                 null,
                 false);
-        RaftStatus status = new RaftStatus(Role.FOLLOWER, 0, 1, null, new TreeMap<>(), 0, List.of());
+        RaftStatus status = new RaftStatus(Role.FOLLOWER, 0, 1, null, new TreeMap<>(), 0, List.of(), "");
         ReplicaCorruptionScanner scanner = new ReplicaCorruptionScanner(
                 settings,
                 new NodeDataDirectories(0, cluster, journal),

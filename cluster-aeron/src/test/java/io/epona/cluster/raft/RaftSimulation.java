@@ -172,6 +172,10 @@ final class RaftSimulation {
         SimulatedCluster cluster =
                 new SimulatedCluster(MEMBERS.subList(0, nodeCount), electionTimeoutMs, directory, random, corrections);
         try {
+            // Where a link drops datagrams, the sends of every other node fail with an error.
+            IntStream.range(0, nodeCount)
+                    .filter(node -> (seed + node) % 2 == 0)
+                    .forEach(cluster.network()::reportDrops);
             long recoveryMs = scenario.run(cluster);
             coverage.addAll(cluster.coverage());
             RaftInvariants invariants = cluster.invariants();

@@ -3,14 +3,17 @@ package io.epona.cluster.simulation;
 import io.epona.cluster.base.MemberEndpoints;
 import java.net.BindException;
 import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -36,6 +39,7 @@ public final class SimulatedNetwork {
     private final List<Datagram> held = new ArrayList<>();
     private final List<LinkFault> faults = new ArrayList<>();
     private final Map<Integer, Integer> bufferLengths = new HashMap<>();
+    private final Set<Integer> reportingDrops = new HashSet<>();
     private int overflowCount;
     private final List<LinkFault> firewalls = new ArrayList<>();
     private long flightCount;
@@ -100,7 +104,25 @@ public final class SimulatedNetwork {
         byPort.remove(port);
     }
 
-    void send(int sourceNode, InetSocketAddress source, int targetPort, byte[] content) {
+    /** From now on, a host's calls fail where a link would {@link Effect#DROP} a datagram, as without a route. */
+    public void reportDrops(int node) {
+        reportingDrops.add(node);
+    }
+
+    /** Throws if the port is a member's, and the host has no route to that member. The port may be closed. */
+    void requireRoute(int node, int targetPort) throws NoRouteToHostException {
+        for (int target = 0; target < members.size() && reportingDrops.contains(node); target++) {
+            int channel = targetPort - members.get(target).port();
+            if (channel >= 0
+                    && channel < MemberEndpoints.PORTS
+                    && faults.contains(new LinkFault(node, target, ALL_CHANNELS, Effect.DROP))) {
+                throw new NoRouteToHostException("No route to host");
+            }
+        }
+    }
+
+    void send(int sourceNode, InetSocketAddress source, int targetPort, byte[] content) throws NoRouteToHostException {
+        requireRoute(sourceNode, targetPort);
         SimulatedSocket target = byPort.get(targetPort);
         if (target == null) {
             return;
@@ -114,6 +136,8 @@ public final class SimulatedNetwork {
                     && (fault.effect != Effect.DROP_SOME || random.nextInt(4) == 0)) {
                 if (fault.effect == Effect.HOLD) {
                     held.add(datagram);
+                } else if (fault.effect == Effect.DROP && reportingDrops.contains(sourceNode)) {
+                    throw new NoRouteToHostException("No route to host");
                 }
                 return;
             }

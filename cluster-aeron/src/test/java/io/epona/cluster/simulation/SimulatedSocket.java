@@ -53,7 +53,7 @@ final class SimulatedSocket extends DatagramChannel {
     }
 
     @Override
-    public int send(ByteBuffer buffer, SocketAddress target) {
+    public int send(ByteBuffer buffer, SocketAddress target) throws IOException {
         byte[] content = new byte[buffer.remaining()];
         buffer.get(content);
         if (!host.isDead()) {
@@ -63,7 +63,7 @@ final class SimulatedSocket extends DatagramChannel {
     }
 
     @Override
-    public int write(ByteBuffer buffer) {
+    public int write(ByteBuffer buffer) throws IOException {
         return send(buffer, remote);
     }
 
@@ -82,14 +82,16 @@ final class SimulatedSocket extends DatagramChannel {
     }
 
     @Override
-    public DatagramChannel connect(SocketAddress address) {
+    public DatagramChannel connect(SocketAddress address) throws IOException {
+        host.network.requireRoute(host.node, ((InetSocketAddress) address).getPort());
         remote = (InetSocketAddress) address;
         return this;
     }
 
     @Override
     public DatagramChannel disconnect() {
-        return connect(null);
+        remote = null;
+        return this;
     }
 
     @Override

@@ -15,6 +15,8 @@ import java.util.Optional;
  * @param clockOffsetsMs for each member whose clock is known, how far that is ahead of the median of them all
  * @param fitness for each member that was compared with the leader
  * @param disks for each member that has reported its disk
+ * @param sendErrors for each member whose machine keeps refusing its datagrams, the hosts that those are for, each with
+ *     the cause
  */
 public record ClusterView(
         int node,
@@ -23,9 +25,22 @@ public record ClusterView(
         Counters counters,
         Map<Integer, Long> clockOffsetsMs,
         Map<Integer, Fitness> fitness,
-        Map<Integer, Disk> disks) {
+        Map<Integer, Disk> disks,
+        Map<Integer, String> sendErrors) {
     /** A member with a longer {@link Member#lagMs} is not healthy. */
     public static final long MAX_LAG_MS = 3_000;
+
+    /** A view without send errors. */
+    public ClusterView(
+            int node,
+            long clusterId,
+            List<Member> members,
+            Counters counters,
+            Map<Integer, Long> clockOffsetsMs,
+            Map<Integer, Fitness> fitness,
+            Map<Integer, Disk> disks) {
+        this(node, clusterId, members, counters, clockOffsetsMs, fitness, disks, Map.of());
+    }
 
     /** A view in which no disk is known. */
     public ClusterView(

@@ -39,5 +39,6 @@ public record ClusterMemberRow(
         boolean hasDisk,
         long diskFreeBytes,
         long syncMicros,
-        String failingJobs)
+        String failingJobs,
+        String sendErrors)
         implements Row {}

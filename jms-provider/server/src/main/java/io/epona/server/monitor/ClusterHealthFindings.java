@@ -39,6 +39,10 @@ public final class ClusterHealthFindings {
                             + " Start the missing nodes, and check the network between the nodes."));
         }
         view.members().forEach(member -> ofRole(view, member).ifPresent(findings::add));
+        view.members().stream()
+                .filter(member -> view.sendErrors().containsKey(member.node()))
+                .forEach(member ->
+                        findings.add(failingSends(member, view.sendErrors().get(member.node()))));
         findings.addAll(ofLinks(view));
         view.members().stream()
                 .filter(member -> !member.reloadError().isEmpty())
@@ -132,6 +136,16 @@ public final class ClusterHealthFindings {
                         .filter(other -> one.node() < other.node() && !one.isConnectedTo(other))
                         .map(other -> brokenLink(one, other)))
                 .toList();
+    }
+
+    private static HealthFinding failingSends(Member member, String errors) {
+        String state = "cannot send datagrams to " + errors;
+        String remedy = "check the routes and the firewall on the machine of node " + member.node();
+        return new HealthFinding(
+                subject(member),
+                state + ": address=" + member.address(),
+                remedy,
+                "Node " + member.node() + " " + state + ". " + FindingPhrases.sentence(remedy));
     }
 
     private static HealthFinding brokenLink(Member one, Member other) {

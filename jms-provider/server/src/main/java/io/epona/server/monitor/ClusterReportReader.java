@@ -42,7 +42,10 @@ public final class ClusterReportReader {
                 rows.stream().collect(Collectors.toMap(ClusterMemberRow::node, ClusterReportReader::fitness)),
                 rows.stream()
                         .filter(ClusterMemberRow::hasDisk)
-                        .collect(Collectors.toMap(ClusterMemberRow::node, ClusterReportReader::disk)));
+                        .collect(Collectors.toMap(ClusterMemberRow::node, ClusterReportReader::disk)),
+                rows.stream()
+                        .filter(row -> !row.sendErrors().isEmpty())
+                        .collect(Collectors.toMap(ClusterMemberRow::node, ClusterMemberRow::sendErrors)));
     }
 
     private static ClusterView.Disk disk(ClusterMemberRow row) {

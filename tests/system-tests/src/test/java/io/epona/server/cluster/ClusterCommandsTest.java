@@ -246,6 +246,17 @@ class ClusterCommandsTest {
     }
 
     @Test
+    void shouldNameTheNodeWhoseSendsFailAndTheirCause() throws Exception {
+        try (MonitoredNodes nodes = new MonitoredNodes(directory, null)) {
+            nodes.cluster().reportSendErrors(1, "10.0.0.3 (No route to host)");
+
+            CliResult status = CliResult.run("", "status", "--url", nodes.uri());
+
+            assertResult(status, 4, "node 1 cannot send datagrams to 10.0.0.3 (No route to host)");
+        }
+    }
+
+    @Test
     void shouldReportAFollowersInvalidUsersFileAndNotLetItStop() throws Exception {
         Path users = directory.resolve("users");
         HttpBrokerFixture.addUser(users, "ops", "admin");

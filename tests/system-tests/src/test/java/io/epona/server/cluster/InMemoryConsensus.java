@@ -46,6 +46,7 @@ public final class InMemoryConsensus {
     private final Map<Integer, String> alarms = new HashMap<>();
     private final Map<Integer, ClusterView.Fitness> fitness = new HashMap<>();
     private final Map<Integer, ClusterView.Disk> disks = new HashMap<>();
+    private final Map<Integer, String> sendErrors = new HashMap<>();
     private final Map<Integer, Long> lagsMs = new HashMap<>();
     private final Map<Integer, Map<Integer, Long>> echoAgesMs = new HashMap<>();
     private volatile int commonEffectsVersion = EffectsSchemaVersions.SUPPORTED;
@@ -167,6 +168,10 @@ public final class InMemoryConsensus {
         disks.put(node, new ClusterView.Disk(1L << 40, 0, failingJobs));
     }
 
+    synchronized void reportSendErrors(int node, String errors) {
+        sendErrors.put(node, errors);
+    }
+
     private synchronized ClusterView view(int viewer) {
         List<ClusterView.Member> members = new ArrayList<>();
         for (int node = 0; node < InMemoryNodes.COUNT; node++) {
@@ -195,7 +200,8 @@ public final class InMemoryConsensus {
                 counters,
                 Map.copyOf(clockOffsetsMs),
                 Map.copyOf(fitness),
-                Map.copyOf(disks));
+                Map.copyOf(disks),
+                Map.copyOf(sendErrors));
     }
 
     private Role role(int viewer, int node) {

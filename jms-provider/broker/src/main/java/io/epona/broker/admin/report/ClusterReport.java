@@ -72,6 +72,7 @@ public final class ClusterReport implements Report<ClusterMemberRow> {
                 !disk.equals(ClusterView.Disk.UNKNOWN),
                 Math.max(0, disk.freeBytes()),
                 disk.syncMicros(),
-                disk.failingJobs());
+                disk.failingJobs(),
+                view.sendErrors().getOrDefault(member.node(), ""));
     }
 }
