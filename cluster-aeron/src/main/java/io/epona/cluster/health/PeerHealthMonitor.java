@@ -88,7 +88,7 @@ public final class PeerHealthMonitor implements AutoCloseable {
         this.clock = clock;
         this.commonSettings = commonSettings;
         disk = new NodeDiskSpaceMonitor(settings, budget, directory, clock);
-        checks = new ReplicaConsistencyChecker(settings, directory, peers, clock);
+        checks = new ReplicaConsistencyChecker(settings, peers, clock);
         memberList = new MemberListGuard(settings, directory, peers, clock);
         formats = new FormatVersionNegotiator(settings);
         preference = new PreferredLeaderRule(settings.preferredLeaders(), settings.handoverDelayMs(), slowDisks);

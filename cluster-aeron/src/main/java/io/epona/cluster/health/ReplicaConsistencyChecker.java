@@ -7,7 +7,6 @@ import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
-import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.membership.ClusterJoinCoordinator;
 import io.epona.cluster.membership.ClusterParticipation;
@@ -37,7 +36,6 @@ final class ReplicaConsistencyChecker {
 
     private final NanoClock clock;
     private final NodeSettings settings;
-    private final NodeDataDirectories directory;
     private final PeerStatusPoller peers;
     private final ProgressWatchdog watchdog;
     private long sparedSinceNs;
@@ -45,12 +43,10 @@ final class ReplicaConsistencyChecker {
     private RaftStatus lastStatus;
     private int silentRounds;
 
-    ReplicaConsistencyChecker(
-            NodeSettings settings, NodeDataDirectories directory, PeerStatusPoller peers, NanoClock clock) {
+    ReplicaConsistencyChecker(NodeSettings settings, PeerStatusPoller peers, NanoClock clock) {
         this.peers = peers;
         this.clock = clock;
         this.settings = settings;
-        this.directory = directory;
         sparedSinceNs = clock.nanoTime();
         steppedDownNs = clock.nanoTime();
         long stallMs = Math.max(MIN_STALL_MS, (long) STALL_HEARTBEATS * settings.heartbeatTimeoutMs());
@@ -66,7 +62,7 @@ final class ReplicaConsistencyChecker {
             ClusterView view) {
         Optional<RaftStatus> status = membership.status();
         try {
-            ClusterJoinCoordinator.foreignMembers(settings, directory, reports);
+            ClusterJoinCoordinator.foreignMembers(settings, peers);
             if (status.isPresent()) {
                 watchRaftThread(membership, status.get());
                 ClusterParticipation.requireCommitted(lastCommitted, reports);

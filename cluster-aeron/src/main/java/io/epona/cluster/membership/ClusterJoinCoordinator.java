@@ -211,6 +211,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     private void onReports(List<NodeStatusReport> others) throws IOException {
         boolean isNewCluster = !directory.isMember()
                 && !hasCommittedMembers()
+                && peers.otherDirectories().isEmpty()
                 && others.stream().noneMatch(other -> other.state().phase().hasPast());
         // A node with sound files need not ask before it starts: the others do not hear it if it has missed a change.
         if (isNewCluster ? !mayHaveMissedChange(others) : round == 0 && hasSoundFiles()) {
@@ -276,7 +277,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     private boolean learnMembership(Map<MemberEndpoints, MembershipReport> reports) throws IOException {
         Membership known = settings.membership().current();
         memberships = reports;
-        Membership latest = MemberAdmission.latest(known, directory.clusterId(), memberships.values());
+        Membership latest = MemberAdmission.latest(known, memberships.values());
         settings.membership().adopt(latest);
         return latest.version() > known.version();
     }
@@ -335,25 +336,23 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     }
 
     /**
-     * The participating members that belong to another cluster. This node must not vote with them.
+     * The participating members that have the directory of another cluster. This node must not vote with them.
      *
-     * @throws IOException if a quorum does, so that this node's directory is the wrong one
+     * @throws IOException if a quorum has, so that this node's directory is the wrong one
      */
-    public static List<NodeStatusReport> foreignMembers(
-            NodeSettings settings, NodeDataDirectories directory, List<NodeStatusReport> others) throws IOException {
-        long own = directory.clusterId();
-        List<NodeStatusReport> strangers = others.stream()
-                .filter(other -> own != 0 && other.clusterId() != 0 && other.clusterId() != own)
-                .toList();
-        if (strangers.size() >= settings.quorum()) {
+    public static List<NodeStatusReport> foreignMembers(NodeSettings settings, PeerStatusPoller peers)
+            throws IOException {
+        List<NodeStatusReport> foreign = peers.otherDirectories();
+        if (foreign.size() >= settings.quorum()) {
             throw new IOException(
                     "this directory belongs to another cluster; keep it, since it may have the only copy of its messages, and"
                             + " check cluster.members; to join without them, move it aside: directory="
-                            + settings.directory().getParent() + " clusterId=" + Long.toHexString(own)
+                            + settings.directory().getParent() + " clusterId="
+                            + Long.toHexString(peers.identity().clusterId())
                             + " others="
-                            + Long.toHexString(strangers.get(0).clusterId()));
+                            + Long.toHexString(foreign.get(0).clusterId()));
         }
-        return strangers.stream().filter(NodeStatusReport::isParticipating).toList();
+        return foreign.stream().filter(NodeStatusReport::isParticipating).toList();
     }
 
     private void rejoin(List<NodeStatusReport> others) throws IOException {
@@ -367,9 +366,9 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
                     + " a restore, stop the nodes with the old cluster's data and move their directories aside:"
                     + " cluster.node=" + settings.node() + " nodesWithClusterData=" + members);
         }
-        List<NodeStatusReport> strangers = foreignMembers(settings, directory, others);
-        if (!strangers.isEmpty()) {
-            await("node waits, since node " + strangers.get(0).node() + " has the data of another cluster", others);
+        List<NodeStatusReport> foreign = foreignMembers(settings, peers);
+        if (!foreign.isEmpty()) {
+            await("node waits, since node " + foreign.get(0).node() + " has the data of another cluster", others);
         } else if (hasCommittedMembers()) {
             lifecycle.execute(this::inspectCopy, () -> followMembership(others));
         } else {

@@ -405,10 +405,7 @@ public final class ClusterParticipation {
      * @throws NodeResyncRequiredException if it has not
      */
     public static void requireCommitted(LastCommittedJournalBatch lastCommitted, List<NodeStatusReport> reports) {
-        Optional<NodeStatusReport> leader = PeerStatusPoller.leader(reports)
-                .filter(found -> found.clusterId() == lastCommitted.clusterId()
-                        || found.clusterId() == 0
-                        || lastCommitted.clusterId() == 0);
+        Optional<NodeStatusReport> leader = PeerStatusPoller.leader(reports);
         if (leader.isPresent() && leader.get().details().termEnd() < lastCommitted.logPosition()) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.DIVERGED,

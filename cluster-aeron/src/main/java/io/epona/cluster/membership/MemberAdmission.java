@@ -60,17 +60,11 @@ public enum MemberAdmission {
         return !needsLeader || known.hasQuorum() && known.hasLeader() ? PROCEED : AWAIT_LEADER;
     }
 
-    /**
-     * Returns the latest membership of the node's cluster, among its own and the reported ones.
-     *
-     * @param clusterId the cluster id in the node's journal; 0 if it is unknown
-     */
-    public static Membership latest(Membership own, long clusterId, Collection<MembershipReport> reports) {
-        long ownId = own.isCommitted() ? own.clusterId() : clusterId;
+    /** Returns the latest among the node's own membership and the reported ones. */
+    public static Membership latest(Membership own, Collection<MembershipReport> reports) {
         return reports.stream()
                 .map(MembershipReport::membership)
-                .filter(other ->
-                        other.version() > own.version() && MemberListRule.isSameCluster(ownId, other.clusterId()))
+                .filter(other -> other.version() > own.version())
                 .max(Comparator.comparing(Membership::version))
                 .orElse(own);
     }

@@ -165,9 +165,7 @@ public final class MemberChangeAgent implements AutoCloseable {
         }
         polledVersion = current.version();
         Map<MemberEndpoints, MembershipReport> reports = new HashMap<>(peers.pollMemberships());
-        settings.membership()
-                .adopt(MemberAdmission.latest(
-                        current, participation.member().head().clusterId(), reports.values()));
+        settings.membership().adopt(MemberAdmission.latest(current, reports.values()));
         MembershipReport own = ownReports.get();
         MemberAdmission admission = MemberAdmission.of(
                 own.membership(),

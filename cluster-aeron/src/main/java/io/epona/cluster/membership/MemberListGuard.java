@@ -162,10 +162,8 @@ public final class MemberListGuard {
     private boolean learnFirstRecord(List<NodeStatusReport> others) throws IOException {
         MemberListRule rule = ask();
         Optional<RecordedMembers> latest = rule.latest();
-        List<NodeStatusReport> running = others.stream()
-                .filter(other -> other.isParticipating()
-                        && MemberListRule.isSameCluster(directory.clusterId(), other.clusterId()))
-                .toList();
+        List<NodeStatusReport> running =
+                others.stream().filter(NodeStatusReport::isParticipating).toList();
         List<NodeStatusReport> differing = running.stream()
                 .filter(other -> !other.state().members().equals(settings.describe()))
                 .toList();

@@ -57,16 +57,8 @@ final class MemberListRule {
         this.self = self;
         recorded = self.recorded();
         configured = self.configured();
-        others.forEach((address, other) -> {
-            if (isSameCluster(self.clusterId(), other.clusterId())) {
-                reports.put(address, other);
-            }
-        });
+        reports.putAll(others);
         reports.put(configured.address(self.node()), self);
-    }
-
-    static boolean isSameCluster(long one, long other) {
-        return one == other || one == 0 || other == 0;
     }
 
     /** The record of the latest generation that any node has. */

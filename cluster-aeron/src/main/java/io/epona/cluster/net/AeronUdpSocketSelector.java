@@ -361,7 +361,7 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
         final int transmit(ByteBuffer datagram, InetSocketAddress to) {
             int length = datagram.remaining();
             try {
-                return sendDatagramChannel.send(datagram, to);
+                return to.isUnresolved() ? length : sendDatagramChannel.send(datagram, to);
             } catch (IOException e) {
                 sendErrors.add(to.getAddress(), e);
                 return length;

@@ -91,12 +91,10 @@ public final class ClusterDatagramCipher {
         out.writeLong(sequence.get());
     }
 
-    /** Reads another node's secret. Only from a member that TLS has authenticated. */
-    public void readKey(DataInput in) throws IOException {
-        readKey(in, false);
-    }
-
-    /** Like {@link #readKey(DataInput)}. A successor's secret is kept beside that of the member with its number. */
+    /**
+     * Reads another node's secret. Only from a member that this node has called, and that TLS has authenticated. A
+     * successor's secret is kept beside that of the member with its number.
+     */
     public void readKey(DataInput in, boolean isSuccessor) throws IOException {
         int sender = in.readByte() + (isSuccessor ? SUCCESSOR_OFFSET : 0);
         byte[] theirs = new byte[SECRET_LENGTH];

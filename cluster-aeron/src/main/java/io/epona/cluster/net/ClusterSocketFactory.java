@@ -6,6 +6,7 @@ import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
+import io.epona.protocol.transport.LocalAddresses;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -36,6 +38,7 @@ public final class ClusterSocketFactory {
 
     private final NodeSettings settings;
     private final MemberDnsCache dnsCache;
+    private final ClusterIdentity identity;
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     /** Both null without certificates. */
@@ -50,6 +53,7 @@ public final class ClusterSocketFactory {
     public ClusterSocketFactory(NodeSettings settings) {
         this.settings = settings;
         dnsCache = new MemberDnsCache(settings.names());
+        identity = new ClusterIdentity(settings);
         TlsFiles files = settings.tls();
         try {
             tls = files == null ? null : new InterNodeTls(files, settings.own().host(), this::knownHosts);
@@ -74,14 +78,6 @@ public final class ClusterSocketFactory {
         }
     }
 
-    /**
-     * False once two machines may call under one number. A node then takes a key only from the member that it has
-     * called itself.
-     */
-    public boolean acceptsCallersKeys() {
-        return !settings.membership().current().isCommitted();
-    }
-
     /** See {@link InterNodeTls#reloadError}. */
     public String reloadError() {
         return tls == null ? "" : tls.reloadError();
@@ -98,6 +94,26 @@ public final class ClusterSocketFactory {
     /** The length of the datagram that carries such a frame. */
     public int datagramLength(int frameLength) {
         return frameLength + (tls == null ? 0 : ClusterDatagramCipher.OVERHEAD);
+    }
+
+    public ClusterIdentity identity() {
+        return identity;
+    }
+
+    /**
+     * Forgets the address of a member's name, at which another node has responded. That node then gets no datagrams.
+     * The address stays if further members have the same host, since they may still be there.
+     */
+    public void voidAddress(MemberEndpoints member) {
+        if (settings.membership()
+                        .current()
+                        .addresses()
+                        .distinct()
+                        .filter(other -> other.host().equals(member.host()))
+                        .count()
+                == 1) {
+            dnsCache.forget(member.host());
+        }
     }
 
     public MemberDnsCache dnsCache() {
@@ -153,6 +169,29 @@ public final class ClusterSocketFactory {
             }
         }
         return bindAddress;
+    }
+
+    /**
+     * Blocks while this node's name leads to another machine on which a node runs, as when this machine is a clone of
+     * that one. Behind NAT the name leads back here, where nothing responds yet.
+     *
+     * @param responds whether a node responds at an address; may block
+     * @throws IOException after {@link #stopWaiting}, or an interrupt
+     */
+    public void awaitOwnName(Predicate<MemberEndpoints> responds) throws IOException {
+        MemberEndpoints own = settings.own();
+        ChangedConditionLogger waiting = new ChangedConditionLogger();
+        while (!awaitBindAddress().isLoopbackAddress()
+                && !LocalAddresses.canBind(dnsCache.refresh(own.host()))
+                && responds.test(own)) {
+            if (waiting.isDue(own.text())) {
+                LOGGER.warn(
+                        "node waits, since its member name leads to a node on another machine; if this machine is a"
+                                + " clone, give it other cluster.members: member={}",
+                        own.text());
+            }
+            pause();
+        }
     }
 
     private void pause() throws IOException {

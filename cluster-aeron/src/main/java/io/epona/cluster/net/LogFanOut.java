@@ -229,7 +229,7 @@ final class LogFanOut {
 
     private boolean sendTo(Follower follower, ByteBuffer datagram) {
         int start = datagram.position();
-        boolean isSent = follower.address.isUnresolved() || socket.applyAsInt(datagram, follower.address) > 0;
+        boolean isSent = socket.applyAsInt(datagram, follower.address) > 0;
         datagram.position(start);
         return isSent;
     }

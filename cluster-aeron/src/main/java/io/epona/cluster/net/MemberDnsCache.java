@@ -27,24 +27,37 @@ public final class MemberDnsCache implements NameResolverAgent {
         return names.resolve(host).get(0);
     }
 
+    /** Until its next lookup succeeds, a name leads nowhere. An IP address stays. */
+    void forget(String host) {
+        if (!HostAddressCache.isAddress(host)) {
+            names.forget(host);
+        }
+    }
+
     /** Whether {@link #resolve} has this host's address without a lookup. */
     public boolean isResolved(String host) {
         return HostAddressCache.isAddress(host) || !names.lastKnown(host).isEmpty();
     }
 
     /**
-     * Where a {@code HOST:PORT} leads now, if that is no longer this address. Does not block.
+     * Where a {@code HOST:PORT} leads now, if that is no longer this address. The result is unresolved for a name that
+     * was {@linkplain #forget forgotten}. Does not block.
      *
-     * @param address may be null or unresolved; Aeron itself keeps trying those names
+     * @param address may be null or unresolved
      */
     Optional<InetSocketAddress> changedAddress(String endpoint, InetSocketAddress address) {
-        if (address == null || address.isUnresolved()) {
+        String host = endpoint.substring(0, Math.max(0, endpoint.lastIndexOf(':')));
+        if (address == null || !refreshed.contains(host)) {
             return Optional.empty();
         }
-        List<InetAddress> known = names.lastKnown(endpoint.substring(0, Math.max(0, endpoint.lastIndexOf(':'))));
-        return known.isEmpty() || known.contains(address.getAddress())
-                ? Optional.empty()
-                : Optional.of(new InetSocketAddress(known.get(0), address.getPort()));
+        List<InetAddress> known = names.lastKnown(host);
+        if (!address.isUnresolved() && known.contains(address.getAddress())) {
+            return Optional.empty();
+        }
+        InetSocketAddress next = known.isEmpty()
+                ? InetSocketAddress.createUnresolved(host, address.getPort())
+                : new InetSocketAddress(known.get(0), address.getPort());
+        return Optional.of(next).filter(changed -> !changed.equals(address));
     }
 
     @Override

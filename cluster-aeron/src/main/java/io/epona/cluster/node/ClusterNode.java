@@ -96,9 +96,25 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
         this.counters = counters;
         this.host = host;
         this.environment = environment;
+        peers.identity().follow(this::clusterId, this::canAllReadStamps);
         beginLifecycle(budget);
         healthMonitor = new PeerHealthMonitor(
                 settings, budget, directory, peers, this, environment::commonSettings, counters, host);
+    }
+
+    /** The directory records the id up to a round after the journal has it. An empty node learns it from the others. */
+    private long clusterId() {
+        long recorded = directory.clusterId();
+        long known = recorded != 0
+                ? recorded
+                : membership().map(joined -> joined.member().head().clusterId()).orElse(0L);
+        return known != 0 ? known : settings.membership().current().clusterId();
+    }
+
+    private boolean canAllReadStamps() {
+        return membership()
+                .filter(joined -> joined.member().activeEffectsVersion() >= EffectsSchemaVersions.STAMPED_CONSENSUS)
+                .isPresent();
     }
 
     private void beginLifecycle(NodeDiskBudget budget) throws IOException {

@@ -1,12 +1,15 @@
 package io.epona.cluster.peer;
 
 import io.epona.broker.replica.ClusterView.Role;
+import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.peer.MemberListReport.RaftState;
 import java.io.DataInput;
 import java.io.DataOutput;
 import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A node's report on a change of the members while the cluster serves.
@@ -24,6 +27,12 @@ public record MembershipReport(
         StorageReport storage) {
     /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
     private static final int MAGIC = 0x45504F43;
+
+    /** All that the node has for the present and the future members. */
+    List<MemberEndpoints> addresses() {
+        return Stream.concat(membership.addresses(), configured.addresses().stream())
+                .toList();
+    }
 
     void write(DataOutput out) throws IOException {
         out.writeInt(MAGIC);

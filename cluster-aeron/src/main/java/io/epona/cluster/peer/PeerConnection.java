@@ -121,9 +121,8 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         }
     }
 
-    /** Empty from an earlier release, which has closed the connection. */
-    Optional<NodeStatusReport> report(
-            NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection, boolean isSuccessor)
+    /** Empty from an earlier release, which has closed the connection. Otherwise {@link #readKey} must follow. */
+    Optional<NodeStatusReport> report(NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection)
             throws IOException {
         begin(PeerRequestServer.ASK_REPORT);
         out.writeLong(query.term());
@@ -132,14 +131,12 @@ public final class PeerConnection implements PeerClockPoller.Connection {
             protection.orElseThrow().writeKey(out);
         }
         out.flush();
-        if (!isReportMagic(in)) {
-            return Optional.empty();
-        }
-        NodeStatusReport report = NodeStatusReport.read(in, hasReplication);
-        if (isEncrypted()) {
-            protection.orElseThrow().readKey(in, isSuccessor);
-        }
-        return Optional.of(report);
+        return isReportMagic(in) ? Optional.of(NodeStatusReport.read(in, hasReplication)) : Optional.empty();
+    }
+
+    /** Takes the key that follows a report on an encrypted connection. */
+    void readKey(ClusterDatagramCipher cipher, boolean isSuccessor) throws IOException {
+        cipher.readKey(in, isSuccessor);
     }
 
     @Override

@@ -150,6 +150,7 @@ public final class PeerRequestServer implements AutoCloseable {
 
     /** Listens for others. */
     public static PeerRequestServer open(ClusterSocketFactory sockets, Node node) throws IOException {
+        sockets.awaitOwnName(own -> PeerConnection.format(own).isPresent());
         PeerRequestServer peerRequestServer = new PeerRequestServer(sockets.listen(), sockets, node);
         peerRequestServer.acceptor.start();
         return peerRequestServer;

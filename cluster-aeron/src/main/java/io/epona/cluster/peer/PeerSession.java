@@ -160,13 +160,9 @@ public final class PeerSession implements AutoCloseable {
         isPoller = true;
         node.report(new NodeStatusReport.Query(in.readLong(), in.readBoolean())).write(out, hasReplication);
         if (isAuthenticated) {
-            ClusterDatagramCipher cipher = sockets.protection().orElseThrow();
-            if (sockets.acceptsCallersKeys()) {
-                cipher.readKey(in);
-            } else {
-                ClusterDatagramCipher.skipKey(in);
-            }
-            cipher.writeKey(out);
+            // A clone has the member's certificate too, so a node takes a key only from the node that it has called.
+            ClusterDatagramCipher.skipKey(in);
+            sockets.protection().orElseThrow().writeKey(out);
         }
     }
 

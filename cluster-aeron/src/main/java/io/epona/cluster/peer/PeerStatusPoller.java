@@ -8,23 +8,24 @@ import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.net.ClusterDatagramCipher;
+import io.epona.cluster.net.ClusterIdentity;
+import io.epona.cluster.net.ClusterIdentity.Responder;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.progress.ReplicationStatus;
-import io.epona.protocol.transport.HostAddressCache;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
-import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -80,24 +82,39 @@ public final class PeerStatusPoller implements AutoCloseable {
 
         private volatile Contact contact = new Contact(null, false, false, clock.nanoTime());
 
+        /** Null unless its last response was that of an {@link Responder#OTHER_DIRECTORY}. */
+        private volatile NodeStatusReport otherDirectory;
+
         Peer(MemberEndpoints member) {
             this.member = member;
         }
 
         Optional<NodeStatusReport> ask(NodeStatusReport.Query query, boolean isSuccessor) {
             boolean wasConnected = connection != null;
+            otherDirectory = null;
             try {
                 if (!wasConnected) {
                     reconnect();
                 }
                 boolean isEncrypted = connection.isEncrypted();
-                Optional<NodeStatusReport> current = connection.report(query, sockets.protection(), isSuccessor);
+                Optional<NodeStatusReport> current = connection.report(query, sockets.protection());
                 if (current.isEmpty() && wasConnected) {
                     throw new EOFException("connection was reset");
                 }
-                echoesProbes = connection.hasReplication();
+                boolean hasReplication = connection.hasReplication();
                 NodeStatusReport report = current.isPresent() ? current.get() : askEarlierRelease();
-                requireOwnReport(report);
+                Responder responder = identity()
+                        .recognize(
+                                member,
+                                report.node(),
+                                report.clusterId(),
+                                report.state().members());
+                if (responder != Responder.MEMBER) {
+                    return reject(responder, report);
+                } else if (isEncrypted) {
+                    connection.readKey(sockets.protection().orElseThrow(), isSuccessor);
+                }
+                echoesProbes = hasReplication;
                 contact = new Contact(report, true, isEncrypted, clock.nanoTime());
                 rejection.end();
                 return Optional.of(contact.report());
@@ -109,31 +126,32 @@ public final class PeerStatusPoller implements AutoCloseable {
                 } else if (e instanceof SSLException && rejection.isDue(String.valueOf(e.getMessage()))) {
                     LOGGER.warn("TLS handshake with a node fails: member={} cause={}", member.text(), e.getMessage());
                 }
-                contact = new Contact(contact.report(), false, contact.isEncrypted(), contact.respondedNs());
-                return Optional.empty();
+                return noResponse();
             }
         }
 
-        /**
-         * A name can lag behind its address, which another member may have by now. That one must not count twice. If
-         * the lists differ, or the member has no name, the settings are wrong instead, which the admission reports.
-         */
-        private void requireOwnReport(NodeStatusReport report) throws UnknownHostException {
-            int number = settings.members().indexOf(member);
-            if (number >= 0
-                    && report.node() != number
-                    && !HostAddressCache.isAddress(member.host())
-                    && report.state().members().equals(settings.describe())) {
-                if (rejection.isDue("node=" + report.node())) {
-                    LOGGER.warn(
-                            "a member's name leads to another node; the name server is late, or two nodes have one"
-                                    + " number: member={} expected={} found={}",
-                            member.text(),
-                            number,
-                            report.node());
-                }
-                throw new UnknownHostException(member.host());
+        /** Makes the response count as none, and says why. */
+        private Optional<NodeStatusReport> reject(Responder responder, NodeStatusReport report) {
+            disconnect();
+            if (responder == Responder.OTHER_DIRECTORY) {
+                otherDirectory = report;
+            } else {
+                sockets.voidAddress(member);
             }
+            if (rejection.isDue(responder + " " + report.node())) {
+                LOGGER.warn(
+                        "{}: member={} found={} clusterId={}",
+                        responder.problem(),
+                        member.text(),
+                        report.node(),
+                        Long.toHexString(report.clusterId()));
+            }
+            return noResponse();
+        }
+
+        private Optional<NodeStatusReport> noResponse() {
+            contact = new Contact(contact.report(), false, contact.isEncrypted(), contact.respondedNs());
+            return Optional.empty();
         }
 
         private void reconnect() throws IOException {
@@ -191,6 +209,10 @@ public final class PeerStatusPoller implements AutoCloseable {
         this.sockets = sockets;
     }
 
+    public ClusterIdentity identity() {
+        return sockets.identity();
+    }
+
     /** The others among these members, in their order. */
     private List<Peer> peers(List<MemberEndpoints> members) {
         return members.stream()
@@ -232,9 +254,16 @@ public final class PeerStatusPoller implements AutoCloseable {
         return latest;
     }
 
-    /** Asks at any addresses, all at once, and returns the reports of those that respond. Blocks like {@link #poll}. */
+    /**
+     * Asks at any addresses, all at once, and returns the reports of this cluster's nodes. Blocks like {@link #poll}.
+     */
     public Map<MemberEndpoints, MemberListReport> pollMemberLists(Set<MemberEndpoints> addresses) {
-        return pollAt(addresses, call -> MemberListReport.read(call.request(PeerRequestServer.ASK_MEMBER_LIST)));
+        return pollAt(
+                addresses,
+                call -> MemberListReport.read(call.request(PeerRequestServer.ASK_MEMBER_LIST)),
+                (called, report) -> identity()
+                        .isOfThisCluster(
+                                called, report.clusterId(), report.configured().addresses()));
     }
 
     /**
@@ -246,20 +275,28 @@ public final class PeerStatusPoller implements AutoCloseable {
                 new HashSet<>(settings.membership().configured().addresses());
         settings.membership().current().addresses().forEach(addresses::add);
         addresses.remove(settings.own());
-        return pollAt(addresses, call -> MembershipReport.read(call.request(PeerRequestServer.ASK_MEMBERSHIP)));
+        return pollAt(
+                addresses,
+                call -> MembershipReport.read(call.request(PeerRequestServer.ASK_MEMBERSHIP)),
+                (called, report) ->
+                        identity().isOfThisCluster(called, report.membership().clusterId(), report.addresses()));
     }
 
     private interface Request<R> {
         R send(PeerConnection call) throws IOException;
     }
 
-    private <R> Map<MemberEndpoints, R> pollAt(Set<MemberEndpoints> addresses, Request<R> request) {
+    private <R> Map<MemberEndpoints, R> pollAt(
+            Set<MemberEndpoints> addresses, Request<R> request, BiPredicate<MemberEndpoints, R> isOfThisCluster) {
         Map<MemberEndpoints, R> reports = new ConcurrentHashMap<>();
         List<CompletableFuture<Void>> calls = new ArrayList<>();
         synchronized (this) {
             for (MemberEndpoints address : isClosed ? Set.<MemberEndpoints>of() : addresses) {
                 calls.add(CompletableFuture.runAsync(
-                        () -> askAt(address, request).ifPresent(report -> reports.put(address, report)), callers));
+                        () -> askAt(address, request)
+                                .filter(report -> isOfThisCluster.test(address, report))
+                                .ifPresent(report -> reports.put(address, report)),
+                        callers));
             }
         }
         calls.forEach(CompletableFuture::join);
@@ -302,6 +339,14 @@ public final class PeerStatusPoller implements AutoCloseable {
     /** The result of the last {@link #poll}. */
     public List<NodeStatusReport> latest() {
         return latest;
+    }
+
+    /** The members that have responded to the last {@link #poll} with the directory of another cluster. */
+    public List<NodeStatusReport> otherDirectories() {
+        return peers(settings.members()).stream()
+                .map(peer -> peer.otherDirectory)
+                .filter(Objects::nonNull)
+                .toList();
     }
 
     /** The figures of the members and learners that have responded to the last {@link #poll}, by address. */

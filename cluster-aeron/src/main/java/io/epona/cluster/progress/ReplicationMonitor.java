@@ -8,7 +8,7 @@ import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.net.AeronUdpSocketSelector;
-import io.epona.shaded.io.aeron.cluster.ConsensusModule;
+import io.epona.consensus.CorrectedContext;
 import io.epona.shaded.io.aeron.cluster.codecs.AppendPositionDecoder;
 import io.epona.shaded.io.aeron.cluster.codecs.MessageHeaderDecoder;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
@@ -29,6 +29,7 @@ import org.agrona.concurrent.NanoClock;
 public final class ReplicationMonitor {
     private static final long PROBE_INTERVAL_NS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private final CorrectedContext module;
     private final AeronUdpSocketSelector sockets;
     private final int datagramLength;
     private final IntFunction<ProbeSupport> probeSupport;
@@ -40,7 +41,6 @@ public final class ReplicationMonitor {
     private final long unconfirmedNs;
     private final NanoClock clock;
     private long probeDueNs;
-    private long membershipVersion;
 
     /** By {@link Membership#id}. */
     private Int2ObjectHashMap<Peer> peers = new Int2ObjectHashMap<>();
@@ -54,7 +54,7 @@ public final class ReplicationMonitor {
      */
     public ReplicationMonitor(
             Aeron client,
-            ConsensusModule.Context module,
+            CorrectedContext module,
             NodeSettings settings,
             AeronUdpSocketSelector sockets,
             int datagramLength,
@@ -62,21 +62,21 @@ public final class ReplicationMonitor {
         clock = client.context().nanoClock();
         unconfirmedNs = PeerProgress.unconfirmed(clock.nanoTime());
         probeDueNs = clock.nanoTime();
+        this.module = module;
         this.sockets = sockets;
         this.datagramLength = datagramLength;
         this.probeSupport = probeSupport;
-        changeMembers(0, settings.peers(settings.membership().current()));
+        changeMembers(settings.peers(settings.membership().current()));
         consensus = client.addSubscription(
                 module.consensusChannel() + "|endpoint=" + settings.own().consensus(), module.consensusStreamId());
     }
 
     /** Keeps the evidence of the members that stay. */
-    public void changeMembers(long nextVersion, Map<Integer, MemberEndpoints> byId) {
+    public void changeMembers(Map<Integer, MemberEndpoints> byId) {
         Int2ObjectHashMap<Peer> next = new Int2ObjectHashMap<>();
         byId.forEach((id, address) -> next.put(id, knownOrNew(address)));
         peers = next;
         sockets.retainPeers(byId.values());
-        membershipVersion = nextVersion;
     }
 
     private Peer knownOrNew(MemberEndpoints address) {
@@ -93,7 +93,7 @@ public final class ReplicationMonitor {
 
     private void onFragment(DirectBuffer buffer, int offset, int length, Header frame) {
         header.wrap(buffer, offset);
-        if (frame.reservedValue() == membershipVersion
+        if (module.hears(frame.reservedValue())
                 && header.schemaId() == AppendPositionDecoder.SCHEMA_ID
                 && header.templateId() == AppendPositionDecoder.TEMPLATE_ID) {
             int follower = ack.wrapAndApplyHeader(buffer, offset, header).followerMemberId();

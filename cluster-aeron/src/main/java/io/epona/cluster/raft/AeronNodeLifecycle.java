@@ -14,6 +14,7 @@ import io.epona.cluster.log.RaftLogFileSupply;
 import io.epona.cluster.log.RaftLogRoom.Pressure;
 import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.net.AeronUdpSocketSelector;
+import io.epona.cluster.net.ClusterIdentity;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.progress.ReplicationMonitor;
@@ -245,6 +246,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
 
     void launch() throws IOException {
         wasVoter = settings.isVoter();
+        identify();
         MediaDriver.Context driver =
                 sockets.install(new MediaDriver.Context()).nameResolver(clusterSocketFactory.dnsCache());
         receiver = new RaftCommitReceiver(
@@ -291,7 +293,7 @@ public final class AeronNodeLifecycle implements AutoCloseable {
                 settings.memberList(current).describe(),
                 current.target().describe(learners),
                 isLearner);
-        replication.changeMembers(current.version(), settings.peers(current));
+        replication.changeMembers(settings.peers(current));
         clusterSocketFactory.protection().ifPresent(cipher -> cipher.setSuccessor(current.isSuccessor(settings.own())));
     }
 
@@ -333,7 +335,13 @@ public final class AeronNodeLifecycle implements AutoCloseable {
         onChange.run();
     }
 
+    private void identify() {
+        ClusterIdentity identity = clusterSocketFactory.identity();
+        module.identify(identity.clusterId(), identity.isStamping());
+    }
+
     private void publishStatus() {
+        identify();
         // A replay has a port of its own, so Aeron completes a catch-up even if the live log cannot arrive.
         boolean isLearnerDeaf = !wasVoter && !sockets.hasLiveLog();
         Role role = election != ElectionState.CLOSED || isLearnerDeaf

@@ -271,15 +271,6 @@ class MemberChangeRuleTest {
         assertEquals(MemberAdmission.PROCEED, admission('x', 2, RaftState.EMPTY));
     }
 
-    @Test
-    void shouldIgnoreTheMembershipOfAnotherCluster() {
-        begin("abc", "abx");
-        Membership own = Membership.configured(list("abc"));
-
-        assertEquals(own, MemberAdmission.latest(own, CLUSTER_ID + 1, reports.values()));
-        assertEquals(current, MemberAdmission.latest(own, CLUSTER_ID, reports.values()));
-    }
-
     @ParameterizedTest
     @CsvSource({"abc,abx,2", "abc,abcdx,4", "abcd,abcdx,4"})
     void shouldWaitUntilALearnerFollowsAndReachesEveryMember(String members, String target, int node) {

@@ -41,15 +41,6 @@ class MemberListRuleTest {
     }
 
     @Test
-    void shouldIgnoreAnotherClusterAtAFormerAddress() {
-        nodes.start(3, 0, 1, 2);
-        nodes.start(5, 4);
-        nodes.node(4).clusterId = 2;
-
-        assertEquals(List.of(0, 1, 2, 4), nodes.settle());
-    }
-
-    @Test
     void shouldReturnToTheRecordedListAloneBeforeAPledge() {
         nodes.start(3, 0, 1);
         nodes.settle();

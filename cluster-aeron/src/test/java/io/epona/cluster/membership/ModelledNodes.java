@@ -29,7 +29,6 @@ final class ModelledNodes {
         RaftState state = RaftState.EMPTY;
         RaftLogExtent log;
         long vote = -1;
-        long clusterId = 1;
         String reason = "";
 
         Node(int number) {
@@ -41,7 +40,7 @@ final class ModelledNodes {
         }
 
         MemberListReport report() {
-            return new MemberListReport(number, clusterId, configured, isParticipating(), recorded, state, log, vote);
+            return new MemberListReport(number, 1, configured, isParticipating(), recorded, state, log, vote);
         }
     }
 

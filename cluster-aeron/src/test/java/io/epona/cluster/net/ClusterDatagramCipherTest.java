@@ -31,7 +31,7 @@ class ClusterDatagramCipherTest {
     private static void giveKey(ClusterDatagramCipher from, ClusterDatagramCipher to) throws IOException {
         ByteArrayOutputStream key = new ByteArrayOutputStream();
         from.writeKey(new DataOutputStream(key));
-        to.readKey(new DataInputStream(new ByteArrayInputStream(key.toByteArray())));
+        to.readKey(new DataInputStream(new ByteArrayInputStream(key.toByteArray())), false);
     }
 
     @BeforeEach

@@ -41,6 +41,17 @@ class MemberDnsCacheTest {
         assertEquals(Optional.empty(), cache.changedAddress("mq2:" + PORT, FORMER));
         assertEquals(Optional.empty(), cache.changedAddress("", FORMER));
         assertEquals(Optional.empty(), cache.changedAddress(ENDPOINT, null));
-        assertEquals(Optional.empty(), cache.changedAddress(ENDPOINT, InetSocketAddress.createUnresolved("mq1", PORT)));
+    }
+
+    @Test
+    void shouldLeadNowhereFromWhenANameIsForgottenUntilItResolvesAgain() throws UnknownHostException {
+        InetSocketAddress nowhere = InetSocketAddress.createUnresolved("mq1", PORT);
+
+        cache.forget("mq1");
+
+        assertEquals(Optional.of(nowhere), cache.changedAddress(ENDPOINT, FIRST));
+        assertEquals(Optional.empty(), cache.changedAddress(ENDPOINT, nowhere));
+        cache.refresh("mq1");
+        assertEquals(Optional.of(FIRST), cache.changedAddress(ENDPOINT, nowhere));
     }
 }

@@ -55,7 +55,9 @@ final class RaftFaults {
         HANGING_DISK,
         FAILING_DISK,
         /** Followers are told that their leader has exited, although it has not. */
-        FALSE_HINT
+        FALSE_HINT,
+        /** A node of another cluster takes a member's place. */
+        STRANGER
     }
 
     private final SimulatedCluster cluster;
@@ -175,6 +177,7 @@ final class RaftFaults {
             case FAILING_DISK -> node.diskHealth.failFor(millis(random.nextInt(4_000)));
             case FALSE_HINT ->
                 nodes.stream().filter(each -> random.nextInt(4) > 0).forEach(SimulatedNode::suspectLeader);
+            case STRANGER -> network.estrange(node.id);
             default -> disturb(fault, node);
         }
     }

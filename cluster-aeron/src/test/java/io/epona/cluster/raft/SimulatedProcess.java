@@ -5,6 +5,7 @@ import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
 import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.cluster.net.ClusterIdentity;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.progress.ProbeSupport;
 import io.epona.cluster.simulation.SimulatedHost;
@@ -77,6 +78,7 @@ final class SimulatedProcess {
 
     void start(
             NodeSettings settings,
+            ClusterIdentity identity,
             Set<Correction> corrections,
             ClusterNodeCounters counters,
             RaftLogStartupRepair.Recovered log,
@@ -84,10 +86,13 @@ final class SimulatedProcess {
             Runnable onUnreadableLog)
             throws Exception {
         logFiles = new TearingDirectory(RaftLogStartupRepair.archive(settings.directory()), this::beforeFsync);
+        ClusterSocketFactory sockets = new ClusterSocketFactory(settings);
+        sockets.identity()
+                .follow(() -> isStranger() ? SimulatedStranger.CLUSTER_ID : identity.clusterId(), identity::isStamping);
         enter(() -> {
             lifecycle = new AeronNodeLifecycle(
                     settings,
-                    new ClusterSocketFactory(settings),
+                    sockets,
                     new AeronErrorLogger(
                             onUnreadableLog, cluster::nowNs, cause -> cluster.trace(node, "error " + cause)),
                     counters,
@@ -105,6 +110,10 @@ final class SimulatedProcess {
             // As systemd does at a logout. No election may need these files.
             NodeDataDirectories.delete(Path.of(settings.own().aeronDirectory()));
         });
+    }
+
+    private boolean isStranger() {
+        return cluster.network().isStranger(node);
     }
 
     private void beforeFsync() throws IOException {

@@ -19,6 +19,7 @@ import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.node.ClusterNode;
 import io.epona.cluster.peer.NodeStatusReport;
 import io.epona.cluster.peer.PeerStatusPoller;
+import io.epona.cluster.simulation.SimulatedNetwork;
 import io.epona.consensus.Correction;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -78,10 +79,15 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
 
     private Socket connect(MemberEndpoints address) throws IOException {
         SimulatedNode other = cluster.nodeAt(address);
+        SimulatedNetwork network = cluster.network();
+        if (network.isStranger(other.id) && !network.isStranger(machine.id)) {
+            return new SimulatedConnection(
+                    cluster.connections(), () -> network.isStranger(other.id), sockets, new SimulatedStranger());
+        }
         SimulatedRunner server = other.runner().orElseThrow(() -> new ConnectException("Connection refused"));
         return new SimulatedConnection(
                 cluster.connections(),
-                () -> !isDead && !server.isDead && cluster.network().isConnected(machine.id, other.id),
+                () -> !isDead && !server.isDead && network.isConnected(machine.id, other.id),
                 server.sockets,
                 server.node);
     }
@@ -222,7 +228,8 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
         hasLaunched = true;
         Set<Correction> corrections = machine.onLaunch();
         aeron = new SimulatedProcess(cluster, machine.id, machine.diskHealth);
-        assertDoesNotThrow(() -> aeron.start(settings, corrections, counters, log, onChange, node::scrub));
+        assertDoesNotThrow(
+                () -> aeron.start(settings, sockets.identity(), corrections, counters, log, onChange, node::scrub));
         return aeron.lifecycle();
     }
 

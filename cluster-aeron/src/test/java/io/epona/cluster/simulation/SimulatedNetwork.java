@@ -40,6 +40,7 @@ public final class SimulatedNetwork {
     private final List<LinkFault> faults = new ArrayList<>();
     private final Map<Integer, Integer> bufferLengths = new HashMap<>();
     private final Set<Integer> reportingDrops = new HashSet<>();
+    private final Set<Integer> strangers = new HashSet<>();
     private int overflowCount;
     private final List<LinkFault> firewalls = new ArrayList<>();
     private long flightCount;
@@ -204,16 +205,28 @@ public final class SimulatedNetwork {
         firewalls.clear();
     }
 
-    /** Whether a TCP connection between two nodes would work. */
+    /** Until the network heals, a node is one of another cluster, whose datagrams still pass. */
+    public void estrange(int node) {
+        strangers.add(node);
+    }
+
+    public boolean isStranger(int node) {
+        return strangers.contains(node);
+    }
+
+    /** Whether a TCP connection between two members would work. */
     public boolean isConnected(int one, int other) {
-        return faults.stream()
-                .filter(fault -> fault.channel == ALL_CHANNELS && fault.effect != Effect.DROP_SOME)
-                .noneMatch(fault ->
-                        fault.source == one && fault.target == other || fault.source == other && fault.target == one);
+        return !isStranger(one)
+                && !isStranger(other)
+                && faults.stream()
+                        .filter(fault -> fault.channel == ALL_CHANNELS && fault.effect != Effect.DROP_SOME)
+                        .noneMatch(fault -> fault.source == one && fault.target == other
+                                || fault.source == other && fault.target == one);
     }
 
     public void heal() {
         faults.clear();
+        strangers.clear();
         faults.addAll(firewalls);
         held.forEach(this::launch);
         held.clear();

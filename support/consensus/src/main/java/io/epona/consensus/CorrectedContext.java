@@ -29,6 +29,8 @@ public final class CorrectedContext extends ConsensusModule.Context {
     private Executor diskWaits = Runnable::run;
     private CorrectedAgent agent;
     private long membershipVersion;
+    private long knownClusterId;
+    private boolean isStamping;
     private String learners = "";
     private int doublings;
 
@@ -159,6 +161,30 @@ public final class CorrectedContext extends ConsensusModule.Context {
     /** The version of the last {@link #changeMembers}, or 0. */
     public long membershipVersion() {
         return membershipVersion;
+    }
+
+    /**
+     * Sets the id of this node's cluster. The module then hears no node whose messages carry another.
+     *
+     * @param id 0 if it is not known
+     * @param isToStamp whether the module's own messages carry it; an earlier release would drop those
+     */
+    public void identify(long id, boolean isToStamp) {
+        knownClusterId = id;
+        isStamping = isToStamp;
+    }
+
+    long knownClusterId() {
+        return knownClusterId;
+    }
+
+    long stampedClusterId() {
+        return isStamping ? knownClusterId : 0;
+    }
+
+    /** Whether the module hears a consensus message whose frame has this reserved value. */
+    public boolean hears(long stamp) {
+        return MessageStamp.matches(stamp, membershipVersion, knownClusterId);
     }
 
     boolean has(Correction correction) {

@@ -25,6 +25,7 @@ final class MemberListSwitch {
         this.agent = agent;
         this.context = context;
         publisher = (VersionedPublisher) agent.consensusPublisher;
+        publisher.setContext(context);
     }
 
     /** Installs the context's list if that has changed. Only between duty cycles. */

@@ -7,8 +7,9 @@ import io.epona.shaded.io.aeron.cluster.ConsensusModuleAgent;
 import org.agrona.DirectBuffer;
 
 /**
- * Drops the consensus messages of nodes with another member list, so that every quorum is one of a single list. Aeron
- * alone counts votes and acknowledgements by member number, from any machine. Confined to the module's thread.
+ * Drops the consensus messages of nodes of another cluster or with another member list, so that every quorum is one of
+ * a single list. Aeron alone counts votes and acknowledgements by member number, from any machine. Confined to the
+ * module's thread.
  */
 public final class VersionedAdapter extends ConsensusAdapter {
     private final VersionedPublisher publisher;
@@ -21,7 +22,7 @@ public final class VersionedAdapter extends ConsensusAdapter {
 
     @Override
     public void onFragment(DirectBuffer buffer, int offset, int length, Header header) {
-        if (header.reservedValue() == publisher.version()) {
+        if (publisher.matches(header.reservedValue())) {
             super.onFragment(buffer, offset, length, header);
         }
     }

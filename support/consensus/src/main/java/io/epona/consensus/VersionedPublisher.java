@@ -5,11 +5,11 @@ import io.aeron.logbuffer.BufferClaim;
 import io.epona.shaded.io.aeron.cluster.ConsensusPublisher;
 
 /**
- * Stamps each consensus message with the version of the sender's member list. The stamp is the frame's reserved value,
- * which Aeron leaves at 0, the version of a list that has never changed. A learner also sends under an id of its own,
+ * Gives each consensus message its {@link MessageStamp}. A learner also sends under an id of its own,
  * since it may have the number of the member that it is to replace. Confined to the module's thread.
  */
 public final class VersionedPublisher extends ConsensusPublisher {
+    private CorrectedContext context;
     private long version;
     private int idOffset;
 
@@ -18,7 +18,18 @@ public final class VersionedPublisher extends ConsensusPublisher {
 
     /** Called by Aeron in place of {@link BufferClaim#commit}. */
     public static void commit(BufferClaim claim, ConsensusPublisher publisher) {
-        claim.reservedValue(((VersionedPublisher) publisher).version).commit();
+        VersionedPublisher sender = (VersionedPublisher) publisher;
+        claim.reservedValue(MessageStamp.of(sender.version, sender.context.stampedClusterId()))
+                .commit();
+    }
+
+    void setContext(CorrectedContext module) {
+        context = module;
+    }
+
+    /** Whether a received stamp is that of a node of this cluster with this member list. */
+    boolean matches(long stamp) {
+        return MessageStamp.matches(stamp, version, context.knownClusterId());
     }
 
     long version() {

@@ -81,6 +81,11 @@ public final class HostAddressCache {
         return known.getOrDefault(host, List.of());
     }
 
+    /** Forgets the last known addresses of a host, which have proved to be wrong. */
+    public synchronized void forget(String host) {
+        known.remove(host);
+    }
+
     private List<InetAddress> lookUp(String host) throws UnknownHostException {
         List<InetAddress> addresses = List.of(resolver.lookUp(host));
         synchronized (this) {

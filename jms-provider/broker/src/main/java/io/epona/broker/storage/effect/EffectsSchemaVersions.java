@@ -69,6 +69,9 @@ public final class EffectsSchemaVersions implements JournaledState {
     /** The first version whose nodes recycle the files of their Raft log. An older one would take that for damage. */
     public static final int RECYCLED_RAFT_LOG = 24;
 
+    /** The first version whose consensus messages name their cluster. An older node would drop those. */
+    public static final int STAMPED_CONSENSUS = 24;
+
     /** These two are journaled as activations, which every release ignores below its active version. */
     private static final int RESTORED = 0;
 
