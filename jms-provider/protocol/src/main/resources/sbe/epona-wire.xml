@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/internals/wire-protocol.md describes each one.
      Add fields only at the end of a block, with sinceVersion, and never reuse an id. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="29" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="30" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -198,6 +198,9 @@
         <field name="retentionMs" id="17" type="int64" sinceVersion="28" />
         <!-- 1: the objects that the client creates count against quotas -->
         <field name="countsUsage" id="18" type="uint8" sinceVersion="28" />
+        <!-- As in Leadership -->
+        <field name="clusterId" id="19" type="int64" sinceVersion="30" />
+        <field name="term" id="20" type="int64" sinceVersion="30" />
         <data name="product" id="7" type="shortText" />
     </sbe:message>
     <sbe:message name="Disconnect" id="3">
@@ -688,6 +691,14 @@
         <group name="deliveries" id="5" dimensionType="groupSizeEncoding">
             <field name="deliveryId" id="1" type="int64" />
         </group>
+    </sbe:message>
+
+    <!-- In place of a handshake -->
+    <sbe:message name="QueryLeadership" id="300" sinceVersion="30" />
+    <sbe:message name="Leadership" id="301" sinceVersion="30">
+        <!-- 0: the broker is of no cluster, or that has no id yet -->
+        <field name="clusterId" id="1" type="int64" />
+        <field name="term" id="2" type="int64" />
     </sbe:message>
 
     <!-- Authentication: SCRAM-SHA-256, before Hello -->

@@ -161,6 +161,11 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
         return 0;
     }
 
+    /** The Raft term in which the owner leads the replicas; 0 if there are none. */
+    default long term() {
+        return 0;
+    }
+
     /** The bytes from the start of the oldest segment to the append position. */
     long logLength();
 

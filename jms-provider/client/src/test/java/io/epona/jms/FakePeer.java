@@ -147,6 +147,8 @@ final class FakePeer {
                 .forcedPromotionMs(0)
                 .sessionPermits((short) 0)
                 .countsUsage((short) 1)
+                .clusterId(0)
+                .term(0)
                 .product("fake");
         write(welcome.encodedLength());
     }

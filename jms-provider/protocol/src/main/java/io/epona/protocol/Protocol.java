@@ -5,7 +5,7 @@ public final class Protocol {
     /** The bytes {@code EPNA} at the start of the first frame's body. */
     public static final int MAGIC = 0x414E5045;
     /** The highest protocol version that this build speaks. */
-    public static final int VERSION = 29;
+    public static final int VERSION = 30;
 
     /** The lowest one: that of the first release. */
     public static final int MIN_VERSION = 7;
@@ -136,6 +136,9 @@ public final class Protocol {
 
     /** The first version whose broker sends a heartbeat soon after any input to which it has no other response. */
     public static final int PROMPT_HEARTBEAT_VERSION = 29;
+
+    /** The first version whose broker says which term of which cluster it leads. */
+    public static final int LEADERSHIP_VERSION = 30;
 
     /**
      * The first version in which a move's source reports its remaining keys, and the work that would stall consumers.

@@ -573,6 +573,7 @@ final class CoreComponents {
                 loop,
                 clock,
                 frames,
+                journal,
                 effects,
                 destinations.sendDestinations(),
                 deliveries.statistics(),

@@ -559,6 +559,11 @@ final class ReplicatingLeaderJournal implements Journal {
     }
 
     @Override
+    public long term() {
+        return term;
+    }
+
+    @Override
     public int maxRecordLength() {
         return journal.maxRecordLength();
     }

@@ -55,7 +55,7 @@ class CoreSimulationTest {
      * cover. Fragments end in the transport and never reach the core; {@code ClientBrokerSimulationTest} and
      * {@code FragmentTest} cover them. The model has one broker, so the frames of shards are left to
      * {@code ClientBrokerSimulationTest} and {@code FuzzingClientsTest}. So are those of the acknowledgement timeout,
-     * which the real client applies, and those of a send rate quota.
+     * which the real client applies, those of a send rate quota, and the search for a leader.
      */
     private static final Set<String> NOT_ON_THE_WIRE = Set.of(
             "Message",
@@ -74,6 +74,8 @@ class CoreSimulationTest {
             "BranchAge",
             "SendRateLimit",
             "ClientGone",
+            "QueryLeadership",
+            "Leadership",
             "Fragment",
             "FragmentsGranted",
             "FragmentsReceived",

@@ -9,10 +9,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The order in which the addresses of a URI are tried: each address of each host once per round. A round starts after
- * the address that was tried last, since that one has just failed. Event loop only, except {@link #resolve}.
+ * the address that was tried last, since that one has just failed, unless a leader is known at another. Event loop
+ * only, except {@link #resolve}.
  */
 final class BrokerAddressRotation {
     private final List<Host> hosts;
@@ -23,6 +25,9 @@ final class BrokerAddressRotation {
     private int remainingHosts;
     private InetSocketAddress last;
     private boolean hasSeveralAddresses;
+
+    /** The address with which this round starts; null for the one after {@link #last}. */
+    private InetSocketAddress first;
 
     BrokerAddressRotation(List<Host> hosts) {
         this.hosts = hosts;
@@ -40,7 +45,12 @@ final class BrokerAddressRotation {
         }
     }
 
-    void startRound() {
+    /** @param leader the last that was found among these hosts */
+    void startRound(Optional<Leader> leader) {
+        Optional<Leader> start = leader.filter(
+                known -> hosts.contains(known.host()) && !known.address().equals(last));
+        start.ifPresent(known -> hostIndex = hosts.indexOf(known.host()) - 1);
+        first = start.map(Leader::address).orElse(null);
         addresses.clear();
         // A broker in this JVM has no host, and is tried once.
         remainingHosts = Math.max(1, hosts.size());
@@ -76,6 +86,9 @@ final class BrokerAddressRotation {
         hasSeveralAddresses = preferred.size() > 1;
         addresses.addAll(preferred);
         all.stream().filter(address -> !preferred.contains(address)).forEach(addresses::add);
+        if (addresses.remove(first)) {
+            addresses.addFirst(first);
+        }
     }
 
     private static boolean isIpv6(InetSocketAddress address) {

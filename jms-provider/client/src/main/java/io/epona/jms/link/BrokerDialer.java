@@ -5,6 +5,7 @@ import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.EponaUri.Host;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.tls.ClientTls;
@@ -12,27 +13,41 @@ import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.Transports;
+import io.epona.protocol.wire.WelcomeDecoder;
 import io.epona.shaded.io.netty.util.concurrent.FutureListener;
 import io.epona.shaded.io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 
 /**
  * Tries the {@linkplain BrokerAddressRotation addresses of a URI} in turn. An attempt lasts until the owner reports its
  * success or failure. Its timeout does not run while it {@linkplain DialLimiter queues} for a broker that responds to
- * others. Event loop only.
+ * others. While an attempt or a link is silent, a {@link LeaderWatch} looks for a cluster's leader at the other
+ * addresses. Event loop only.
  */
 final class BrokerDialer {
+    /** After this time of an attempt, the other addresses are asked beside it. */
+    private static final long STAGGER_MS = 200;
+
+    /** A leader is silent if its heartbeat is this late. */
+    private static final long LATE_MS = 100;
+
+    /** The least silence for which the client leaves a broker that has accepted its socket. */
+    private static final long SILENCE_MS = 1_000 + LATE_MS;
+
+    private final SharedClientEventLoop.Lease lease;
     private final ClientLoop loop;
     private final ClientPlatform platform;
     private final SharedClientSocketPool sockets;
@@ -41,8 +56,12 @@ final class BrokerDialer {
     private final SharedDnsLookups lookups;
     private final Function<FrameLink, FrameListener> onConnected;
     private final Consumer<ErrorCodeAndText> onRoundFailed;
+    private final Runnable onAbandoned;
     private final int timeoutMs;
     private final Set<String> reasons = new LinkedHashSet<>();
+    /** The leaders for which attempts were abandoned since the last handshake, so that none causes that twice. */
+    private final Set<Leader> triedLeaders = new HashSet<>();
+
     private EponaUri uri;
     private BrokerAddressRotation brokerAddressRotation;
     /** The URI for the next round; null unless it has changed. */
@@ -65,7 +84,11 @@ final class BrokerDialer {
     private int attempt;
 
     private String target = "";
+    private Host host;
     private SharedClientSocketPool.SocketKey socketKey;
+
+    /** Of the current attempt or link; null if there is none, or only one address. */
+    private LeaderWatch watch;
     /** Whether the current attempt uses an existing shared socket. */
     private boolean isOnSharedSocket;
 
@@ -85,13 +108,17 @@ final class BrokerDialer {
 
     /**
      * @param onConnected creates the listener for a connected link
+     * @param onAbandoned closes the link of an attempt that is given up for a leader at another address
      * @param onRoundFailed receives the addresses that were tried, and why each failed
      */
     BrokerDialer(
             EponaUri uri,
             SharedClientEventLoop.Lease lease,
             Function<FrameLink, FrameListener> onConnected,
+            Runnable onAbandoned,
             Consumer<ErrorCodeAndText> onRoundFailed) {
+        this.lease = lease;
+        this.onAbandoned = onAbandoned;
         this.uri = uri;
         this.loop = lease.loop();
         this.platform = lease.platform();
@@ -113,7 +140,7 @@ final class BrokerDialer {
     }
 
     void startRound() {
-        allowRound();
+        resetRound();
         next();
     }
 
@@ -125,6 +152,12 @@ final class BrokerDialer {
 
     /** Treats the existing link as the current attempt; if it fails, a full round follows. */
     void allowRound() {
+        resetRound();
+        startAttempt();
+        watchAttempt(() -> false);
+    }
+
+    private void resetRound() {
         if (nextUri != null) {
             uri = nextUri;
             nextUri = null;
@@ -134,8 +167,60 @@ final class BrokerDialer {
         code = ErrorCode.CONNECT_FAILED;
         isRejected = false;
         isPeerSlow = false;
-        brokerAddressRotation.startRound();
-        startAttempt();
+        brokerAddressRotation.startRound(lease.leaders().get(uri.hosts()));
+    }
+
+    /**
+     * Abandons an attempt for a leader at another address: at once if its socket is not accepted, or if that leader
+     * succeeds the known one. Otherwise the broker may just be busy, and gets as much time as that of a link.
+     */
+    private void watchAttempt(BooleanSupplier awaitsAccept) {
+        if (brokerAddressRotation.areSeveral()) {
+            long startNs = loop.nowNs();
+            Optional<Leader> known = lease.leaders().get(uri.hosts());
+            Predicate<Leader> isBetter = leader -> !triedLeaders.contains(leader)
+                    && (awaitsAccept.getAsBoolean()
+                            || known.filter(leader::succeeds).isPresent()
+                            || loop.nowNs() - startNs >= TimeUnit.MILLISECONDS.toNanos(SILENCE_MS));
+            watch = new LeaderWatch(
+                    lease, uri, socketKey.address(), () -> startNs, STAGGER_MS, isBetter, this::switchTo);
+        }
+    }
+
+    private void switchTo(Leader leader) {
+        triedLeaders.add(leader);
+        remember(leader);
+        onAbandoned.run();
+        startRound();
+    }
+
+    private void remember(Leader leader) {
+        lease.leaders().put(uri.hosts(), leader);
+        silent.onOutcome(leader.address(), loop.nowNs(), true);
+    }
+
+    /**
+     * Ends the current attempt, whose handshake is complete, and watches its link until the next attempt.
+     *
+     * @param onSuccessor is called if the link is silent, and another node leads a later term
+     */
+    void onWelcomed(WelcomeDecoder welcome, FrameLink link, Consumer<Leader> onSuccessor) {
+        onSucceeded();
+        triedLeaders.clear();
+        boolean isLeader = welcome.protocolVersion() >= Protocol.LEADERSHIP_VERSION && welcome.clusterId() != 0;
+        if (isLeader && brokerAddressRotation.areSeveral()) {
+            Leader current = new Leader(host, socketKey.address(), welcome.clusterId(), welcome.term());
+            Consumer<Leader> onFound = this::remember;
+            lease.leaders().put(uri.hosts(), current);
+            watch = new LeaderWatch(
+                    lease,
+                    uri,
+                    current.address(),
+                    link::lastReadNs,
+                    Math.max(SILENCE_MS, welcome.heartbeatMs() + LATE_MS),
+                    other -> other.succeeds(current),
+                    onFound.andThen(onSuccessor));
+        }
     }
 
     private void startAttempt() {
@@ -177,6 +262,10 @@ final class BrokerDialer {
         isAccepted = false;
         cancelTimer();
         endTicket(DialLimiter.Outcome.FAILED);
+        if (watch != null) {
+            watch.stop();
+            watch = null;
+        }
     }
 
     private void endTicket(DialLimiter.Outcome outcome) {
@@ -264,9 +353,9 @@ final class BrokerDialer {
             target = "vm://" + uri.vmName();
             connectInVm(current);
         } else {
-            Host host = brokerAddressRotation.host();
-            target = host.name() + ":" + host.port();
-            lookups.resolve(host, addresses -> onResolved(current, addresses));
+            Host next = brokerAddressRotation.host();
+            target = next.name() + ":" + next.port();
+            lookups.resolve(next, addresses -> onResolved(current, addresses));
         }
     }
 
@@ -290,16 +379,16 @@ final class BrokerDialer {
     }
 
     private void connect(int current) {
+        host = brokerAddressRotation.host();
         socketKey = new SharedClientSocketPool.SocketKey(
-                brokerAddressRotation.nextAddress(),
-                uri.tls(),
-                uri.tls() == null ? null : brokerAddressRotation.host().name());
+                brokerAddressRotation.nextAddress(), uri.tls(), uri.tls() == null ? null : host.name());
         target = brokerAddressRotation.describe();
         enqueue(current, true);
     }
 
     private void enqueue(int current, boolean mayShare) {
         isOnSharedSocket = false;
+        watchAttempt(() -> !isAccepted && !isAwaitingTurn && !isOnSharedSocket);
         ticket = dials.enter(socketKey, timeoutMs, () -> onTurn(current, mayShare));
         isAwaitingTurn = ticket.isQueued();
         if (!isAwaitingTurn) {
@@ -335,7 +424,7 @@ final class BrokerDialer {
     private void probe(InetSocketAddress address) {
         if (silent.takeProbe(address)) {
             long startNs = loop.nowNs();
-            platform.connect(address, timeoutMs, new Transports.Endpoint(loop, BrokerDialer::discard))
+            platform.connect(address, timeoutMs, new Transports.Endpoint(loop, DiscardingFrameListener::closing))
                     .addListener(future -> silent.onOutcome(address, startNs, future.isSuccess()));
         }
     }
@@ -379,18 +468,7 @@ final class BrokerDialer {
                     .addListener(future -> onTcpOutcome.accept(future.isSuccess()))
                     .addListener(outcomeListener(current));
         } else {
-            SharedClientSocketPool.SocketKey wanted = socketKey;
-            // Reading certificate files can block.
-            CompletableFuture.supplyAsync(() -> engine(wanted), task -> platform.offload(task, "epona-client-tls"))
-                    .whenComplete((engine, failure) -> loop.execute(() -> dialSecurely(current, engine, failure)));
-        }
-    }
-
-    private static SSLEngine engine(SharedClientSocketPool.SocketKey socketKey) {
-        try {
-            return socketKey.tls().engine(socketKey.host(), socketKey.address().getPort());
-        } catch (TlsException e) {
-            throw new CompletionException(e);
+            socketKey.createEngine(lease, (engine, failure) -> dialSecurely(current, engine, failure));
         }
     }
 
@@ -443,11 +521,6 @@ final class BrokerDialer {
     }
 
     private FrameListener connected(int current, FrameLink link) {
-        return current == attempt ? onConnected.apply(link) : discard(link);
-    }
-
-    private static FrameListener discard(FrameLink link) {
-        link.close();
-        return new DiscardingFrameListener();
+        return current == attempt ? onConnected.apply(link) : DiscardingFrameListener.closing(link);
     }
 }

@@ -5,15 +5,20 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.text.Utf8;
+import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.AuthenticateEncoder;
 import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.HeartbeatEncoder;
 import io.epona.protocol.wire.HelloEncoder;
 import io.epona.protocol.wire.IsolationGrantedEncoder;
+import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.ProofEncoder;
+import io.epona.protocol.wire.QueryLeadershipEncoder;
 import io.epona.protocol.wire.ResumeCompleteEncoder;
 import io.epona.protocol.wire.ShardMapAppliedEncoder;
 import java.nio.charset.StandardCharsets;
+import org.agrona.MutableDirectBuffer;
 
 /** Encodes the connection-level frames: authentication, handshake, heartbeat and disconnect. */
 final class ConnectionFrameEncoder {
@@ -23,6 +28,21 @@ final class ConnectionFrameEncoder {
     private static final int MAX_REASON_LENGTH = 1024;
 
     private ConnectionFrameEncoder() {}
+
+    /** Writes a frame directly to a link. Event loop only. */
+    static void write(OutgoingFrame frame, FrameLink link) {
+        OutgoingFrameBuffer frames = OutgoingFrameBuffer.onHeap();
+        MutableDirectBuffer buffer = frames.begin(frame.maxLength());
+        frames.end(frame.encoding().encode(buffer, frames.offset(), new MessageHeaderEncoder()));
+        frames.writeTo(link);
+    }
+
+    static OutgoingFrame queryLeadership() {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            new QueryLeadershipEncoder().wrapAndApplyHeader(buffer, offset, header);
+            return Protocol.HEADER_LENGTH;
+        });
+    }
 
     static OutgoingFrame authenticate(String clientFirst) {
         byte[] text = clientFirst.getBytes(StandardCharsets.UTF_8);

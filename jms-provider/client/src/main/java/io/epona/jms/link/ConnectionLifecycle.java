@@ -98,7 +98,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         this.resumer = resumer;
         this.listener = listener;
         router = new InboundFrameRouter(routingTable, permits, shards, lease, writer, this::checkResumed, this::onMap);
-        dialer = new BrokerDialer(uri, lease, this::onConnected, this::onRoundFailed);
+        dialer = new BrokerDialer(uri, lease, this::onConnected, this::dropUnwelcomed, this::onRoundFailed);
         reconnects = new ReconnectScheduler(uri, loop, new ReconnectBackoff(random), dialer, this::onResumeTimeout);
         heartbeats = new Heartbeats(loop, writer, site);
         closer = new LinkCloser(loop, uri.option(UriOption.CONNECT_TIMEOUT_MS));
@@ -248,7 +248,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     /** @param loss the warning of a forced promotion; usually null */
     private void onAccepted(FrameReader from, WelcomeDecoder welcome, ErrorCodeAndText loss) {
-        dialer.onSucceeded();
+        dialer.onWelcomed(welcome, from.link(), successor -> heartbeats.onSuccessor(from, successor));
         repeats.onWelcomed(loop.nowNs());
         boolean isSameIncarnation = welcome.brokerIncarnation() == broker.incarnation();
         broker = BrokerProfile.of(welcome);

@@ -10,18 +10,15 @@ import io.epona.protocol.shard.ShardPromotion;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.FrameStream;
-import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.AuthenticatedDecoder;
 import io.epona.protocol.wire.ChallengeDecoder;
 import io.epona.protocol.wire.CutTokenDecoder;
 import io.epona.protocol.wire.DisconnectDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
-import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.ShardsPromotedDecoder;
 import io.epona.protocol.wire.WelcomeDecoder;
 import org.agrona.DirectBuffer;
-import org.agrona.MutableDirectBuffer;
 
 /**
  * Reads the frames of one link: handles the handshake, and passes later frames to the {@link InboundFrameRouter}. Event
@@ -109,13 +106,9 @@ final class FrameReader implements FrameListener, FragmentedFrame.Listener {
 
     /** Writes a frame directly, bypassing the connection's writer, which is attached only after the handshake. */
     void writeNow(OutgoingFrame frame) {
-        if (scope.hasFailed()) {
-            return;
+        if (!scope.hasFailed()) {
+            ConnectionFrameEncoder.write(frame, link);
         }
-        OutgoingFrameBuffer frames = OutgoingFrameBuffer.onHeap();
-        MutableDirectBuffer buffer = frames.begin(frame.maxLength());
-        frames.end(frame.encoding().encode(buffer, frames.offset(), new MessageHeaderEncoder()));
-        frames.writeTo(link);
     }
 
     /** Closes the link; the owner is notified. */

@@ -170,11 +170,21 @@ final class Heartbeats implements SilenceClock {
         return givesUpSooner || !sessions.stream().allMatch(session -> session.canReplaySends(arrivedNs));
     }
 
+    /** Closes a silent link, unless it has ended, because another node has been elected. */
+    void onSuccessor(FrameReader reader, Leader successor) {
+        if (reader.link() == link) {
+            drop(reader, "broker is silent, and another node leads its cluster: term=" + successor.term());
+        }
+    }
+
     private void drop(FrameReader reader, long silentNs) {
-        stop();
         long silentMs = TimeUnit.NANOSECONDS.toMillis(silentNs);
-        reader.end(new ErrorCodeAndText(
-                ErrorCode.PEER_SILENT, "heartbeat timeout, nothing received from the broker: silentMs=" + silentMs));
+        drop(reader, "heartbeat timeout, nothing received from the broker: silentMs=" + silentMs);
+    }
+
+    private void drop(FrameReader reader, String reason) {
+        stop();
+        reader.end(new ErrorCodeAndText(ErrorCode.PEER_SILENT, reason));
         reader.link().drop();
     }
 }

@@ -5,6 +5,7 @@ import io.epona.jms.session.CutTokens;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.transport.HostAddressCache;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -27,6 +28,9 @@ final class SharedClientEventLoop {
     /** Outlives the loop, for an application that has only one connection at a time. */
     private final HostAddressCache names = new HostAddressCache();
 
+    /** Likewise. */
+    private final KnownLeaders leaders = new KnownLeaders();
+
     private final Map<Lease, AtomicInteger> userCounts = new IdentityHashMap<>();
     /** The lease for new connections; null while there is none. */
     private Lease lease;
@@ -37,6 +41,8 @@ final class SharedClientEventLoop {
             SharedClientSocketPool sockets,
             DialLimiter dials,
             SilentAddresses silent,
+            KnownLeaders leaders,
+            Map<LeaderWatch.SearchKey, LeaderSearch> searches,
             KnownEpochs epochs,
             CutTokens cutTokens,
             IsolationTurns turns,
@@ -56,6 +62,8 @@ final class SharedClientEventLoop {
                     new SharedClientSocketPool(),
                     new DialLimiter(loop),
                     new SilentAddresses(loop),
+                    leaders,
+                    new HashMap<>(),
                     epochs,
                     new CutTokens(loop::nowNs),
                     new IsolationTurns(),

@@ -1,6 +1,7 @@
 package io.epona.jms.link;
 
 import io.epona.protocol.tls.ClientTls;
+import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import java.net.InetSocketAddress;
@@ -8,7 +9,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
+import javax.net.ssl.SSLEngine;
 
 /**
  * The open links by endpoint, so that a new connection can share one of their sockets. The frames of many connections
@@ -29,7 +34,21 @@ final class SharedClientSocketPool {
      * @param tls the key and trust material; null without TLS
      * @param host the name that the certificate was verified against; null without TLS
      */
-    record SocketKey(InetSocketAddress address, ClientTls tls, String host) {}
+    record SocketKey(InetSocketAddress address, ClientTls tls, String host) {
+        /** Creates the TLS engine on another thread, since that reads files. The result arrives on the event loop. */
+        void createEngine(SharedClientEventLoop.Lease lease, BiConsumer<SSLEngine, Throwable> onResult) {
+            CompletableFuture.supplyAsync(this::engine, task -> lease.platform().offload(task, "epona-client-tls"))
+                    .whenComplete((engine, failure) -> lease.loop().execute(() -> onResult.accept(engine, failure)));
+        }
+
+        private SSLEngine engine() {
+            try {
+                return tls.engine(host, address.getPort());
+            } catch (TlsException e) {
+                throw new CompletionException(e);
+            }
+        }
+    }
 
     /** Registers a link whose handshake has completed with a broker that supports socket sharing. */
     void add(SocketKey key, FrameLink link) {

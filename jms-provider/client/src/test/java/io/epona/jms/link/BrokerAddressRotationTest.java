@@ -11,6 +11,7 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class BrokerAddressRotationTest {
@@ -23,7 +24,7 @@ class BrokerAddressRotationTest {
     }
 
     private void startRound(String... resolved) {
-        addresses.startRound();
+        addresses.startRound(Optional.empty());
         addresses.nextHost();
         addresses.onResolved(addresses(resolved));
     }
@@ -41,7 +42,7 @@ class BrokerAddressRotationTest {
         HostAddressCache names = new HostAddressCache(host -> {
             throw new UnknownHostException(host);
         });
-        addresses.startRound();
+        addresses.startRound(Optional.empty());
         addresses.nextHost();
 
         addresses.onResolved(BrokerAddressRotation.resolve(addresses.host(), names));

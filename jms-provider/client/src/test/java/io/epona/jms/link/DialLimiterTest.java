@@ -79,7 +79,7 @@ class DialLimiterTest {
         Connection(String hosts) {
             EponaUri uri = EponaUri.parse("epona://" + hosts + "?connectTimeoutMs=" + CONNECT_TIMEOUT_MS
                     + "&resumeTimeoutMs=" + RESUME_TIMEOUT_MS);
-            dialer = new BrokerDialer(uri, lease, link -> onConnected(), reason -> onRoundFailed());
+            dialer = new BrokerDialer(uri, lease, link -> onConnected(), () -> {}, reason -> onRoundFailed());
             scheduler = new ReconnectScheduler(
                     uri, lease.loop(), new ReconnectBackoff(new Random(1)), dialer, reason -> givenUpCount++);
             scheduler.onLost("killed");

@@ -245,6 +245,10 @@ public final class ClientSocketHandler {
             authenticator.onAuthenticate(authenticate.clientFirst());
         } else if (frame instanceof HandshakeDecoder.Proof proof) {
             authenticator.onProof(proof.clientFinal());
+        } else if (frame instanceof HandshakeDecoder.QueryLeadership) {
+            frames.leadership(socket, acceptor.leadership());
+            socket.close();
+            onClosed();
         }
     }
 
@@ -354,7 +358,8 @@ public final class ClientSocketHandler {
                         acceptor.connections().promotions().siteState(),
                         connection.permits().grant(),
                         settings.xa().producerRetentionMs(),
-                        connection.quotas().isCounted()));
+                        connection.quotas().isCounted(),
+                        acceptor.leadership()));
         if (hasMap) {
             frames.shardMapChanged(socket, shards.shard(), shards.durableMap());
         }
@@ -375,8 +380,10 @@ public final class ClientSocketHandler {
         if (++silentHeartbeats > SILENT_HEARTBEATS) {
             fail(ErrorCode.PEER_SILENT, "nothing received: silentMs=" + SILENT_HEARTBEATS * heartbeatMs);
         } else {
-            // Of the three intervals that the client waits, this leaves half for a pause of the event loop.
-            if (TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - lastSentNs) >= heartbeatMs / 2) {
+            // Of the three intervals that the client waits, this leaves half for a pause of the event loop. A
+            // cluster skips none, since its clients look for another leader after little more than one interval.
+            if (acceptor.isClustered()
+                    || TimeUnit.NANOSECONDS.toMillis(loop.nanoTime() - lastSentNs) >= heartbeatMs / 2) {
                 frames.heartbeat(socket);
             }
             scheduleHeartbeat();

@@ -11,6 +11,7 @@ import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.memory.HeapBudget;
+import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.transport.FrameCpuPrefetcher;
 import java.security.SecureRandom;
@@ -33,6 +34,7 @@ public final class ConnectionAcceptor {
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final BrokerFrameEncoder frames;
+    private final Journal journal;
     private final JournalEffectWriter effects;
     private final SendDestinationRegistry sendDestinations;
     private final DeliveryStatistics statistics;
@@ -57,6 +59,7 @@ public final class ConnectionAcceptor {
             BrokerEventLoop loop,
             EpochClock clock,
             BrokerFrameEncoder frames,
+            Journal journal,
             JournalEffectWriter effects,
             SendDestinationRegistry sendDestinations,
             DeliveryStatistics statistics,
@@ -69,6 +72,7 @@ public final class ConnectionAcceptor {
         this.loop = loop;
         this.clock = clock;
         this.frames = frames;
+        this.journal = journal;
         this.effects = effects;
         this.sendDestinations = sendDestinations;
         this.statistics = statistics;
@@ -96,6 +100,14 @@ public final class ConnectionAcceptor {
      */
     FrameCpuPrefetcher prefetcher() {
         return destinationCpuPrefetcher.isUseful() ? destinationCpuPrefetcher : null;
+    }
+
+    boolean isClustered() {
+        return journal.isReplicated();
+    }
+
+    BrokerFrameEncoder.Leadership leadership() {
+        return new BrokerFrameEncoder.Leadership(journal.clusterId(), journal.term());
     }
 
     /** Returns a random id that distinguishes this incarnation of the broker from others. */

@@ -9,6 +9,7 @@ import io.epona.protocol.wire.DisconnectDecoder;
 import io.epona.protocol.wire.HelloDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.ProofDecoder;
+import io.epona.protocol.wire.QueryLeadershipDecoder;
 import org.agrona.DirectBuffer;
 
 /** Decodes the frames that open and end the connection on one socket. Event loop only. */
@@ -17,6 +18,9 @@ final class HandshakeDecoder {
 
     /** A frame of the handshake. */
     sealed interface HandshakeFrame {}
+
+    /** Takes the place of a handshake. */
+    record QueryLeadership() implements HandshakeFrame {}
 
     /** The SCRAM client-first message. */
     record Authenticate(String clientFirst) implements HandshakeFrame {}
@@ -78,6 +82,7 @@ final class HandshakeDecoder {
                 new Proof(new ProofDecoder()
                         .wrapAndApplyHeader(buffer, offset, header)
                         .clientFinal());
+            case QueryLeadershipDecoder.TEMPLATE_ID -> new QueryLeadership();
             default ->
                 throw new ProtocolViolationException(
                         ErrorCode.PROTOCOL_VIOLATION, "Hello must come first: template=" + header.templateId());

@@ -29,6 +29,7 @@ import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.DisconnectEncoder;
 import io.epona.protocol.wire.HeartbeatEncoder;
 import io.epona.protocol.wire.HeldRefusedEncoder;
+import io.epona.protocol.wire.LeadershipEncoder;
 import io.epona.protocol.wire.MessageHeaderEncoder;
 import io.epona.protocol.wire.PrefetchLimitEncoder;
 import io.epona.protocol.wire.ProducerCreditEncoder;
@@ -85,7 +86,11 @@ public final class BrokerFrameEncoder {
             SiteState site,
             int sessionPermits,
             long retentionMs,
-            boolean countsUsage) {}
+            boolean countsUsage,
+            Leadership leadership) {}
+
+    /** @param clusterId 0 for a single broker, and until a cluster has one */
+    public record Leadership(long clusterId, long term) {}
 
     public void welcome(ClientSocket socket, WelcomeFields fields) {
         byte[] product = text("Epona");
@@ -113,8 +118,19 @@ public final class BrokerFrameEncoder {
                 .sessionPermits((short) fields.sessionPermits())
                 .retentionMs(fields.retentionMs())
                 .countsUsage((short) (fields.countsUsage() ? 1 : 0))
+                .clusterId(fields.leadership().clusterId())
+                .term(fields.leadership().term())
                 .putProduct(product, 0, product.length);
         socket.end(HEADER + welcome.encodedLength());
+    }
+
+    public void leadership(ClientSocket socket, Leadership leadership) {
+        int length = HEADER + LeadershipEncoder.BLOCK_LENGTH;
+        new LeadershipEncoder()
+                .wrapAndApplyHeader(socket.begin(length), socket.offset(), header)
+                .clusterId(leadership.clusterId())
+                .term(leadership.term());
+        socket.end(length);
     }
 
     public void shardMapChanged(ClientSocket socket, int shard, ShardMap map) {

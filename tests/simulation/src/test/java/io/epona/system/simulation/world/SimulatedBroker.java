@@ -241,7 +241,22 @@ public final class SimulatedBroker {
 
     /** Recovers from the disk and, unless its site objects, listens; in a cluster, usually on the other node. */
     public void start() {
-        node = cluster == null || scheduler.random().nextInt(4) == 0 ? node : 1 - node;
+        startOn(cluster == null || scheduler.random().nextInt(4) == 0 ? node : 1 - node);
+    }
+
+    /** Like {@link #start}, for a cluster whose other node is elected. */
+    public void startOnOtherNode() {
+        startOn(1 - node);
+    }
+
+    /** Ends a cluster's leader without closing its sockets. */
+    public void vanish() {
+        network.kill(process, true);
+        cluster.loseLeader(scheduler.random());
+    }
+
+    private void startOn(int nextNode) {
+        node = nextNode;
         SimulatedProcess started = new SimulatedProcess(scheduler);
         process = started;
         core = null;
