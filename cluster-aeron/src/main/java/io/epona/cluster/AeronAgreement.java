@@ -236,6 +236,11 @@ public final class AeronAgreement implements Agreement {
     }
 
     @Override
+    public boolean leads(long term) {
+        return node != null && node.leads(term);
+    }
+
+    @Override
     public void stepDown() {
         membership().ifPresent(ClusterParticipation::stepDown);
     }

@@ -151,6 +151,11 @@ public final class ClusterParticipation {
         return current == null ? List.of() : current.stack();
     }
 
+    public boolean leads(long term) {
+        AeronNodeLifecycle current = node;
+        return current != null && current.leaderTerm() == term;
+    }
+
     public void propose(BatchId batchId, byte[] batch) {
         AeronNodeLifecycle current = node;
         if (current != null) {

@@ -150,6 +150,11 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
         }
     }
 
+    public boolean leads(long term) {
+        ClusterParticipation current = membership;
+        return current != null && current.leads(term);
+    }
+
     /** Records that the node's files are unfit, and makes it leave. Returns false if it has none. */
     public boolean resync(NodeResyncRequiredException cause) {
         if (!directory.isMember()) {

@@ -138,6 +138,14 @@ public interface Agreement extends AutoCloseable {
     }
 
     /**
+     * Whether this node still leads a term that it has begun. It must be false before the other nodes can learn that it
+     * has stepped down, and {@link Member#onDeposed} follows. Any thread; never blocks.
+     */
+    default boolean leads(long term) {
+        return true;
+    }
+
+    /**
      * Makes the leader step down shortly and stay out of the following election. Does nothing on a follower. Any
      * thread; never blocks.
      */

@@ -18,7 +18,6 @@ import io.epona.journal.timing.DurationHistogram;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.agrona.MutableDirectBuffer;
@@ -29,12 +28,6 @@ import org.agrona.MutableDirectBuffer;
  * discarded when the leader is deposed.
  */
 final class ReplicatingLeaderJournal implements Journal {
-    /**
-     * A shorter pause of the leader causes no election. It is the shortest heartbeat timeout, less the interval of the
-     * heartbeats.
-     */
-    private static final long MAX_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(200);
-
     private final SegmentJournal journal;
     private final ReplicationProgress progress;
     private final Agreement consensus;
@@ -42,6 +35,7 @@ final class ReplicatingLeaderJournal implements Journal {
     private final DurabilityListener listener;
     private final Consumer<ReplicatingLeaderJournal> onClose;
     private final long term;
+    private final LeadershipCheck leadership;
     private final IncrementalJournalSync backgroundSync;
     private final ClusterJournalSpace space;
     private final ReplicationBatchFinder finder;
@@ -55,9 +49,6 @@ final class ReplicatingLeaderJournal implements Journal {
     private LastCommittedJournalBatch lastProposed;
 
     private long sequence;
-    private long lastCheckNs;
-    /** The batch that must be committed before deliveries may continue. */
-    private long leadershipCheckSequence;
 
     private volatile long committedSequence;
     private long sealedPosition;
@@ -99,7 +90,7 @@ final class ReplicatingLeaderJournal implements Journal {
         this.progress = follower.progress();
         this.consensus = consensus;
         this.clock = clock;
-        lastCheckNs = clock.nanoTime();
+        leadership = new LeadershipCheck(consensus, term, clock.nanoTime());
         this.listener = listener;
         this.onClose = onClose;
         this.term = term;
@@ -203,32 +194,23 @@ final class ReplicatingLeaderJournal implements Journal {
         return isDue ? ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE) : known;
     }
 
-    /**
-     * Confirms the leadership after a possible pause of the process, to prevent this stale read:
-     * <ol>
-     * <li>The process is suspended. The others elect a new leader, which delivers a message.
-     * <li>The process resumes. Its clients are still connected, and the message is still in its memory.
-     * </ol>
-     * Only the current leader can commit a batch, even an empty one.
-     */
     @Override
     public boolean mayDeliver() {
         failOverIfDamaged();
         failOverIfSpared();
         space.update();
         long nowNs = clock.nanoTime();
-        if (nowNs - lastCheckNs > MAX_PAUSE_NS) {
+        if (leadership.hasPaused(nowNs)) {
             if (batch.isGroupOpen()) {
                 return false;
             }
             propose();
-            leadershipCheckSequence = sequence;
         }
-        lastCheckNs = nowNs;
+        leadership.onCycle(nowNs, sequence);
         if (lastProposed.logPosition() < snapshotLogPosition && !batch.isGroupOpen()) {
             propose();
         }
-        return committedSequence >= leadershipCheckSequence;
+        return leadership.mayDeliver(committedSequence);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.epona.server.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -42,6 +43,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -84,6 +87,21 @@ class FailoverTest {
     void stopNodes() {
         applications.shutdownNow();
         nodes.close();
+    }
+
+    @Test
+    void shouldDeliverNothingOnceItsConsensusModuleHasSteppedDown() {
+        try (JMSContext context = factory.createContext()) {
+            context.createProducer().send(context.createQueue("orders"), "order");
+
+            cluster.resign(0);
+
+            JMSConsumer consumer = context.createConsumer(context.createQueue("orders"));
+            Future<String> body = applications.submit(() -> consumer.receiveBody(String.class, 30_000));
+            assertThrows(TimeoutException.class, () -> body.get(300, TimeUnit.MILLISECONDS));
+            nodes.elect(1);
+            assertEquals("order", assertDoesNotThrow(() -> body.get()));
+        }
     }
 
     @Test

@@ -52,6 +52,7 @@ public final class InMemoryConsensus {
     private volatile int commonEffectsVersion = EffectsSchemaVersions.SUPPORTED;
     private long term;
     private int leader = NOBODY;
+    private volatile int resigned = NOBODY;
     private int deaf = NOBODY;
     private int late = NOBODY;
     private long length;
@@ -115,6 +116,11 @@ public final class InMemoryConsensus {
     synchronized void settle() {
         doubted.forEach(this::add);
         doubted = null;
+    }
+
+    /** Lets a node's consensus module know that it has stepped down, before that tells its broker. */
+    void resign(int node) {
+        resigned = node;
     }
 
     /** Notifies a node only that it is no longer the leader. */
@@ -340,6 +346,11 @@ public final class InMemoryConsensus {
         @Override
         public void reportReloadErrors(Supplier<String> check) {
             reloadErrors.put(number, check);
+        }
+
+        @Override
+        public boolean leads(long ledTerm) {
+            return resigned != number;
         }
 
         @Override
