@@ -161,6 +161,14 @@ public interface Journal extends JournalSegment.SegmentReferences, AutoCloseable
         return 0;
     }
 
+    /**
+     * Called at a graceful shutdown, after the last append and before the checkpoint. A cluster's leader may now block
+     * until its records are committed, and resign.
+     */
+    default void endAppends() {
+        // Closing flushes the records.
+    }
+
     /** The Raft term in which the owner leads the replicas; 0 if there are none. */
     default long term() {
         return 0;

@@ -312,6 +312,8 @@ public final class BrokerNode implements AutoCloseable {
         }
         site.filter(local -> isClustered()).ifPresent(this::linger);
         if (served != null) {
+            // With a second site, the leader has yet to end the log that it ships.
+            cluster.filter(member -> site.isEmpty()).ifPresent(LeaderFollowerStateMachine::resignEarly);
             served.close();
         }
         site.ifPresent(LocalSite::close);

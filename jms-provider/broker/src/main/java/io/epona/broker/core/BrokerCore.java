@@ -299,6 +299,7 @@ public final class BrokerCore {
         boolean isOrderly = code == ErrorCode.BROKER_CLOSING;
         if (isOrderly && isDurable) {
             connections.redeliveryFlags().onStopping();
+            journal.endAppends();
             checkpoints.finish(() -> LockSupport.parkNanos(STOP_PAUSE_NS));
         }
     }

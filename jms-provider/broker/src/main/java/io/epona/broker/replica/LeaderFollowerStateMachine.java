@@ -461,6 +461,17 @@ public final class LeaderFollowerStateMachine implements Agreement.Member, AutoC
         }
     }
 
+    /**
+     * Makes a leader that is about to be stopped leave the cluster before it writes its checkpoint and closes its
+     * files.
+     */
+    public void resignEarly() {
+        ReplicatingLeaderJournal journal = leaderJournal;
+        if (journal != null) {
+            journal.resignAfterAppends(this::close);
+        }
+    }
+
     /** Leaves the cluster; a thread waiting in {@link #open} gets an exception. */
     @Override
     public void close() {

@@ -65,7 +65,11 @@ final class ReplicatingLeaderJournal implements Journal {
     private volatile long snapshotLogPosition;
     private volatile boolean isDeposed;
     private volatile boolean isDiskAwaited;
+    private boolean isReleased;
     private boolean isClosed;
+
+    /** Null unless the node is stopping, and need not lead while it writes its checkpoint. */
+    private volatile Runnable resignation;
 
     /** A proposed batch, and its end position in this journal. */
     private record ProposedBatch(LastCommittedJournalBatch head, long end) {
@@ -550,15 +554,35 @@ final class ReplicatingLeaderJournal implements Journal {
         return journal.maxRecordLength();
     }
 
+    /** Makes {@link #endAppends} release this journal, and then leave the cluster in this way. Any thread. */
+    void resignAfterAppends(Runnable leave) {
+        resignation = leave;
+    }
+
+    @Override
+    public synchronized void endAppends() {
+        if (resignation != null) {
+            release();
+            resignation.run();
+        }
+    }
+
+    private void release() {
+        if (!isReleased) {
+            isReleased = true;
+            if (!isDamaged()) {
+                flush(DurabilityLevel.OS);
+            }
+            onClose.accept(this);
+        }
+    }
+
     /** Blocks until the committed records are written. Uncommitted proposals are discarded. */
     @Override
     public synchronized void close() {
         if (!isClosed) {
             isClosed = true;
-            if (!isDamaged()) {
-                flush(DurabilityLevel.OS);
-            }
-            onClose.accept(this);
+            release();
             journal.abandon();
         }
     }
