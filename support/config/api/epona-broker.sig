@@ -46,6 +46,7 @@ supr java.lang.Object
 
 CLSS public final io.epona.broker.BrokerNode
 intf java.lang.AutoCloseable
+meth public boolean awaitStart() throws java.lang.InterruptedException
 meth public boolean isClustered()
 meth public boolean isStalled(long)
 meth public io.epona.broker.replica.BatchId batchId()
@@ -112,7 +113,9 @@ meth public abstract void propose(io.epona.broker.replica.Place,byte[])
 meth public boolean changeMembers(long,java.lang.String)
 meth public boolean hasLogRoomForCopies()
 meth public boolean hasSpareRoom()
+meth public boolean hasStarted()
 meth public boolean isStalled(long)
+meth public boolean leads(long)
 meth public boolean resync(io.epona.broker.replica.NodeResyncRequiredException)
 meth public io.epona.broker.replica.PeerClocks peerClocks()
 meth public io.epona.journal.timing.DurationHistogram syncTimes()
@@ -322,6 +325,7 @@ meth public void onLeft()
 meth public void onSnapshot(long)
 meth public void onTerm(long,boolean)
 meth public void requestSync(long)
+meth public void resignEarly()
 supr java.lang.Object
 
 CLSS public final io.epona.broker.replica.LeadershipLostException

@@ -76,7 +76,7 @@ public final class AeronAgreement implements Agreement {
 
     // Null before the first admission
     private Closeable lock;
-    private PeerRequestServer server;
+    private volatile PeerRequestServer server;
     private volatile ClusterNode node;
 
     /** Runs the lifecycle after the last join; null before the first. */
@@ -233,6 +233,11 @@ public final class AeronAgreement implements Agreement {
     @Override
     public boolean resync(NodeResyncRequiredException cause) {
         return !isClosed && node != null && node.resync(cause);
+    }
+
+    @Override
+    public boolean hasStarted() {
+        return server != null || sockets.hasWaited();
     }
 
     @Override

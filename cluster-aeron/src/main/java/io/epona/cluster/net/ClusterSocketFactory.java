@@ -49,6 +49,8 @@ public final class ClusterSocketFactory {
     /** Null until it is decided. It then stays, so that all sockets of a node have the same address. */
     private volatile InetAddress bindAddress;
 
+    private volatile boolean hasWaited;
+
     /** @throws IllegalArgumentException if a certificate file cannot be used */
     public ClusterSocketFactory(NodeSettings settings) {
         this.settings = settings;
@@ -194,7 +196,13 @@ public final class ClusterSocketFactory {
         }
     }
 
+    /** Whether the node has had to wait for its name or its address. */
+    public boolean hasWaited() {
+        return hasWaited;
+    }
+
     private void pause() throws IOException {
+        hasWaited = true;
         try {
             if (stopped.await(ADDRESS_RETRY_MS, TimeUnit.MILLISECONDS)) {
                 throw new IOException("node was stopped");

@@ -36,6 +36,7 @@ import org.agrona.concurrent.SystemEpochClock;
  */
 public final class BrokerNode implements AutoCloseable {
     private static final AsyncLogger LOGGER = AsyncLogger.of(BrokerNode.class);
+    private static final long START_POLL_MS = 10;
 
     private final BrokerConfig config;
     private final Optional<LeaderFollowerStateMachine> cluster;
@@ -290,6 +291,23 @@ public final class BrokerNode implements AutoCloseable {
     /** Returns {@link #batchId} in the type that {@link Agreement} uses. */
     public Place place() {
         return Place.of(batchId());
+    }
+
+    /**
+     * Blocks until the node has its directory and its port for other nodes, or waits for a late address. It may not
+     * serve yet, since that can take other machines.
+     *
+     * @return false if the node has failed or was closed instead
+     */
+    public boolean awaitStart() throws InterruptedException {
+        while (!consensus()
+                .map(Agreement::hasStarted)
+                .orElseGet(() -> site.map(LocalSite::hasAgent).orElse(true))) {
+            if (end.await(START_POLL_MS, TimeUnit.MILLISECONDS)) {
+                return false;
+            }
+        }
+        return failure == null;
     }
 
     /** Blocks until the node is closed or has failed. */

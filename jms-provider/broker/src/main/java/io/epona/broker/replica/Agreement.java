@@ -138,6 +138,14 @@ public interface Agreement extends AutoCloseable {
     }
 
     /**
+     * Whether this node has opened its directory, and either listens for the other nodes or waits for its address. Any
+     * thread; never blocks.
+     */
+    default boolean hasStarted() {
+        return true;
+    }
+
+    /**
      * Whether this node still leads a term that it has begun. It must be false before the other nodes can learn that it
      * has stepped down, and {@link Member#onDeposed} follows. Any thread; never blocks.
      */

@@ -149,6 +149,11 @@ public final class LocalSite implements AutoCloseable {
         }
     }
 
+    /** Whether the journal is open, and an agent runs on it. Never blocks. */
+    public boolean hasAgent() {
+        return runner != null;
+    }
+
     /** The agent's status after its last call, or {@link SiteStatus#UNKNOWN} if there is no agent. Never blocks. */
     public SiteStatus lastStatus() {
         SiteAgentRunner current = runner;

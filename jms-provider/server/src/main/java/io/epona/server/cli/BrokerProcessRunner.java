@@ -4,6 +4,7 @@ import io.epona.broker.BrokerBuilder;
 import io.epona.broker.BrokerNode;
 import io.epona.broker.BrokerStartException;
 import io.epona.broker.EponaBroker;
+import io.epona.broker.replica.NotAMemberException;
 import io.epona.server.BuildVersion;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ClusterNodeConfigurer;
@@ -19,10 +20,12 @@ import io.epona.server.shell.CommandFailedException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,12 +33,17 @@ import org.slf4j.LoggerFactory;
  * Runs a broker or cluster node, with its HTTP server, for the lifetime of the process. Confined to one thread.
  *
  * @param isUntilStdinEnds whether the end of standard input also stops it
+ * @param reportsPermanentFailures whether a failure that no restart can end has an exit code of its own
  */
-record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStdinEnds, AuditLogOpener audit) {
+record BrokerProcessRunner(
+        ServerConfiguration configuration,
+        boolean isUntilStdinEnds,
+        boolean reportsPermanentFailures,
+        AuditLogOpener audit) {
     private static final Logger LOGGER = LoggerFactory.getLogger(BrokerProcessRunner.class);
 
-    BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStdinEnds) {
-        this(configuration, isUntilStdinEnds, new AuditLogOpener(configuration));
+    BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStdinEnds, boolean reportsPermanentFailures) {
+        this(configuration, isUntilStdinEnds, reportsPermanentFailures, new AuditLogOpener(configuration));
     }
 
     /**
@@ -126,15 +134,17 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         }
         if (node.failure().isEmpty()) {
             announceStarted(out);
-            // Not only once it serves: a follower or a standby never does, and the first node to start has no quorum.
-            SystemdNotifier.notifyReady();
             if (node.isClustered()) {
                 FollowerWarmUp.schedule(node, BrokerConfigurer.tls(configuration));
             }
         }
+        // Not only once it serves: a follower or a standby never does, and the first node to start has no quorum.
+        if (node.awaitStart()) {
+            SystemdNotifier.notifyReady();
+        }
         node.awaitEnd();
         signals.release();
-        return stop.report();
+        return exitCode(stop.report(), node.failure().orElse(null));
     }
 
     private BrokerNode startNode(BrokerBuilder builder, Consumer<EponaBroker> onServing) {
@@ -228,11 +238,20 @@ record BrokerProcessRunner(ServerConfiguration configuration, boolean isUntilStd
         }
     }
 
-    private static EponaBroker start(BrokerBuilder builder) throws CommandFailedException {
+    private EponaBroker start(BrokerBuilder builder) throws CommandFailedException {
         try {
             return builder.start();
         } catch (BrokerStartException e) {
-            throw new CommandFailedException(CliExitCode.START_REFUSED, CommandErrorReporter.cause(e), e);
+            throw new CommandFailedException(exitCode(CliExitCode.START_REFUSED, e), CommandErrorReporter.cause(e), e);
         }
+    }
+
+    /** @param failure null if there is none */
+    private int exitCode(int ordinary, Throwable failure) {
+        boolean isPermanent = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(cause -> cause instanceof NotAMemberException
+                        || cause instanceof BrokerStartException refused
+                                && refused.reason() == BrokerStartException.Reason.JOURNAL_DAMAGED);
+        return isPermanent && reportsPermanentFailures ? CliExitCode.PERMANENT_FAILURE : ordinary;
     }
 }

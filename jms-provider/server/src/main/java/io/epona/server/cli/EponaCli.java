@@ -49,7 +49,8 @@ import picocli.CommandLine.ScopeType;
             "1:failed; see standard error",
             "2:usage error",
             "3:the broker could not start; see standard error",
-            "4:the command ran, but its result is incomplete or needs attention"
+            "4:the command ran, but its result is incomplete or needs attention",
+            "78:a restart of the broker cannot help; only with --report-permanent-failures"
         })
 public final class EponaCli implements StandardStreams.Owner {
     private final StandardStreams streams;

@@ -63,6 +63,6 @@ final class FastRunArgumentParser {
                 configuration.override(ConfigKey.MEMORY, false);
             }
         }
-        return Optional.of(new BrokerProcessRunner(configuration, isUntilStdinEnds));
+        return Optional.of(new BrokerProcessRunner(configuration, isUntilStdinEnds, false));
     }
 }

@@ -39,7 +39,8 @@ import picocli.CommandLine.TypeConversionException;
             "0:stopped by SIGTERM or Ctrl-C",
             "1:the broker failed while running",
             "2:usage error",
-            "3:could not start: directory or address unavailable, or invalid configuration"
+            "3:could not start: directory or address unavailable, or invalid configuration",
+            "78:with --report-permanent-failures: a restart cannot help"
         })
 final class RunBrokerCommand implements Callable<Integer> {
     @ParentCommand
@@ -159,6 +160,11 @@ final class RunBrokerCommand implements Callable<Integer> {
             })
     private String clusterMembers;
 
+    @Option(
+            names = "--report-permanent-failures",
+            description = "Exit with 78 if a restart cannot help: the journal is damaged, or the node was removed.")
+    private boolean reportsPermanentFailures;
+
     @Option(names = "--until-stdin-ends", hidden = true, description = "Stop when standard input is closed.")
     private boolean isUntilStdinEnds;
 
@@ -200,7 +206,7 @@ final class RunBrokerCommand implements Callable<Integer> {
             out.flush();
             return CliExitCode.OK;
         }
-        return new BrokerProcessRunner(configuration, isUntilStdinEnds)
+        return new BrokerProcessRunner(configuration, isUntilStdinEnds, reportsPermanentFailures)
                 .run(cli.signals(), out, spec.commandLine().getErr());
     }
 

@@ -14,5 +14,8 @@ public final class CliExitCode {
     /** The command ran, but its result is incomplete or needs attention. */
     public static final int INCOMPLETE = 4;
 
+    /** Only on request: restarting the broker cannot help. Service managers know this code as {@code EX_CONFIG}. */
+    public static final int PERMANENT_FAILURE = 78;
+
     private CliExitCode() {}
 }
