@@ -33,6 +33,9 @@ public final class RaftLogFileSupply {
     private static final int BIG_WRITE_LENGTH = 128 * 1024;
 
     private static final long BUSY_NS = TimeUnit.MILLISECONDS.toNanos(50);
+    /** A longer step has waited for the disk. */
+    private static final long CACHED_STEP_NS = TimeUnit.MICROSECONDS.toNanos(300);
+
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(10);
 
     /** The next file is prepared this much faster than the log fills its last one. */
@@ -206,6 +209,11 @@ public final class RaftLogFileSupply {
             spare = beginSpare();
         }
         preparedLength = spare.step(length);
+        long endNs = clock.nanoTime();
+        if (endNs - nowNs > CACHED_STEP_NS && busyUntilNs - endNs > 0) {
+            // A purged file that has left the page cache takes as much of the volume's bandwidth as zeros do.
+            pausedUntilNs = endNs + BUSY_NS;
+        }
         if (preparedLength == layout.segmentLength()) {
             spare.close();
             spare = null;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The writer and the file supply on real files, and what recovery finds in those after a power loss. */
 class RaftLogWriterTest {
@@ -45,6 +46,7 @@ class RaftLogWriterTest {
     private long end;
     private long purgedEnd;
     private long nowNs;
+    private long stepNs;
     private long syncNs = SLOW_NS;
     private int wakeCount;
     private boolean isFsyncFailing;
@@ -57,12 +59,17 @@ class RaftLogWriterTest {
             }
         });
         var spareLayout = new RaftLogSpare.Layout(FILE_LENGTH, FILE_LENGTH);
-        supply = new RaftLogFileSupply(directory, spareLayout, FILE_LENGTH, () -> nowNs, () -> {});
+        supply = new RaftLogFileSupply(directory, spareLayout, FILE_LENGTH, this::readSupplyClock, () -> {});
         supply.configure(true, true);
         writer = new RaftLogWriter(supply, () -> nowNs, spentNs -> syncNs, () -> wakeCount++);
         writer.open(0, 0, FILE_LENGTH, 0);
         var layout = new AeronArchiveRecording.Layout(FILE_LENGTH, FILE_LENGTH, FIRST_TERM_ID, 8_192);
         log = new AeronArchiveRecording(archive, 0, 0, AeronArchiveRecording.OPEN, layout, true);
+    }
+
+    private long readSupplyClock() {
+        nowNs += stepNs;
+        return nowNs;
     }
 
     @AfterEach
@@ -214,6 +221,16 @@ class RaftLogWriterTest {
 
         assertFalse(hasStaleBytes());
         assertEquals(List.of("0-" + 3 * FILE_LENGTH + ".rec"), directory.list());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldRecycleBesideLargeWritesOnlyWhatThePageCacheHolds(boolean isCached) throws IOException {
+        stepNs = isCached ? 0 : SLOW_NS;
+
+        writeUpTo(2L * FILE_LENGTH + FILE_LENGTH / 2, FILE_LENGTH / 2, 0);
+
+        assertEquals(isCached, hasStaleBytes());
     }
 
     @Test
