@@ -30,6 +30,7 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -363,9 +364,11 @@ public final class AeronUdpSocketSelector implements PortManager, AutoCloseable 
             try {
                 return to.isUnresolved() ? length : sendDatagramChannel.send(datagram, to);
             } catch (IOException e) {
-                sendErrors.add(to.getAddress(), e);
-                return length;
+                sendErrors.add(to.getAddress(), e.getMessage());
+            } catch (UnsupportedAddressTypeException e) {
+                sendErrors.add(to.getAddress(), "this node's sockets are of another IP version");
             }
+            return length;
         }
     }
 

@@ -8,6 +8,7 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +65,7 @@ final class FailoverPortProber implements AutoCloseable {
                 port.sentNs = nowNs;
                 try {
                     open().send(UdpReachabilityProbe.probe(length), port.address);
-                } catch (IOException e) {
+                } catch (IOException | UnsupportedAddressTypeException e) {
                     LOGGER.debug("probe is not sent: to={} cause={}", port.address, e.toString());
                 }
             }

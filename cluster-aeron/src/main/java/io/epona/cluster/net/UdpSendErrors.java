@@ -1,6 +1,5 @@
 package io.epona.cluster.net;
 
-import java.io.IOException;
 import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -41,10 +40,10 @@ final class UdpSendErrors {
         this.clock = clock;
     }
 
-    void add(InetAddress host, IOException cause) {
+    void add(InetAddress host, String cause) {
         long nowNs = clock.nanoTime();
         Errors errors = byHost.computeIfAbsent(host, absent -> new Errors(nowNs));
-        errors.cause = cause.getMessage();
+        errors.cause = cause;
         errors.firstNs = nowNs - errors.lastNs > LASTING_NS ? nowNs : errors.firstNs;
         errors.lastNs = nowNs;
         if (nowNs - errors.loggedNs >= LOG_INTERVAL_NS) {

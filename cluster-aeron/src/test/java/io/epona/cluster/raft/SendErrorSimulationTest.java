@@ -55,6 +55,22 @@ class SendErrorSimulationTest {
         });
     }
 
+    @Test
+    void shouldGoOnBesideAMemberWhoseNameLeadsToAnotherIpVersion() throws Exception {
+        run(cluster -> {
+            cluster.monitor((node, state) -> {});
+            cluster.awaitRecovery(cluster::startAll);
+            SimulatedNode leader = cluster.leader();
+            cluster.nodes().get(2).kill();
+
+            cluster.network().changeIpVersion(2);
+
+            cluster.await(
+                    () -> {}, "error is not reported", () -> sendErrors(leader).contains("IP version"));
+            return cluster.awaitService(() -> {});
+        });
+    }
+
     private static RaftSimulation.Result run(RaftSimulation.Scenario scenario) throws Exception {
         return new RaftSimulation(2, EnumSet.allOf(Correction.class)).run(3, 1_000, cluster -> {
             cluster.preferLeaders(Set.of(0));

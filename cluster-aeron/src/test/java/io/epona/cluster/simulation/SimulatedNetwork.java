@@ -4,6 +4,7 @@ import io.epona.cluster.base.MemberEndpoints;
 import java.net.BindException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
+import java.nio.channels.UnsupportedAddressTypeException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,6 +42,10 @@ public final class SimulatedNetwork {
     private final Map<Integer, Integer> bufferLengths = new HashMap<>();
     private final Set<Integer> reportingDrops = new HashSet<>();
     private final Set<Integer> strangers = new HashSet<>();
+
+    /** Null unless {@link #changeIpVersion} was called. */
+    private MemberEndpoints otherIpVersion;
+
     private int overflowCount;
     private final List<LinkFault> firewalls = new ArrayList<>();
     private long flightCount;
@@ -108,6 +113,17 @@ public final class SimulatedNetwork {
     /** From now on, a host's calls fail where a link would {@link Effect#DROP} a datagram, as without a route. */
     public void reportDrops(int node) {
         reportingDrops.add(node);
+    }
+
+    /** From now on, a member's name leads to an address of another IP version than the sockets'. */
+    public void changeIpVersion(int node) {
+        otherIpVersion = members.get(node);
+    }
+
+    void requireIpVersion(int targetPort) {
+        if (otherIpVersion != null && targetPort - channelOf(targetPort) == otherIpVersion.port()) {
+            throw new UnsupportedAddressTypeException();
+        }
     }
 
     /** Throws if the port is a member's, and the host has no route to that member. The port may be closed. */

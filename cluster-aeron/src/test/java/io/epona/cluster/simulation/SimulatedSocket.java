@@ -54,6 +54,7 @@ final class SimulatedSocket extends DatagramChannel {
 
     @Override
     public int send(ByteBuffer buffer, SocketAddress target) throws IOException {
+        host.network.requireIpVersion(((InetSocketAddress) target).getPort());
         byte[] content = new byte[buffer.remaining()];
         buffer.get(content);
         if (!host.isDead()) {
