@@ -24,6 +24,7 @@ class ServerSessionErrorTest extends JmsTest {
     private final BlockingQueue<String> handled = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> failures = new LinkedBlockingQueue<>();
     private final AtomicInteger failuresToCome = new AtomicInteger(1);
+    private final BlockingQueue<Thread> serverThreads = new LinkedBlockingQueue<>();
 
     /** Where the first message hits the error. */
     private enum FailurePoint {
@@ -54,7 +55,9 @@ class ServerSessionErrorTest extends JmsTest {
                 @Override
                 public void start() {
                     fail(FailurePoint.START, planted);
-                    new Thread(session).start();
+                    Thread thread = new Thread(session);
+                    serverThreads.add(thread);
+                    thread.start();
                 }
             };
         };
@@ -82,6 +85,11 @@ class ServerSessionErrorTest extends JmsTest {
             for (String text : List.of("1", "2", "3")) {
                 producer.send(sending.createTextMessage(text));
                 texts.add(handled.poll(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+            }
+
+            // An earlier thread may have handled the message of a later one, which must not find the session closed.
+            for (Thread thread : serverThreads) {
+                thread.join(TIMEOUT_MS);
             }
 
             assertEquals(Set.of("1", "2", "3"), texts);
