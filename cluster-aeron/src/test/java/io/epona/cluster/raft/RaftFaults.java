@@ -187,6 +187,24 @@ final class RaftFaults {
         inject(random.nextBoolean() ? Fault.POWER_LOSS : Fault.POWER_LOSS_EVERYWHERE, pick(nodes));
     }
 
+    /** Restarts a node at a new address, which each other node learns at another time. Needs host names. */
+    void moveNode() throws Exception {
+        SimulatedNode node = pickNode();
+        disturb(pick(List.of(Fault.KILL, Fault.POWER_LOSS, Fault.SHUTDOWN)), node);
+        cluster.trace(node.id, "fault: moves");
+        cluster.addresses().move(node.id, random);
+    }
+
+    /** Runs a clone of a node until the faults end. */
+    void cloneNode() throws Exception {
+        SimulatedNode node = pickNode();
+        if (node.isUp() && !node.isDamaged()) {
+            cluster.trace(node.id, "fault: is cloned");
+            coverage.add(node.isServing() ? "clone of a leader" : "clone of a follower");
+            cluster.startClone(node);
+        }
+    }
+
     private void losePowerWhileWriting(SimulatedNode writing, List<SimulatedNode> targets) throws Exception {
         cluster.run(random.nextInt(3) == 0 ? 0 : millis(200), writing::isWriting);
         for (SimulatedNode target : targets) {
@@ -267,8 +285,9 @@ final class RaftFaults {
         return erased.contains(node);
     }
 
-    /** Heals all links and disks, and resumes the paused nodes. */
-    void end() {
+    /** Heals all links and disks, resumes the paused nodes, and ends a clone. */
+    void end() throws Exception {
+        cluster.endClone();
         network.heal();
         for (SimulatedNode node : nodes) {
             restartNs[node.id] = 0;

@@ -25,6 +25,7 @@ final class RaftSimulation {
     private static final int FAULT_COUNT = 24;
     private static final int RESTART_COUNT = 8;
     private static final int RECYCLING_FAULT_COUNT = 3;
+    private static final int ADDRESS_CHANGE_COUNT = 4;
 
     /** No socket is real, but the ports name the nodes' shared memory, so they must differ between JVMs. */
     private static final List<MemberEndpoints> MEMBERS = LoopbackMembers.create(SimulatedMembers.MACHINES).stream()
@@ -141,6 +142,30 @@ final class RaftSimulation {
         });
     }
 
+    /**
+     * Members with host names move to other addresses while name servers are late, and are cloned, during other
+     * faults.
+     */
+    Result runAddressChanges() throws Exception {
+        List<MemberEndpoints> named = MEMBERS.subList(0, random.nextInt(3) == 0 ? 5 : 3).stream()
+                .map(member -> new MemberEndpoints("mq" + MEMBERS.indexOf(member) + ".test", member.port()))
+                .toList();
+        return run(named, 1_000, cluster -> {
+            RaftFaults faults = new RaftFaults(cluster, random, coverage);
+            cluster.monitor((node, state) -> {});
+            cluster.awaitRecovery(cluster::startAll);
+            for (int count = 0; count < ADDRESS_CHANGE_COUNT; count++) {
+                faults.cloneNode();
+                faults.next();
+                faults.moveNode();
+                faults.next();
+                faults.end();
+                cluster.awaitRecovery(faults::restartNodes);
+            }
+            return cluster.awaitService(faults::restartNodes);
+        });
+    }
+
     /** Restarts one node at a time, with or without the corrections, as a rolling upgrade and its rollback do. */
     Result runUpgrade() throws Exception {
         return runRandom(cluster -> {
@@ -164,16 +189,19 @@ final class RaftSimulation {
     }
 
     Result run(int nodeCount, int electionTimeoutMs, Scenario scenario) throws Exception {
+        return run(MEMBERS.subList(0, nodeCount), electionTimeoutMs, scenario);
+    }
+
+    private Result run(List<MemberEndpoints> members, int electionTimeoutMs, Scenario scenario) throws Exception {
         // In memory if possible, since a trial syncs thousands of times.
         Path memory = Path.of("/dev/shm");
         Path directory = Files.isWritable(memory)
                 ? Files.createTempDirectory(memory, "epona-raft-")
                 : Files.createTempDirectory("epona-raft-");
-        SimulatedCluster cluster =
-                new SimulatedCluster(MEMBERS.subList(0, nodeCount), electionTimeoutMs, directory, random, corrections);
+        SimulatedCluster cluster = new SimulatedCluster(members, electionTimeoutMs, directory, random, corrections);
         try {
             // Where a link drops datagrams, the sends of every other node fail with an error.
-            IntStream.range(0, nodeCount)
+            IntStream.range(0, members.size())
                     .filter(node -> (seed + node) % 2 == 0)
                     .forEach(cluster.network()::reportDrops);
             long recoveryMs = scenario.run(cluster);

@@ -1,11 +1,17 @@
 package io.epona.cluster.raft;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
+
+import io.epona.broker.replica.LastCommittedJournalBatch;
 import io.epona.cluster.ClusterSettings;
+import io.epona.cluster.base.ClusterNodeCounters;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.MembershipStore;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.clock.SteadyClock;
+import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.membership.NodeState;
 import io.epona.cluster.simulation.SimulatedDisk;
 import io.epona.cluster.simulation.SimulatedHost.Task;
@@ -15,6 +21,7 @@ import io.epona.journal.disk.StorageDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +60,8 @@ final class SimulatedCluster {
     private final Map<Integer, List<MemberEndpoints>> configured = new HashMap<>();
     private final Random random;
     private final SimulatedNetwork network;
+    private final SimulatedAddresses addresses;
+    private final Path directory;
     private final RaftInvariants invariants;
     private final List<SimulatedNode> nodes = new ArrayList<>();
     private final List<String> trace = new ArrayList<>();
@@ -71,6 +80,9 @@ final class SimulatedCluster {
     private long proposalDueNs;
     private Throwable failure;
 
+    /** Null unless a clone of a node runs. */
+    private SimulatedProcess clone;
+
     SimulatedCluster(
             List<MemberEndpoints> members,
             int electionTimeoutMs,
@@ -81,6 +93,8 @@ final class SimulatedCluster {
         this.members = members;
         this.random = random;
         network = new SimulatedNetwork(members, this::nowNs, new Random(random.nextLong()));
+        addresses = new SimulatedAddresses(members, this::nowNs);
+        this.directory = directory;
         invariants = new RaftInvariants(members.size());
         proposalIntervalMs = random.nextBoolean() ? 40 : 200;
         this.electionTimeoutMs = electionTimeoutMs;
@@ -143,12 +157,12 @@ final class SimulatedCluster {
         return coverage;
     }
 
-    NodeSettings settings(int machine, Path directory) {
+    NodeSettings settings(int machine, Path files) {
         List<MemberEndpoints> list = configured(machine).addresses();
         return new NodeSettings(
                 list.indexOf(address(machine)),
-                new MembershipStore(new MemberList(list), directory),
-                directory,
+                new MembershipStore(new MemberList(list), files),
+                files,
                 isMonitored ? SHORT_LOG_LENGTH : ClusterSettings.MIN_LOG_LENGTH,
                 electionTimeoutMs,
                 isMonitored ? NodeSettings.MAX_CONTROL_MTU : MTU,
@@ -156,7 +170,9 @@ final class SimulatedCluster {
                 null,
                 false,
                 preferredLeaders,
-                0);
+                0,
+                "",
+                addresses.nameServerOf(machine));
     }
 
     /** Affects the nodes that start from now on. */
@@ -178,6 +194,41 @@ final class SimulatedCluster {
 
     SimulatedNetwork network() {
         return network;
+    }
+
+    SimulatedAddresses addresses() {
+        return addresses;
+    }
+
+    /**
+     * Starts Aeron on a copy of a running node's files, at an address to which no name leads. This is a clone that
+     * neither its wait for its own name nor encryption keeps out. It replaces an earlier clone.
+     */
+    void startClone(SimulatedNode original) throws Exception {
+        endClone();
+        Path files = directory.resolve("clone");
+        original.disk.cloneTo(files);
+        SimulatedRunner runner = original.runner().orElseThrow();
+        LastCommittedJournalBatch head = runner.broker().head();
+        clone = new SimulatedProcess(this, original.id, addresses.unused(), new SimulatedDiskHealth(this::nowNs));
+        clone.start(
+                settings(original.id, files),
+                runner.identity(),
+                EnumSet.allOf(Correction.class),
+                new ClusterNodeCounters(),
+                new RaftLogStartupRepair(files).recover(head.batchId(), head.logPosition()),
+                () -> {},
+                () -> {});
+    }
+
+    void endClone() throws Exception {
+        if (clone != null) {
+            SimulatedProcess ending = clone;
+            clone = null;
+            ending.kill();
+            ending.shutDown();
+            NodeDataDirectories.delete(directory.resolve("clone"));
+        }
     }
 
     RaftInvariants invariants() {
@@ -252,8 +303,11 @@ final class SimulatedCluster {
         for (SimulatedNode node : nodes) {
             nextNs = Math.min(nextNs, node.dueNs());
         }
-        nowNs = Math.max(nowNs, nextNs);
+        nowNs = Math.max(nowNs, Math.min(nextNs, cloneDueNs()));
         network.deliver();
+        if (failure == null && cloneDueNs() <= nowNs) {
+            turnClone();
+        }
         if (nowNs >= proposalDueNs) {
             proposalDueNs = nowNs + TimeUnit.MILLISECONDS.toNanos(1 + random.nextInt(proposalIntervalMs));
             nodes.forEach(node -> node.proposeAtRandom());
@@ -262,6 +316,19 @@ final class SimulatedCluster {
             if (failure == null && node.dueNs() <= nowNs) {
                 turn(node);
             }
+        }
+    }
+
+    private long cloneDueNs() {
+        return clone == null ? Long.MAX_VALUE : clone.dueNs();
+    }
+
+    private void turnClone() {
+        try {
+            clone.turn();
+            assertFalse(clone.isRunning() && clone.isElected(), "a clone was elected");
+        } catch (Exception | AssertionError e) {
+            fail(e);
         }
     }
 
@@ -336,6 +403,7 @@ final class SimulatedCluster {
     /** Ends all processes, also after a failure. */
     void close() throws Exception {
         fail(new IllegalStateException("cluster is closed"));
+        endClone();
         for (SimulatedNode node : nodes) {
             node.shutDown();
         }

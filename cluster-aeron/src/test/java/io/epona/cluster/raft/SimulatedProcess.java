@@ -1,6 +1,7 @@
 package io.epona.cluster.raft;
 
 import io.epona.cluster.base.ClusterNodeCounters;
+import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.files.ResyncPinnedFiles;
@@ -16,6 +17,7 @@ import io.epona.shaded.io.aeron.cluster.ElectionState;
 import io.epona.shaded.io.aeron.cluster.service.Cluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,11 +69,11 @@ final class SimulatedProcess {
     private boolean sendsHeartbeats;
     private boolean hasWriteFailed;
 
-    SimulatedProcess(SimulatedCluster cluster, int node, SimulatedDiskHealth disk) {
+    SimulatedProcess(SimulatedCluster cluster, int node, InetAddress address, SimulatedDiskHealth disk) {
         this.disk = disk;
         this.cluster = cluster;
         this.node = node;
-        host = new SimulatedHost(node, cluster.network(), this::block);
+        host = new SimulatedHost(node, address, cluster.network(), this::block);
         boolean isQuick = (node + TimeUnit.NANOSECONDS.toMillis(cluster.nowNs())) % 3 == 0;
         healthySyncNs = isQuick ? QUICK_SYNC_NS : SimulatedDiskHealth.HEALTHY_SYNC_NS;
     }
@@ -87,6 +89,9 @@ final class SimulatedProcess {
             throws Exception {
         logFiles = new TearingDirectory(RaftLogStartupRepair.archive(settings.directory()), this::beforeFsync);
         ClusterSocketFactory sockets = new ClusterSocketFactory(settings);
+        for (MemberEndpoints member : settings.members()) {
+            SimulatedAddresses.lookUp(member, settings, sockets);
+        }
         sockets.identity()
                 .follow(() -> isStranger() ? SimulatedStranger.CLUSTER_ID : identity.clusterId(), identity::isStamping);
         enter(() -> {

@@ -15,6 +15,7 @@ import io.epona.cluster.log.RaftLogStartupRepair;
 import io.epona.cluster.membership.ClusterParticipation;
 import io.epona.cluster.membership.NodeLifecycle;
 import io.epona.cluster.membership.NodeState;
+import io.epona.cluster.net.ClusterIdentity;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.node.ClusterNode;
 import io.epona.cluster.peer.NodeStatusReport;
@@ -23,7 +24,9 @@ import io.epona.cluster.simulation.SimulatedNetwork;
 import io.epona.consensus.Correction;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +83,14 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
     private Socket connect(MemberEndpoints address) throws IOException {
         SimulatedNode other = cluster.nodeAt(address);
         SimulatedNetwork network = cluster.network();
-        if (network.isStranger(other.id) && !network.isStranger(machine.id)) {
+        InetAddress host = SimulatedAddresses.lookUp(address, settings, sockets);
+        if (!host.equals(cluster.addresses().of(other.id))) {
+            if (!cluster.addresses().hasStranger(host)) {
+                throw new SocketTimeoutException("Connect timed out");
+            }
+            cluster.cover("stranger at a former address");
+            return new SimulatedConnection(cluster.connections(), () -> !isDead, sockets, new SimulatedStranger());
+        } else if (network.isStranger(other.id) && !network.isStranger(machine.id)) {
             return new SimulatedConnection(
                     cluster.connections(), () -> network.isStranger(other.id), sockets, new SimulatedStranger());
         }
@@ -94,6 +104,10 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
 
     SimulatedBroker broker() {
         return broker;
+    }
+
+    ClusterIdentity identity() {
+        return sockets.identity();
     }
 
     SimulatedProcess aeron() {
@@ -227,7 +241,7 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
         }
         hasLaunched = true;
         Set<Correction> corrections = machine.onLaunch();
-        aeron = new SimulatedProcess(cluster, machine.id, machine.diskHealth);
+        aeron = new SimulatedProcess(cluster, machine.id, cluster.addresses().of(machine.id), machine.diskHealth);
         assertDoesNotThrow(
                 () -> aeron.start(settings, sockets.identity(), corrections, counters, log, onChange, node::scrub));
         return aeron.lifecycle();

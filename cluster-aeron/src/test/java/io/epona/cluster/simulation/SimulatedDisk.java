@@ -92,6 +92,11 @@ public final class SimulatedDisk implements AutoCloseable {
         copy(data, root.resolve("backup"));
     }
 
+    /** Copies the cluster directory as it is at this moment, as a snapshot of the machine does. */
+    public void cloneTo(Path target) throws IOException {
+        copy(directory(), target);
+    }
+
     public void restore() throws IOException {
         erase();
         copy(root.resolve("backup"), data);

@@ -1,18 +1,21 @@
 package io.epona.cluster.simulation;
 
+import java.net.InetAddress;
 import java.util.function.LongConsumer;
 
 /** The operating system of one process: its sockets, and its blocking waits. */
 public final class SimulatedHost {
     final int node;
+    final InetAddress address;
     final SimulatedNetwork network;
     final LongConsumer onBlocked;
     private boolean isDead;
     private boolean hasArrival;
 
     /** @param onBlocked lets the rest of the simulation run for at most that many milliseconds */
-    public SimulatedHost(int node, SimulatedNetwork network, LongConsumer onBlocked) {
+    public SimulatedHost(int node, InetAddress address, SimulatedNetwork network, LongConsumer onBlocked) {
         this.node = node;
+        this.address = address;
         this.network = network;
         this.onBlocked = onBlocked;
     }

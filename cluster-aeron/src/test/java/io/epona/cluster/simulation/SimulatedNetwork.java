@@ -19,8 +19,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Queues datagrams between hosts, and drops, holds and reorders them by link and by channel. Ports are unique across
- * hosts.
+ * Queues datagrams between hosts, and drops, holds and reorders them by link and by channel. Each member has ports of
+ * its own.
  */
 public final class SimulatedNetwork {
     /** For a fault that hits all of a member's ports. */
@@ -34,7 +34,7 @@ public final class SimulatedNetwork {
     private final LongSupplier clock;
     private final Random random;
     private final int jitterNs;
-    private final Map<Integer, SimulatedSocket> byPort = new HashMap<>();
+    private final Map<InetSocketAddress, SimulatedSocket> sockets = new HashMap<>();
     private final Queue<Flight> flights =
             new PriorityQueue<>(Comparator.comparingLong(Flight::arrivalNs).thenComparingLong(Flight::number));
     private final List<Datagram> held = new ArrayList<>();
@@ -51,7 +51,7 @@ public final class SimulatedNetwork {
     private long flightCount;
     private int bindCount;
 
-    record Datagram(InetSocketAddress source, int targetPort, byte[] content) {}
+    record Datagram(InetSocketAddress source, InetSocketAddress target, byte[] content) {}
 
     private record Flight(Datagram datagram, long arrivalNs, long number) {}
 
@@ -77,12 +77,13 @@ public final class SimulatedNetwork {
         jitterNs = (int) TimeUnit.MICROSECONDS.toNanos(new int[] {1, 200, 3_000}[random.nextInt(3)]);
     }
 
-    int bind(SimulatedSocket socket, int wanted) throws BindException {
+    InetSocketAddress bind(SimulatedSocket socket, int wanted) throws BindException {
         int port = wanted != 0 ? wanted : FIRST_EPHEMERAL_PORT + bindCount++ % EPHEMERAL_PORTS;
-        if (byPort.putIfAbsent(port, socket) != null) {
+        InetSocketAddress address = new InetSocketAddress(socket.host.address, port);
+        if (sockets.putIfAbsent(address, socket) != null) {
             throw new BindException("Address already in use");
         }
-        return port;
+        return address;
     }
 
     /** Gives a host the socket buffers of Ubuntu's default, before its process starts. */
@@ -106,8 +107,8 @@ public final class SimulatedNetwork {
         return overflowCount;
     }
 
-    void unbind(int port) {
-        byPort.remove(port);
+    void unbind(InetSocketAddress address) {
+        sockets.remove(address);
     }
 
     /** From now on, a host's calls fail where a link would {@link Effect#DROP} a datagram, as without a route. */
@@ -138,14 +139,15 @@ public final class SimulatedNetwork {
         }
     }
 
-    void send(int sourceNode, InetSocketAddress source, int targetPort, byte[] content) throws NoRouteToHostException {
-        requireRoute(sourceNode, targetPort);
-        SimulatedSocket target = byPort.get(targetPort);
+    void send(int sourceNode, InetSocketAddress source, InetSocketAddress to, byte[] content)
+            throws NoRouteToHostException {
+        requireRoute(sourceNode, to.getPort());
+        SimulatedSocket target = sockets.get(to);
         if (target == null) {
             return;
         }
-        Datagram datagram = new Datagram(source, targetPort, content);
-        int channel = Math.max(channelOf(source.getPort()), channelOf(targetPort));
+        Datagram datagram = new Datagram(source, to, content);
+        int channel = Math.max(channelOf(source.getPort()), channelOf(to.getPort()));
         for (LinkFault fault : faults) {
             if (fault.source == sourceNode
                     && fault.target == target.host.node
@@ -179,7 +181,7 @@ public final class SimulatedNetwork {
     public void deliver() {
         while (nextArrivalNs() <= clock.getAsLong()) {
             Datagram datagram = flights.remove().datagram;
-            SimulatedSocket target = byPort.get(datagram.targetPort);
+            SimulatedSocket target = sockets.get(datagram.target);
             if (target != null) {
                 target.deliver(datagram);
             }

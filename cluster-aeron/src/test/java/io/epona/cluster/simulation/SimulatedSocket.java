@@ -58,7 +58,7 @@ final class SimulatedSocket extends DatagramChannel {
         byte[] content = new byte[buffer.remaining()];
         buffer.get(content);
         if (!host.isDead()) {
-            host.network.send(host.node, local, ((InetSocketAddress) target).getPort(), content);
+            host.network.send(host.node, local, (InetSocketAddress) target, content);
         }
         return content.length;
     }
@@ -70,15 +70,14 @@ final class SimulatedSocket extends DatagramChannel {
 
     @Override
     public DatagramChannel bind(SocketAddress address) throws IOException {
-        int port = host.network.bind(this, ((InetSocketAddress) address).getPort());
-        local = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+        local = host.network.bind(this, ((InetSocketAddress) address).getPort());
         return this;
     }
 
     @Override
     protected void implCloseSelectableChannel() {
         if (local != null) {
-            host.network.unbind(local.getPort());
+            host.network.unbind(local);
         }
     }
 
