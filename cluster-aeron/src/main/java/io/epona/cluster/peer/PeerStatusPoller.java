@@ -82,7 +82,10 @@ public final class PeerStatusPoller implements AutoCloseable {
 
         private volatile Contact contact = new Contact(null, false, false, clock.nanoTime());
 
-        /** Null unless its last response was that of an {@link Responder#OTHER_DIRECTORY}. */
+        /**
+         * Null unless its last response was that of an {@link Responder#OTHER_DIRECTORY}. It changes only when a request
+         * ends, since the admission reads it while the health monitor may be polling.
+         */
         private volatile NodeStatusReport otherDirectory;
 
         Peer(MemberEndpoints member) {
@@ -91,7 +94,6 @@ public final class PeerStatusPoller implements AutoCloseable {
 
         Optional<NodeStatusReport> ask(NodeStatusReport.Query query, boolean isSuccessor) {
             boolean wasConnected = connection != null;
-            otherDirectory = null;
             try {
                 if (!wasConnected) {
                     reconnect();
@@ -114,6 +116,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                 } else if (isEncrypted) {
                     connection.readKey(sockets.protection().orElseThrow(), isSuccessor);
                 }
+                otherDirectory = null;
                 echoesProbes = hasReplication;
                 contact = new Contact(report, true, isEncrypted, clock.nanoTime());
                 rejection.end();
@@ -126,6 +129,7 @@ public final class PeerStatusPoller implements AutoCloseable {
                 } else if (e instanceof SSLException && rejection.isDue(String.valueOf(e.getMessage()))) {
                     LOGGER.warn("TLS handshake with a node fails: member={} cause={}", member.text(), e.getMessage());
                 }
+                otherDirectory = null;
                 return noResponse();
             }
         }
@@ -133,9 +137,8 @@ public final class PeerStatusPoller implements AutoCloseable {
         /** Makes the response count as none, and says why. */
         private Optional<NodeStatusReport> reject(Responder responder, NodeStatusReport report) {
             disconnect();
-            if (responder == Responder.OTHER_DIRECTORY) {
-                otherDirectory = report;
-            } else {
+            otherDirectory = responder == Responder.OTHER_DIRECTORY ? report : null;
+            if (responder != Responder.OTHER_DIRECTORY) {
                 sockets.voidAddress(member);
             }
             if (rejection.isDue(responder + " " + report.node())) {
