@@ -96,7 +96,7 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
         this.counters = counters;
         this.host = host;
         this.environment = environment;
-        peers.identity().follow(this::clusterId, this::canAllReadStamps);
+        peers.identifyBy(this::clusterId, this::canAllReadStamps);
         beginLifecycle(budget);
         healthMonitor = new PeerHealthMonitor(
                 settings, budget, directory, peers, this, environment::commonSettings, counters, host);

@@ -35,6 +35,8 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -210,6 +212,11 @@ public final class PeerStatusPoller implements AutoCloseable {
         this.clock = clock;
         this.settings = settings;
         this.sockets = sockets;
+    }
+
+    /** See {@link ClusterIdentity#follow}. */
+    public void identifyBy(LongSupplier clusterId, BooleanSupplier canAllReadStamps) {
+        identity().follow(clusterId, canAllReadStamps);
     }
 
     public ClusterIdentity identity() {
