@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Errors that leave a connection usable. */
 class ConnectionErrorsTest {
     @ParameterizedTest
-    @CsvSource({"clientId=c, EPONA-1017", "reportWarnings=1, EPONA-6003 EPONA-1017"})
-    void shouldCountAFailedConsumerAndReportItOnlyOnRequest(String options, String expected) throws Exception {
+    @ValueSource(strings = {"clientId=c", "reportWarnings=1"})
+    void shouldReportAConsumerThatTheBrokerHasClosedOnce(String options) throws Exception {
         List<String> reported = new CopyOnWriteArrayList<>();
         try (FakeBroker broker = new FakeBroker();
                 Connection connection = new EponaConnectionFactory(broker.uri(options)).createConnection()) {
@@ -37,7 +37,7 @@ class ConnectionErrorsTest {
             broker.cut();
 
             Await.await(() -> reported.contains("EPONA-1017"), "the failure");
-            assertEquals(expected, String.join(" ", reported));
+            assertEquals(List.of("EPONA-6003", "EPONA-1017"), reported);
             assertEquals(1, EponaJms.warningCount(connection));
         }
     }

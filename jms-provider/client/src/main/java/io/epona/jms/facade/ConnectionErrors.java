@@ -26,6 +26,13 @@ final class ConnectionErrors implements ConnectionListener {
         dispatcher.add(failure);
     }
 
+    /** An application that caches its consumers, or only listens, would otherwise never get a message again. */
+    @Override
+    public void onConsumerClosed(JMSException failure) {
+        warningCount.incrementAndGet();
+        dispatcher.add(failure);
+    }
+
     @Override
     public void onWarning(JMSException warning) {
         warningCount.incrementAndGet();

@@ -8,6 +8,9 @@ public interface ConnectionListener {
     /** The connection has failed permanently. */
     void onFailed(JMSException failure);
 
+    /** The broker has closed a consumer, which gets no more messages. The caller has logged it. */
+    default void onConsumerClosed(JMSException failure) {}
+
     /** Reports an error that leaves the connection usable. The caller has logged it. */
     default void onWarning(JMSException warning) {}
 }

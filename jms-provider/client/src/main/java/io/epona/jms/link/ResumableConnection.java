@@ -510,6 +510,12 @@ public final class ResumableConnection implements XaSessionTransport {
     }
 
     @Override
+    public void reportClosedConsumer(ErrorCodeAndText reason) {
+        LOG.warn("{} code={}", reason.text(), reason.code().label());
+        listener.onConsumerClosed(reason.toException());
+    }
+
+    @Override
     public void remove(int session) {
         routingTable.removeSession(session);
         EventLoops.execute(loop, lifecycle::checkResumed);

@@ -254,7 +254,7 @@ public final class ConsumerOpener {
             consumer.fail(rejection);
             consumer.arrived();
             lock.signalArrival();
-            transport.report(
+            transport.reportClosedConsumer(
                     new ErrorCodeAndText(rejection.code(), "consumer gets no more messages: " + rejection.text()));
         }
     }

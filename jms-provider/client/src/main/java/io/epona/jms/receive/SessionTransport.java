@@ -42,6 +42,9 @@ public interface SessionTransport {
     /** Logs and reports an error that no caller is waiting for, and that leaves the connection usable. */
     void report(ErrorCodeAndText warning);
 
+    /** Logs and reports that the broker has closed a consumer. */
+    void reportClosedConsumer(ErrorCodeAndText reason);
+
     /** Returns the broker's default transaction timeout in ms, 0 if it does not disclose it. Blocks. */
     long queryBranchTimeoutMs() throws JMSException, XAException;
 }
