@@ -21,6 +21,7 @@ import jakarta.jms.QueueReceiver;
 import jakarta.jms.Topic;
 import jakarta.jms.TopicSubscriber;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** A JMS consumer of a queue or topic. Guarded by the session's monitor. */
 final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWithListener, MessageArrivalListener {
@@ -49,6 +50,8 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private boolean isReceiverLate;
     /** Whether that receive must return null. */
     private boolean isReceiveOver;
+
+    private final BooleanSupplier isCancelled = () -> this.isClosing || this.isReceiveOver;
     /** The message that {@link #peekNext} has decoded but not consumed; usually null. */
     private Received peeked;
 
@@ -258,7 +261,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
         try {
             long remainingNs = timeoutNs;
             boolean hasPolled = false;
-            consumer.awaitFirstTurn();
+            consumer.awaitFirstTurn(isCancelled);
             while (!isClosing && !isReceiveOver) {
                 Received next = isPeeking ? peekNext(!hasPolled) : takeNext(!hasPolled);
                 if (next != null) {
@@ -288,7 +291,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
 
     private void poll(boolean hasTimedOut) throws JMSException, InterruptedException {
         if (hasTimedOut) {
-            consumer.pollAfterTimeout(lock.nowNs(), () -> isClosing || isReceiveOver);
+            consumer.pollBriefly(lock.nowNs(), isCancelled);
         } else {
             consumer.poll();
         }

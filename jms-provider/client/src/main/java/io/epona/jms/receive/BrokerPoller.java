@@ -70,32 +70,31 @@ public final class BrokerPoller {
     }
 
     /**
-     * Like {@link #poll}, for a receive whose timeout has passed. Unless the poll has to end the credit, it is not
-     * repeated after it has found nothing, waits only for the first delivery, and gives up on a silent broker.
+     * Like {@link #poll}, for a receive that must not return much later than its timeout. It waits for a second at most,
+     * since the response may wait for the broker's disk, and is not repeated after it has found nothing.
      *
-     * @param timedOutNs when the timeout has passed. A receive that one silent shard has delayed polls no other
+     * @param startNs when that second has begun. A receive that one shard has delayed polls no other
      * @param isCancelled whether a close has ended the receive
      */
-    public void pollAfterTimeout(ClientConsumer consumer, long timedOutNs, BooleanSupplier isCancelled)
-            throws JMSException, InterruptedException {
-        if (consumer.prefetch().isNone()) {
-            poll(consumer);
-            return;
-        } else if (consumer.fetchState() == FetchState.CAUGHT_UP
+    public void pollBriefly(ClientConsumer consumer, long startNs, BooleanSupplier isCancelled)
+            throws InterruptedException {
+        long endNs = startNs + TimeUnit.MILLISECONDS.toNanos(SessionLink.SILENCE_MS);
+        if (consumer.fetchState() == FetchState.CAUGHT_UP
                 || consumer.fetchState() == FetchState.POLLING
-                || TimeUnit.NANOSECONDS.toMillis(link.lock().nowNs() - timedOutNs) >= SessionLink.SILENCE_MS) {
+                || link.lock().nowNs() - endNs >= 0) {
             return;
         }
-        CloseDeadline deadline = transport.closeDeadline();
         link.awaitUnlessSilent(
-                () -> isCancelled.getAsBoolean() || !consumer.fetchState().isReturning(), deadline);
+                () -> isCancelled.getAsBoolean() || !consumer.fetchState().isReturning(), endNs);
         if (mayPoll(consumer) && !consumer.deliveries().hasPrefetched()) {
             RequestsAwaitingResponse.Request request = beginPoll(consumer);
+            // Without prefetch, the response also ends the credit, which must precede the next receive's.
+            boolean endsAtDelivery = !consumer.prefetch().isNone();
             link.awaitUnlessSilent(
                     () -> isCancelled.getAsBoolean()
                             || request.isComplete()
-                            || consumer.deliveries().hasPrefetched(),
-                    deadline);
+                            || endsAtDelivery && consumer.deliveries().hasPrefetched(),
+                    endNs);
         }
     }
 

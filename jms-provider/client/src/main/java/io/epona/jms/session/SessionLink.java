@@ -363,9 +363,9 @@ public final class SessionLink {
 
     /**
      * Waits for a response that {@link SessionLock#signalArrival} announces, and that the caller can do without. Gives
-     * up at the deadline, with the link, or once the broker has been silent for {@link #SILENCE_MS}.
+     * up at the given time, with the link, or once the broker has been silent for {@link #SILENCE_MS}.
      */
-    public void awaitUnlessSilent(BooleanSupplier isDone, CloseDeadline deadline) throws InterruptedException {
+    public void awaitUnlessSilent(BooleanSupplier isDone, long endNs) throws InterruptedException {
         if (isDone.getAsBoolean()) {
             return;
         }
@@ -373,7 +373,7 @@ public final class SessionLink {
         try {
             while (!isDone.getAsBoolean() && !isSkipped(LinkCall.POLL)) {
                 long untilSilentNs = TimeUnit.MILLISECONDS.toNanos(SILENCE_MS) - silence.unresponsiveNs();
-                long remainingNs = Math.min(untilSilentNs, remainingNs(deadline));
+                long remainingNs = Math.min(untilSilentNs, endNs - lock.nowNs());
                 if (remainingNs <= 0) {
                     return;
                 }

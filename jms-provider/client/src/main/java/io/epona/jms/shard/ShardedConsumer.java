@@ -96,13 +96,14 @@ public final class ShardedConsumer {
 
     /**
      * Before the first receive, polls the shard that has the turn. Otherwise the one that was attached first would
-     * always win. Blocks.
+     * always win. Blocks like {@link #pollBriefly}.
      */
-    public void awaitFirstTurn() throws JMSException, InterruptedException {
+    public void awaitFirstTurn(BooleanSupplier isCancelled) throws JMSException, InterruptedException {
         ShardConsumer first = firstTurn;
         firstTurn = null;
         if (first != null && attached.contains(first) && first.peek() == null) {
-            poll(first, BrokerPoller::poll);
+            long startNs = first.session().link().lock().nowNs();
+            poll(first, (poller, consumer) -> poller.pollBriefly(consumer, startNs, isCancelled));
         }
     }
 
@@ -228,10 +229,9 @@ public final class ShardedConsumer {
         pollAll(BrokerPoller::poll);
     }
 
-    /** Like {@link #poll()}, with {@link BrokerPoller#pollAfterTimeout}. */
-    public void pollAfterTimeout(long timedOutNs, BooleanSupplier isCancelled)
-            throws JMSException, InterruptedException {
-        pollAll((poller, consumer) -> poller.pollAfterTimeout(consumer, timedOutNs, isCancelled));
+    /** Like {@link #poll()}, with {@link BrokerPoller#pollBriefly}. */
+    public void pollBriefly(long startNs, BooleanSupplier isCancelled) throws JMSException, InterruptedException {
+        pollAll((poller, consumer) -> poller.pollBriefly(consumer, startNs, isCancelled));
     }
 
     private void pollAll(Poll poll) throws JMSException, InterruptedException {

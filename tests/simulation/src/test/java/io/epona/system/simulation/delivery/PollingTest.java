@@ -224,6 +224,38 @@ class PollingTest {
         });
     }
 
+    @ParameterizedTest
+    @MethodSource("windows")
+    void shouldReturnAtMostASecondLateFromAStalledDiskBesideOtherTraffic(String options) {
+        world.run(() -> {
+            Connection connection = world.connection(world.process(), options);
+            Session other = connection.createSession();
+            MessageConsumer busy = other.createConsumer(other.createQueue("empty"));
+            Session session = connection.createSession();
+            world.admin().createQueue(Jobs.NAME);
+            pass(100);
+            world.broker().stallDisk(VirtualScheduler.ms(10_000));
+            MessageConsumer consumer = Jobs.open(session);
+            Coroutine.start(world.process(), "other traffic", () -> {
+                for (int i = 0; i < 100; i++) {
+                    busy.receiveNoWait();
+                    pass(100);
+                }
+            });
+
+            for (int i = 0; i < 3; i++) {
+                long startNs = world.scheduler().nowNs();
+                assertNull(consumer.receive(100));
+                assertElapsedBelow(1_200, startNs);
+            }
+
+            pass(10_000);
+            Jobs.send(world, 5, 0);
+            pass(100);
+            receiveAll(consumer, 5);
+        });
+    }
+
     @Test
     void shouldEndThePollOfATimedReceiveOnAnInterrupt() {
         world.run(() -> {
