@@ -365,7 +365,14 @@ final class CoreComponents {
 
         return new ClientRequestDecoder(
                 new ConsumerRequestHandler(
-                        destinations, deliveries, catchUp, branches, flow.backpressure(), responses, clock),
+                        connections,
+                        destinations,
+                        deliveries,
+                        catchUp,
+                        branches,
+                        flow.backpressure(),
+                        responses,
+                        clock),
                 new QueueBrowseHandler(destinations, numbers, deliveries, loop, responses),
                 temporaryRequests,
                 responses,

@@ -22,6 +22,7 @@ import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Collection;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -365,6 +366,7 @@ public final class BrokerConnection implements SendingClient {
     void attach(ClientSocket newPeer, String newName, boolean isResume) {
         isResuming = isResume;
         permits.clear();
+        consumedQueues.onNewSocket();
         socket.attach(newPeer, newName);
         consumers.isolationTurn().onNewSocket();
     }
@@ -479,12 +481,25 @@ public final class BrokerConnection implements SendingClient {
     void close(boolean isOrderly) {
         socket.detach();
         promotions.onClosed(id(), isOrderly);
-        consumedQueues.onConnectionClosing(isOrderly);
+        release(List.copyOf(sessions.values()), isOrderly);
+    }
+
+    /**
+     * Ends the grace period for some sessions of a detached connection. They must be all that may hold messages of
+     * durable queues, since the journal records reservations by connection. If the client resumes, it opens them again.
+     */
+    void abandon(List<BrokerSession> ending) {
+        assert clientSocket() == null;
+        release(ending, false);
+    }
+
+    private void release(List<BrokerSession> ending, boolean isOrderly) {
+        consumedQueues.beginRelease(isOrderly);
         if (!isOrderly && !isGateway() && !consumers.sharedNonDurable().isEmpty()) {
             abandoned.add(id(), consumers.sharedNonDurable());
         }
         consumers.onEnding();
-        for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
+        for (BrokerSession session : ending) {
             releaseSession(session, !isOrderly || isGateway());
             if (isOrderly || isGateway()) {
                 session.forgetProducer();

@@ -23,6 +23,7 @@ import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Protocol;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 
 /** The broker's side of a JMS consumer: links a {@link QueueConsumer} to the client's connection. Event loop only. */
 public final class BrokerConsumer implements ConsumerDeliverySender {
@@ -58,8 +59,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     /** The limit of the prefetch window as of the last delivery or opening; 0 unless the queue has a delivery rate. */
     private int prefetchLimit;
 
-    /** Ends the pause of the queue in which a successor waits for this consumer; usually null. */
-    private Runnable releaseSuccessor;
+    /** Null unless deliveries were loaded from this consumer into a server session. */
+    private Load lastLoad;
 
     private int generation;
     private boolean isClosed;
@@ -74,6 +75,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     private DeliveryTrace.DeliveryTraceDetail traceEvent;
 
     private int traceSlot = DeliveryTrace.NOWHERE;
+
+    /** The deliveries in this inclusive range of ids have gone to the target. */
+    private record Load(BrokerConsumer target, long fromId, long toId) {}
 
     BrokerConsumer(
             BrokerSession session,
@@ -219,30 +223,18 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         lastReplacedId = consumer.firstInFlight(lastReplacedId + 1);
     }
 
+    /** Whether its client has a socket. */
+    boolean isLive() {
+        return connection.clientSocket() != null;
+    }
+
+    /** Whether it reads a non-durable subscription, which ends with its last consumer. */
+    boolean isNonDurableSubscriber() {
+        return subscription != null;
+    }
+
     ResumedDeliveryClaims claims() {
         return claims;
-    }
-
-    /**
-     * Pauses the queue if this new consumer replaces its only one, which has lost its socket and still has messages
-     * reserved. A restarted application would otherwise get the later messages first.
-     */
-    void awaitPredecessor() {
-        if (queue().consumerCount() == 2
-                && queue().oldestConsumer().sender() instanceof BrokerConsumer lost
-                && lost.connection.clientSocket() == null
-                && lost.unacknowledgedCount() > 0
-                && lost.selector.equals(selector)
-                && lost.releaseSuccessor == null) {
-            lost.releaseSuccessor = queue().pause();
-        }
-    }
-
-    private void releaseSuccessor() {
-        if (releaseSuccessor != null) {
-            releaseSuccessor.run();
-            releaseSuccessor = null;
-        }
     }
 
     /**
@@ -250,7 +242,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * listed those that it still holds.
      */
     void reopen(long nextDeliveryId) {
-        releaseSuccessor();
         consumer.clearCredit();
         consumer.deactivate();
         connection.consumers().dropDeferredPoll(this);
@@ -440,14 +431,28 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         deliveries.expire(consumer, deliveryId);
     }
 
+    /** Takes over deliveries from another consumer of the same queue, as far as that consumer still has them. */
+    void load(BrokerConsumer from, LongArrayList ids) {
+        for (int i = 0; i < ids.size(); i++) {
+            long id = ids.getLong(i);
+            long ownId = i + 1L;
+            from.takeInFlight(id, id, (chunk, index) -> {
+                consumer.hold(ownId, chunk, index);
+                consumer.onLoaded(from.consumer, id, ownId);
+            });
+        }
+        from.lastLoad = ids.isEmpty() ? null : new Load(this, ids.getLong(0), ids.getLong(ids.size() - 1));
+    }
+
     /**
-     * Takes over a delivery from another consumer of the same queue; does nothing if that consumer no longer has it.
+     * Requeues the last load if it has a delivery that the resuming client claims for this consumer. The client has then
+     * missed the response, and its claim locks the message again in its former place.
      */
-    void load(BrokerConsumer from, long id, long ownId) {
-        from.takeInFlight(id, id, (chunk, index) -> {
-            consumer.hold(ownId, chunk, index);
-            consumer.onLoaded(from.consumer, id, ownId);
-        });
+    void undoLoadOf(long claimedId) {
+        if (lastLoad != null && lastLoad.fromId() <= claimedId && claimedId <= lastLoad.toId()) {
+            lastLoad.target().requeueAll(RedeliveryCause.UNSEEN);
+            lastLoad = null;
+        }
     }
 
     /**
@@ -476,7 +481,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             return;
         }
         isClosed = true;
-        releaseSuccessor();
         consumer.queue().detach(consumer);
         if (deliveredTo != Long.MAX_VALUE) {
             requeue(deliveredTo + 1, Long.MAX_VALUE, RedeliveryCause.UNSEEN);

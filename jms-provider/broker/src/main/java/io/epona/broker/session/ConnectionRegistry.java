@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -69,7 +70,7 @@ public final class ConnectionRegistry implements JournaledState {
     private final QuotaAccounts quotaAccounts;
     private final Map<String, BrokerConnection> byClientId = new HashMap<>();
     private final NavigableMap<Integer, BrokerConnection> byNumber = new TreeMap<>();
-    private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new HashMap<>();
+    private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new LinkedHashMap<>();
     /** Those of the shards' supervisors, which count neither against the limit nor as applications in a move. */
     private final Set<BrokerConnection> supervisors = new LinkedHashSet<>();
 
@@ -417,6 +418,11 @@ public final class ConnectionRegistry implements JournaledState {
     /** Returns the number of connections, including detached ones. */
     public int count() {
         return byId.size();
+    }
+
+    /** Returns the connections that are within their grace period. */
+    Collection<BrokerConnection> detached() {
+        return graceTimers.keySet();
     }
 
     /** Returns the number of detached connections that may still resume. */

@@ -60,7 +60,7 @@ public final class ConsumedQueueRecorder {
      */
     private final Set<MessageQueue> claimedForBranches = new HashSet<>();
 
-    /** Whether the broker has closed the connection without the client's knowledge. */
+    /** Whether the broker has closed the consumers without the client's knowledge. */
     private boolean isAbandoned;
 
     ConsumedQueueRecorder(
@@ -192,8 +192,21 @@ public final class ConsumedQueueRecorder {
         }
     }
 
-    /** @param isOrderly whether the client closed the connection itself */
-    void onConnectionClosing(boolean isOrderly) {
+    void onNewSocket() {
+        isAbandoned = false;
+    }
+
+    /** Whether the connection has just had a short-lived consumer of the queue, and will probably open another. */
+    boolean expectsNextConsumer(MessageQueue queue) {
+        return lingering.containsKey(queue);
+    }
+
+    /**
+     * Called before all consumers of durable queues are closed.
+     *
+     * @param isOrderly whether the client closed the connection itself
+     */
+    void beginRelease(boolean isOrderly) {
         isAbandoned = !isOrderly;
         List.copyOf(lingering.keySet()).forEach(this::leave);
         recordDetachments();

@@ -40,6 +40,7 @@ import org.agrona.concurrent.EpochClock;
 public final class ConsumerRequestHandler {
     static final long MAX_DELIVERY_ID = Long.MAX_VALUE / 2;
 
+    private final ConnectionRegistry connections;
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
     private final SubscriptionCatchUpCoordinator catchUp;
@@ -50,6 +51,7 @@ public final class ConsumerRequestHandler {
     private final NonDurableSubscriptionRegistry volatileSubscriptions;
 
     public ConsumerRequestHandler(
+            ConnectionRegistry connections,
             DestinationRegistry destinations,
             DeliveryScheduler deliveries,
             SubscriptionCatchUpCoordinator catchUp,
@@ -57,6 +59,7 @@ public final class ConsumerRequestHandler {
             ConsumerBackpressure backpressure,
             ResponseSender responses,
             EpochClock clock) {
+        this.connections = connections;
         this.destinations = destinations;
         this.deliveries = deliveries;
         this.catchUp = catchUp;
@@ -322,7 +325,9 @@ public final class ConsumerRequestHandler {
                 responses.frames(),
                 backpressure);
         connection.consumers().add(consumer, request.isResumed());
-        consumer.awaitPredecessor();
+        if (!request.isResumed()) {
+            ConsumerSuccession.onOpened(connection, consumer, connections.detached());
+        }
         return consumer;
     }
 

@@ -107,6 +107,7 @@ final class ResumedDeliveryClaims {
         requeueUnclaimed(deliveryId - 1);
         lastClaimedId = deliveryId;
         remaining--;
+        consumer.undoLoadOf(deliveryId);
         return lock(deliveryId, messageNumber, isRolledBack);
     }
 

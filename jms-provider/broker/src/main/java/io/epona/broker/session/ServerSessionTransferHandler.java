@@ -31,13 +31,10 @@ public final class ServerSessionTransferHandler {
             responses.reject(connection, request, ErrorCode.CLOSED, what);
             return;
         }
-        // A client that missed the response resends the request, and already knows that it lost the deliveries moved
-        // the first time.
+        // A client that missed the response resends the request, with the deliveries that it has now.
         loaded.requeueAll(RedeliveryCause.UNSEEN);
         loaded.reopen(1);
-        for (int i = 0; i < deliveryIds.size(); i++) {
-            loaded.load(source, deliveryIds.getLong(i), i + 1L);
-        }
+        loaded.load(source, deliveryIds);
         connection.consumers().removeIfSettled(loaded);
         responses.doneAfterRollback(connection, session, request);
     }

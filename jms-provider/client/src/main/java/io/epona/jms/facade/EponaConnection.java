@@ -9,6 +9,7 @@ import io.epona.jms.message.DeserializationFilter;
 import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.SubscriptionOptions;
+import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.session.CloseDeadline;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.jms.shard.ShardedSession;
@@ -104,6 +105,11 @@ public sealed class EponaConnection implements QueueConnection, TopicConnection,
     @Override
     public ListenerThreadPool listenerThreads() {
         return group.threads();
+    }
+
+    @Override
+    public ClientPlatform platform() {
+        return group.client().platform();
     }
 
     @Override

@@ -71,9 +71,10 @@ final class EponaConnectionConsumer implements ConnectionConsumer {
 
     /** Starts the thread, which loads messages while the connection is started. */
     void start() {
-        Thread thread =
-                new Thread(this::run, "epona-connection-consumer-" + Long.toHexString(protocolSession.producerId()));
-        thread.setDaemon(true);
+        String name = "epona-connection-consumer-" + Long.toHexString(protocolSession.producerId());
+        Thread thread = owner.connection().platform().newSharedThread(this::run, name);
+        // The pool is the application's code, and a server may run the session on this thread.
+        thread.setContextClassLoader(Thread.currentThread().getContextClassLoader());
         thread.start();
     }
 

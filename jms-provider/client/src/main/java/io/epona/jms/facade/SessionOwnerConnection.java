@@ -3,6 +3,7 @@ package io.epona.jms.facade;
 import io.epona.jms.listener.ListenerThreadPool;
 import io.epona.jms.message.DeserializationFilter;
 import io.epona.jms.migration.ForeignSyntaxCheck;
+import io.epona.jms.session.ClientPlatform;
 import io.epona.jms.shard.ShardedConnection;
 import jakarta.jms.JMSException;
 import java.util.List;
@@ -15,6 +16,8 @@ interface SessionOwnerConnection {
     String clientId();
 
     ListenerThreadPool listenerThreads();
+
+    ClientPlatform platform();
 
     TemporaryDestinationFactory temporaries();
 

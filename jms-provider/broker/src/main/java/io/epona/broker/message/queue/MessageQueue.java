@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The messages of a JMS queue or of one topic subscription, ordered by priority and arrival, and the consumers that
@@ -267,9 +268,9 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         return consumerCount;
     }
 
-    /** The consumer that has been attached for the longest time. There must be one. */
-    public QueueConsumer oldestConsumer() {
-        return dispatcher.attached().get(0);
+    /** The attached consumers. */
+    public Stream<QueueConsumer> consumers() {
+        return dispatcher.attached().stream();
     }
 
     /** Whether several consumers share the messages. */

@@ -4,35 +4,69 @@ import static io.epona.system.simulation.DeliveryFixture.describe;
 import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.system.simulation.DeliveryFixture;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedProcess;
+import io.epona.system.simulation.world.VirtualScheduler;
+import jakarta.jms.Connection;
+import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import jakarta.jms.TransactionRolledBackException;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A new consumer waits for a disconnected one only if it replaces the queue's only consumer. */
+/** A new consumer ends the grace period of a disconnected one, unless a live consumer competes with that. */
 class RestartedConsumerTest {
     private static final String NO_PREFETCH = "&prefetchMessages=0";
 
     private final DeliveryFixture world = new DeliveryFixture();
     private final SimulatedProcess worker = new SimulatedProcess(world.scheduler());
 
+    private Connection connection;
+    private Session holding;
+
     @AfterEach
     void stop() {
         world.close();
     }
 
+    private void inWorker(Coroutine.Body work) {
+        Coroutine thread = Coroutine.start(worker, "main", work);
+        Coroutine.await(thread::isOver);
+    }
+
     private void holdFirstJob() throws JMSException {
+        holdFirstJob(null, false);
+    }
+
+    private void holdFirstJob(String selector, boolean closesConsumer) throws JMSException {
         Jobs.send(world, 3, 0);
-        Coroutine.start(worker, "main", () -> {
-            Jobs.open(world.connection(worker, NO_PREFETCH).createSession(Session.SESSION_TRANSACTED))
-                    .receive();
+        inWorker(() -> {
+            connection = world.connection(worker, NO_PREFETCH);
+            holding = connection.createSession(Session.SESSION_TRANSACTED);
+            MessageConsumer consumer = open(holding, selector);
+            consumer.receive();
+            if (closesConsumer) {
+                consumer.close();
+            }
         });
         pass(500);
+    }
+
+    private static MessageConsumer open(Session session, String selector) throws JMSException {
+        return session.createConsumer(session.createQueue(Jobs.NAME), selector);
+    }
+
+    private Session newSession() throws JMSException {
+        return world.session(Session.AUTO_ACKNOWLEDGE, NO_PREFETCH);
     }
 
     private void killWorker() {
@@ -40,51 +74,135 @@ class RestartedConsumerTest {
         pass(100);
     }
 
-    @Test
-    void shouldBeginWithTheMessageOfItsPredecessor() {
+    private void cutOffWorker() {
+        world.cutOff(worker, 1_000);
+        pass(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldBeginAtOnceWithTheMessageOfItsPredecessor(boolean wasClosed) {
         world.run(() -> {
-            holdFirstJob();
+            holdFirstJob(null, wasClosed);
             killWorker();
 
-            assertEquals("0#2", describe(Jobs.open(world, "").receive()));
+            assertEquals("0#2", describe(Jobs.open(world, "").receiveNoWait()));
         });
     }
 
     @Test
-    void shouldStopWaitingWhenThePredecessorResumes() {
+    void shouldBeginAtOnceBesideAConsumerWithAnotherSelector() {
+        world.run(() -> {
+            holdFirstJob("number < 2", false);
+            open(newSession(), "number >= 2");
+            killWorker();
+
+            assertEquals("0#2", describe(open(newSession(), "number < 2").receiveNoWait()));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldRollBackAPredecessorThatWasOnlyReconnecting(boolean isBrokerRestarted) {
         world.run(() -> {
             holdFirstJob();
+            Session session = world.session(Session.SESSION_TRANSACTED, NO_PREFETCH);
+            cutOffWorker();
+
+            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
+            session.commit();
+            if (isBrokerRestarted) {
+                world.restartBroker();
+            }
+
+            inWorker(() -> assertThrows(TransactionRolledBackException.class, holding::commit));
+        });
+    }
+
+    @Test
+    void shouldLeaveAReconnectingPredecessorWhatOnlyItCanReceive() {
+        world.run(() -> {
+            holdFirstJob();
+            List<Destination> destinations = new ArrayList<>();
+            List<MessageConsumer> consumers = new ArrayList<>();
+            inWorker(() -> {
+                Session other = connection.createSession();
+                destinations.addAll(List.of(other.createTemporaryQueue(), other.createTopic("news")));
+                for (Destination destination : destinations) {
+                    consumers.add(other.createConsumer(destination));
+                }
+            });
+            Session session = newSession();
+            cutOffWorker();
+
+            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
+            for (Destination destination : destinations) {
+                session.createProducer(destination).send(session.createTextMessage("kept"));
+            }
+
+            for (MessageConsumer consumer : consumers) {
+                inWorker(() -> assertEquals("kept#1", describe(consumer.receive(10_000))));
+            }
+        });
+    }
+
+    @Test
+    void shouldNotRollBackOneOfSeveralCompetitors() {
+        world.run(() -> {
+            holdFirstJob();
+            Session session = newSession();
+            Jobs.open(newSession());
+            cutOffWorker();
+
+            assertEquals("1#1", describe(Jobs.open(session).receiveNoWait()));
+
+            inWorker(holding::commit);
+        });
+    }
+
+    @Test
+    void shouldNotRollBackForACompetitorThatOpensAConsumerForEachMessage() {
+        world.run(() -> {
+            holdFirstJob();
+            Jobs.send(world, 3, 5, 0);
             Session session = world.session(Session.AUTO_ACKNOWLEDGE, "");
-            world.cutOff(worker, 500);
-            pass(100);
-            MessageConsumer consumer = Jobs.open(session);
 
-            assertNull(consumer.receiveNoWait());
-            assertEquals("1#1", describe(consumer.receive()));
+            for (int number = 1; number < 8; number++) {
+                if (number == 5) {
+                    cutOffWorker();
+                }
+                try (MessageConsumer competitor = Jobs.open(session)) {
+                    assertEquals(number + "#1", describe(competitor.receive()));
+                }
+            }
+
+            inWorker(holding::commit);
         });
     }
 
     @Test
-    void shouldNotWaitForOneOfSeveralConsumers() {
+    void shouldNotRollBackAConsumerWithAnotherSelector() {
         world.run(() -> {
-            holdFirstJob();
-            MessageConsumer competitor = Jobs.open(world, NO_PREFETCH);
-            killWorker();
+            holdFirstJob("number < 2", false);
+            Session session = newSession();
+            cutOffWorker();
 
-            assertEquals("1#1", describe(Jobs.open(world, NO_PREFETCH).receiveNoWait()));
-            assertEquals("2#1", describe(competitor.receiveNoWait()));
+            assertEquals("2#1", describe(open(session, "number = 2").receiveNoWait()));
+
+            inWorker(holding::commit);
         });
     }
 
     @Test
-    void shouldNotWaitForAConsumerWithAnotherSelector() {
+    void shouldNotRollBackAClientThatResumesAfterARestart() {
         world.run(() -> {
             holdFirstJob();
-            killWorker();
-            Session session = world.session(Session.AUTO_ACKNOWLEDGE, "");
-            MessageConsumer consumer = session.createConsumer(session.createQueue(Jobs.NAME), "number = 2");
+            worker.pause(VirtualScheduler.ms(3_000));
+            world.restartBroker();
 
-            assertEquals("2#1", describe(consumer.receiveNoWait()));
+            assertEquals("1#1", describe(Jobs.open(newSession()).receive()));
+
+            inWorker(holding::commit);
         });
     }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Recalls and crashes of connection consumers, whose threads the simulations do not run. */
+/** Recalls and crashes of connection consumers. */
 @Extended
 class ConnectionConsumerRecallTest extends JmsTest {
     private final BlockingQueue<Message> heard = new LinkedBlockingQueue<>();
