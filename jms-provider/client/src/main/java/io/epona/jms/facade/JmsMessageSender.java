@@ -18,6 +18,8 @@ import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageProducer;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
@@ -25,8 +27,8 @@ import java.util.concurrent.locks.ReentrantLock;
  * completion listener. A lock serializes the application's thread and completion listeners that send.
  */
 final class JmsMessageSender {
-    private static final int INITIAL_LENGTH = 4 * 1024;
-    /** A buffer that grew beyond this is not kept. */
+    private static final int INITIAL_LENGTH = 512;
+    /** A buffer that grew beyond this is not reused. */
     private static final int KEPT_LENGTH = 1024 * 1024;
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -37,8 +39,12 @@ final class JmsMessageSender {
     private final CompletionListenerDispatcher completions;
     private final ForeignSyntaxCheck foreignSyntax;
     private final MessageIdGenerator ids;
-    private JmsMessageEncoder encoder = new JmsMessageEncoder();
-    private NioBuffer buffer = NioBuffer.growable(INITIAL_LENGTH);
+
+    /** Null before the first send. Weak, so that an idle session keeps no buffer. */
+    private Reference<Encoding> spare;
+
+    /** The encoder's flyweights refer to the buffer. */
+    private record Encoding(JmsMessageEncoder encoder, NioBuffer buffer) {}
 
     JmsMessageSender(
             ShardedSession session, CompletionListenerDispatcher completions, ForeignSyntaxCheck foreignSyntax) {
@@ -78,9 +84,6 @@ final class JmsMessageSender {
                 sent = trySend(producer, destination, message, own, options, listener);
             } while (sent == null);
         } finally {
-            if (buffer.capacity() > KEPT_LENGTH) {
-                replaceBuffer();
-            }
             lock.unlock();
         }
         if (listener == null && sent.sequence() != 0) {
@@ -132,23 +135,6 @@ final class JmsMessageSender {
         }
     }
 
-    /** Frees the buffer of a closed session, unless a send is still under way. */
-    void releaseBuffer() {
-        if (lock.tryLock()) {
-            try {
-                replaceBuffer();
-            } finally {
-                lock.unlock();
-            }
-        }
-    }
-
-    private void replaceBuffer() {
-        buffer = NioBuffer.growable(INITIAL_LENGTH);
-        // Its flyweights refer to the old buffer.
-        encoder = new JmsMessageEncoder();
-    }
-
     private void setHeaders(EponaMessage message, EponaDestination destination, SendOptions options) {
         long nowMs = session.lock().unixTimeMs();
         message.setJMSDestination(destination);
@@ -170,7 +156,16 @@ final class JmsMessageSender {
     }
 
     private EncodedMessageSlice encode(EponaMessage message, boolean omitsSender) throws JMSException {
-        int length = encoder.encode(message, buffer, 0, session.messageLimit(), omitsSender);
+        Encoding encoding = spare == null ? null : spare.get();
+        if (encoding == null) {
+            encoding = new Encoding(new JmsMessageEncoder(), NioBuffer.growable(INITIAL_LENGTH));
+            spare = new WeakReference<>(encoding);
+        }
+        NioBuffer buffer = encoding.buffer();
+        int length = encoding.encoder().encode(message, buffer, 0, session.messageLimit(), omitsSender);
+        if (buffer.capacity() > KEPT_LENGTH) {
+            spare = null;
+        }
         return new EncodedMessageSlice(buffer.byteArray(), buffer.wrapAdjustment(), length);
     }
 }

@@ -129,7 +129,6 @@ final class SessionCloser {
                 session.protocolSession().close(deadline, isConnectionClosing);
             }
         } finally {
-            session.sender().releaseBuffer();
             ending.unlock();
         }
     }

@@ -342,9 +342,6 @@ public final class ClientSession implements SessionXaBranches.Owner {
         }
         if (isConnectionClosing || link.hasFailed()) {
             release();
-        } else if (sends.isAllSettled()) {
-            // The connection may close before the response arrives.
-            sends.trimBuffers();
         }
     }
 
@@ -363,8 +360,6 @@ public final class ClientSession implements SessionXaBranches.Owner {
             transport.remove(sessionNumber);
         }
         consumers.dropPrefetched();
-        sends.trimBuffers();
-        branches.work().trimBuffers();
     }
 
     /** Sends a request that concerns the connection, not this session. Blocks until the response arrives. */

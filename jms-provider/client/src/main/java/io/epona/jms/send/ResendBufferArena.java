@@ -1,16 +1,23 @@
 package io.epona.jms.send;
 
 import io.epona.jms.session.EncodedMessageSlice;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
 import java.util.ArrayDeque;
 
 /**
  * An arena for copies of messages that may have to be resent. Copies are allocated and released in roughly the same
- * order, so a few arrays are reused indefinitely. Guarded by the session lock.
+ * order, so a few arrays are reused. Their size follows the traffic, and the garbage collector may take those that hold
+ * no copy, so an idle session keeps none. Guarded by the session lock.
  */
 public final class ResendBufferArena {
-    private static final int CHUNK_LENGTH = 64 * 1024;
-    /** Spare arrays beyond this number are left to the garbage collector after a burst. */
+    private static final int MIN_CHUNK_LENGTH = 256;
+    private static final int MAX_CHUNK_LENGTH = 64 * 1024;
+
+    /** Spare arrays beyond this number are dropped at once after a burst. */
     private static final int SPARE_LIMIT = 16;
+
+    private static final Reference<ArrayDeque<Chunk>> NO_SPARES = new WeakReference<>(null);
 
     /** An array and its allocation state. */
     static final class Chunk {
@@ -30,14 +37,20 @@ public final class ResendBufferArena {
         }
     }
 
-    private final ArrayDeque<Chunk> spare = new ArrayDeque<>();
+    /** They all have {@link #chunkLength}, so that the frames do not depend on when garbage is collected. */
+    private Reference<ArrayDeque<Chunk>> spares = NO_SPARES;
 
-    /** Null until it is needed. */
+    private int chunkLength = MIN_CHUNK_LENGTH;
+
+    /** Null unless it holds a copy. */
     private Chunk current;
+
+    /** Whether the traffic has filled a chunk since the last time that the current one became empty. */
+    private boolean hasFilledChunk;
 
     public MessageCopy copyOf(EncodedMessageSlice source) {
         int length = source.length();
-        Chunk chunk = length > CHUNK_LENGTH ? new Chunk(length) : withRoomFor(length);
+        Chunk chunk = length > MAX_CHUNK_LENGTH ? new Chunk(length) : withRoomFor(length);
         int offset = chunk.end;
         System.arraycopy(source.array(), source.offset(), chunk.bytes, offset, length);
         chunk.end += length;
@@ -46,17 +59,22 @@ public final class ResendBufferArena {
     }
 
     private Chunk withRoomFor(int length) {
-        if (current == null || CHUNK_LENGTH - current.end < length) {
-            Chunk next = spare.poll();
-            current = next == null ? new Chunk(CHUNK_LENGTH) : next;
+        if (current == null || current.bytes.length - current.end < length) {
+            hasFilledChunk |= current != null;
+            int wanted =
+                    Math.max(Integer.highestOneBit(2 * length - 1), current == null ? chunkLength : 2 * chunkLength);
+            resize(Math.min(wanted, MAX_CHUNK_LENGTH));
+            ArrayDeque<Chunk> chunks = spares.get();
+            current = chunks == null || chunks.isEmpty() ? new Chunk(chunkLength) : chunks.remove();
         }
         return current;
     }
 
-    /** Drops the arrays that are kept for reuse. Existing copies stay valid. */
-    public void trim() {
-        spare.clear();
-        current = null;
+    private void resize(int length) {
+        if (length != chunkLength) {
+            chunkLength = length;
+            spares = NO_SPARES;
+        }
     }
 
     /** The free bytes behind the latest copy, which {@link #extendTo} can add to it. */
@@ -81,10 +99,28 @@ public final class ResendBufferArena {
 
     void release(Chunk chunk) {
         if (--chunk.pieceCount == 0) {
-            chunk.end = 0;
-            if (chunk != current && chunk.bytes.length == CHUNK_LENGTH && spare.size() < SPARE_LIMIT) {
-                spare.add(chunk);
+            if (chunk == current) {
+                current = null;
+                if (!hasFilledChunk && chunk.end < chunkLength / 4) {
+                    resize(Math.max(MIN_CHUNK_LENGTH, chunkLength / 2));
+                }
+                hasFilledChunk = false;
             }
+            if (chunk.bytes.length == chunkLength) {
+                keepAsSpare(chunk);
+            }
+        }
+    }
+
+    private void keepAsSpare(Chunk chunk) {
+        ArrayDeque<Chunk> chunks = spares.get();
+        if (chunks == null) {
+            chunks = new ArrayDeque<>(1);
+            spares = new WeakReference<>(chunks);
+        }
+        if (chunks.size() < SPARE_LIMIT) {
+            chunk.end = 0;
+            chunks.add(chunk);
         }
     }
 }

@@ -278,12 +278,6 @@ public final class SendFlowControlWindow {
         }
     }
 
-    /** Frees the buffers of a closed session. */
-    public void trimBuffers() {
-        log.trimBuffers();
-        unlogged.trim();
-    }
-
     public boolean hasCredit() {
         return creditBytes > 0;
     }

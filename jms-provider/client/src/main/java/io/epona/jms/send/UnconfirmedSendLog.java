@@ -219,11 +219,6 @@ public final class UnconfirmedSendLog {
         }
     }
 
-    /** See {@link ResendBufferArena#trim}. */
-    void trimBuffers() {
-        arena.trim();
-    }
-
     /** The messages of the current transaction in order; none if it is too large to keep. */
     List<EncodedMessageSlice> transactionMessages() {
         return unsettled.stream()

@@ -129,11 +129,6 @@ public final class UnpreparedXaWork {
         resender.addEnd(part);
     }
 
-    /** See {@link ResendBufferArena#trim}. */
-    public void trimBuffers() {
-        arena.trim();
-    }
-
     void drop(BranchXid xid) {
         ended.drop(xid, arena, SessionXaBranchPart::forgetDeliveries);
     }
