@@ -8,12 +8,22 @@ import java.io.ObjectStreamClass;
 
 /** Deserializes with the thread's context class loader, which sees application classes that this library may not. */
 final class ContextLoaderObjectInputStream extends ObjectInputStream {
-    /** @param filter null for no filtering */
-    ContextLoaderObjectInputStream(InputStream in, ObjectInputFilter filter) throws IOException {
+    private final DeserializationFilter.Check check;
+
+    /** @param check applies beside the filter of the JVM, such as {@code jdk.serialFilter}; null for none */
+    ContextLoaderObjectInputStream(InputStream in, DeserializationFilter.Check check) throws IOException {
         super(in);
-        if (filter != null) {
-            setObjectInputFilter(filter);
+        this.check = check;
+        if (check != null) {
+            setObjectInputFilter(ObjectInputFilter.merge(check, getObjectInputFilter()));
+            enableResolveObject(true);
         }
+    }
+
+    @Override
+    protected Object resolveObject(Object object) throws IOException {
+        check.checkObject(object);
+        return object;
     }
 
     @Override

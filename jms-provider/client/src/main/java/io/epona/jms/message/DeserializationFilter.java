@@ -1,9 +1,10 @@
 package io.epona.jms.message;
 
+import java.io.InvalidObjectException;
 import java.io.ObjectInputFilter;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.Set;
+import java.util.List;
 
 /**
  * The allow-list of classes for deserializing received object messages. Immutable and thread-safe.
@@ -16,127 +17,15 @@ public final class DeserializationFilter {
     /** Hashing nested sets takes time exponential in their depth. */
     private static final int DEPTH_LIMIT = 20;
 
-    /**
-     * Reading one of these only checks and stores its fields. That excludes {@code URL} and {@code InetAddress}, which
-     * ask a name server, and {@code PriorityQueue}, with which known attacks call a comparator.
-     */
-    private static final Set<String> STANDARD_CLASSES = Set.of(
-            "java.lang.Boolean",
-            "java.lang.Byte",
-            "java.lang.Character",
-            "java.lang.Double",
-            "java.lang.Enum", // as a superclass; each enum must be allowed itself
-            "java.lang.Float",
-            "java.lang.Integer",
-            "java.lang.Long",
-            "java.lang.Number",
-            "java.lang.Object", // as the element type of arrays; it cannot be in a stream by itself
-            "java.lang.Short",
-            "java.lang.String",
-            "java.lang.String$CaseInsensitiveComparator",
-            "java.math.BigDecimal",
-            "java.math.BigInteger",
-            "java.math.MathContext",
-            "java.math.RoundingMode",
-            "java.net.URI",
-            "java.sql.Date",
-            "java.sql.Time",
-            "java.sql.Timestamp",
-            "java.time.DayOfWeek",
-            "java.time.Duration",
-            "java.time.Instant",
-            "java.time.LocalDate",
-            "java.time.LocalDateTime",
-            "java.time.LocalTime",
-            "java.time.Month",
-            "java.time.MonthDay",
-            "java.time.OffsetDateTime",
-            "java.time.OffsetTime",
-            "java.time.Period",
-            "java.time.Ser",
-            "java.time.Year",
-            "java.time.YearMonth",
-            "java.time.ZoneId",
-            "java.time.ZoneOffset",
-            "java.time.ZoneRegion",
-            "java.time.ZonedDateTime",
-            "java.time.temporal.ChronoUnit",
-            "java.util.AbstractMap$SimpleEntry",
-            "java.util.AbstractMap$SimpleImmutableEntry",
-            "java.util.ArrayDeque",
-            "java.util.ArrayList",
-            "java.util.Arrays$ArrayList",
-            "java.util.BitSet",
-            "java.util.Calendar",
-            "java.util.CollSer",
-            "java.util.Collections$EmptyList",
-            "java.util.Collections$EmptyMap",
-            "java.util.Collections$EmptySet",
-            "java.util.Collections$ReverseComparator",
-            "java.util.Collections$SingletonList",
-            "java.util.Collections$SingletonMap",
-            "java.util.Collections$SingletonSet",
-            "java.util.Collections$SynchronizedCollection",
-            "java.util.Collections$SynchronizedList",
-            "java.util.Collections$SynchronizedMap",
-            "java.util.Collections$SynchronizedRandomAccessList",
-            "java.util.Collections$SynchronizedSet",
-            "java.util.Collections$UnmodifiableCollection",
-            "java.util.Collections$UnmodifiableList",
-            "java.util.Collections$UnmodifiableMap",
-            "java.util.Collections$UnmodifiableRandomAccessList",
-            "java.util.Collections$UnmodifiableSet",
-            "java.util.Comparators$NaturalOrderComparator",
-            "java.util.Currency",
-            "java.util.Date",
-            "java.util.EnumMap",
-            "java.util.EnumSet",
-            "java.util.EnumSet$SerializationProxy",
-            "java.util.GregorianCalendar",
-            "java.util.HashMap",
-            "java.util.HashSet",
-            "java.util.Hashtable",
-            "java.util.IdentityHashMap",
-            "java.util.ImmutableCollections$List12",
-            "java.util.ImmutableCollections$ListN",
-            "java.util.ImmutableCollections$Map1",
-            "java.util.ImmutableCollections$MapN",
-            "java.util.ImmutableCollections$Set12",
-            "java.util.ImmutableCollections$SetN",
-            "java.util.JumboEnumSet",
-            "java.util.LinkedHashMap",
-            "java.util.LinkedHashSet",
-            "java.util.LinkedList",
-            "java.util.Locale",
-            "java.util.Map$Entry",
-            "java.util.Properties",
-            "java.util.RegularEnumSet",
-            "java.util.SimpleTimeZone",
-            "java.util.Stack",
-            "java.util.TimeZone",
-            "java.util.TreeMap",
-            "java.util.TreeSet",
-            "java.util.UUID",
-            "java.util.Vector",
-            "java.util.concurrent.ConcurrentHashMap",
-            "java.util.concurrent.ConcurrentHashMap$Segment",
-            "java.util.concurrent.CopyOnWriteArrayList",
-            "java.util.concurrent.TimeUnit",
-            "java.util.concurrent.atomic.AtomicBoolean",
-            "java.util.concurrent.atomic.AtomicInteger",
-            "java.util.concurrent.atomic.AtomicLong",
-            // A serialized ConcurrentHashMap has these locks, which it discards when it is read.
-            "java.util.concurrent.locks.AbstractOwnableSynchronizer",
-            "java.util.concurrent.locks.AbstractQueuedSynchronizer",
-            "java.util.concurrent.locks.ReentrantLock",
-            "java.util.concurrent.locks.ReentrantLock$NonfairSync",
-            "java.util.concurrent.locks.ReentrantLock$Sync",
-            "sun.util.BuddhistCalendar",
-            "sun.util.calendar.ZoneInfo");
+    /** Shared references nest collections without depth, so the {@link ExpandedSizes} are limited too. */
+    private static final long ELEMENTS_PER_BYTE = 1_000;
+
+    private static final String REFUSE_ALL = "!*";
 
     private static final DeserializationFilter STANDARD =
-            new DeserializationFilter(ClassNamePatterns.of(STANDARD_CLASSES));
+            new DeserializationFilter(ClassNamePatterns.of(StandardObjectClasses.NAMES));
 
+    /** Null if all objects are refused. */
     private final ClassNamePatterns patterns;
 
     private DeserializationFilter(ClassNamePatterns patterns) {
@@ -155,11 +44,22 @@ public final class DeserializationFilter {
      * Returns this filter with further classes allowed. Their superclasses must be allowed too.
      *
      * @param allowed binary names ({@code com.acme.Order$Line}), packages ({@code com.acme.*}), or packages with their
-     *     subpackages ({@code com.acme.**}, or {@code **} for all)
+     *     subpackages ({@code com.acme.**}, or {@code **} for all). {@code !*} refuses all objects, whatever else
+     *     is allowed
      * @throws IllegalArgumentException naming the invalid pattern
      */
     public DeserializationFilter allowing(Collection<String> allowed) {
-        return allowed.isEmpty() ? this : new DeserializationFilter(patterns.with(allowed));
+        if (allowed.isEmpty()) {
+            return this;
+        }
+        List<String> names =
+                allowed.stream().filter(each -> !each.equals(REFUSE_ALL)).toList();
+        ClassNamePatterns extended = (refusesAll() ? STANDARD.patterns : patterns).with(names);
+        return new DeserializationFilter(refusesAll() || names.size() < allowed.size() ? null : extended);
+    }
+
+    boolean refusesAll() {
+        return patterns == null;
     }
 
     /** Like {@link #allowing(Collection)}, for a comma-separated list; null for none. */
@@ -180,11 +80,13 @@ public final class DeserializationFilter {
     /** Checks the parts of one object while it is read. */
     final class Check implements ObjectInputFilter {
         private final int serialisedLength;
+        private final ExpandedSizes sizes;
         private long remainingElements;
         private String rejection;
 
         private Check(int serialisedLength) {
             this.serialisedLength = serialisedLength;
+            this.sizes = new ExpandedSizes(ELEMENTS_PER_BYTE * serialisedLength);
             // Each array element takes at least one byte of input; hash tables allocate more slots than entries.
             this.remainingElements = 1024 + 2L * serialisedLength;
         }
@@ -214,6 +116,15 @@ public final class DeserializationFilter {
                     ? Status.ALLOWED
                     : refuse("class is not on the allow-list for object messages (URI option objectClasses): class="
                             + type.getName());
+        }
+
+        /** Called for each object that has been read completely, before a collection can hash it. */
+        void checkObject(Object object) throws InvalidObjectException {
+            if (!sizes.add(object)) {
+                refuse("collections share too many references: limit=" + ELEMENTS_PER_BYTE * serialisedLength
+                        + " serialisedLength=" + serialisedLength);
+                throw new InvalidObjectException(rejection);
+            }
         }
 
         private Status refuse(String reason) {

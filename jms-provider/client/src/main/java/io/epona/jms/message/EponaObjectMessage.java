@@ -1,5 +1,7 @@
 package io.epona.jms.message;
 
+import io.epona.jms.errors.JmsExceptionFactory;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.wire.BodyKind;
@@ -57,6 +59,9 @@ public final class EponaObjectMessage extends EponaMessage implements ObjectMess
     public Serializable getObject() throws JMSException {
         if (serialised == null) {
             return null;
+        } else if (filter != null && filter.refusesAll()) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.INVALID_MESSAGE, "this application refuses all objects: objectClasses=!*");
         }
         DeserializationFilter.Check check = filter == null ? null : filter.check(serialised.length());
         try (ContextLoaderObjectInputStream in = new ContextLoaderObjectInputStream(bytes(), check)) {
