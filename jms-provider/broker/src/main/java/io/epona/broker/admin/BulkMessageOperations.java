@@ -5,8 +5,13 @@ import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.ExpiredMessageHandler;
+import io.epona.broker.destination.delivery.MessageBrowser;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.MessageRemover;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.destination.delivery.SelectorFilterFactory;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
@@ -80,6 +85,11 @@ public final class BulkMessageOperations {
     private final OutgoingHandover handover;
     private final CrossShardMover mover;
     private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader reader;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
+    private final SelectorFilterFactory filters;
+    private final MessageBrowser browser;
     private final BrokerEventLoop loop;
     private final ReservePause pause;
     private final EncodedMessageCopier copier = new EncodedMessageCopier();
@@ -104,6 +114,11 @@ public final class BulkMessageOperations {
             SentMessageRouter router,
             MessageHistoryMetadata history,
             DeliveryScheduler deliveries,
+            QueuedMessageReader reader,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
+            SelectorFilterFactory filters,
+            MessageBrowser browser,
             CrossShardMover.TransferSource transfers,
             BrokerEventLoop loop) {
         this.destinations = destinations;
@@ -114,6 +129,11 @@ public final class BulkMessageOperations {
         this.handover = destinations.shards().outgoing();
         this.mover = new CrossShardMover(destinations.shards(), effects.versions(), transfers);
         this.deliveries = deliveries;
+        this.reader = reader;
+        this.removal = removal;
+        this.statistics = statistics;
+        this.filters = filters;
+        this.browser = browser;
         this.loop = loop;
         this.pause = effects.newPause(this::schedule);
     }
@@ -145,7 +165,7 @@ public final class BulkMessageOperations {
         BulkRequest bounded = bulkRequest.cursor().lastMessage() == 0 ? bulkRequest.upTo(numbers.last()) : bulkRequest;
         request.whenDurable(() -> {
             handover.pause(queue.number());
-            submit(request, bounded, queue, new BulkReads(deliveries.reader(), deliveries.filter(selector)));
+            submit(request, bounded, queue, new BulkReads(reader, filters.create(selector)));
         });
     }
 
@@ -156,7 +176,7 @@ public final class BulkMessageOperations {
                 return;
             }
             waitingCount++;
-            deliveries.reader().park(() -> {
+            reader.park(() -> {
                 waitingCount--;
                 submit(request, bulkRequest, queue, reads);
             });
@@ -246,7 +266,7 @@ public final class BulkMessageOperations {
             move(queue, bulkRequest.target(), reads);
         }
         if (!bulkRequest.isOfDelayed() || bulkRequest.dueMs() < 0) {
-            deliveries.statistics().onTaken(queue, foundChunks.size());
+            statistics.onTaken(queue, foundChunks.size());
         }
         return result;
     }
@@ -362,7 +382,7 @@ public final class BulkMessageOperations {
 
     private boolean isAvailable(QueueEntryChunk chunk, int index) {
         skippedCount += chunk.isInFlight(index) ? 1 : 0;
-        return !chunk.isInFlight(index) && !deliveries.isExpired(chunk, index);
+        return !chunk.isInFlight(index) && !browser.isExpired(chunk, index);
     }
 
     /** @param dueMs negative to cancel the messages */
@@ -414,8 +434,8 @@ public final class BulkMessageOperations {
         for (int i = 0; i < foundChunks.size(); i++) {
             QueueEntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
-            deliveries.statistics().trace().onLeft(queue, chunk.number(index), "removed");
-            deliveries.remove(queue, chunk, index, removed);
+            statistics.trace().onLeft(queue, chunk.number(index), "removed");
+            removal.remove(queue, chunk, index, removed);
         }
         effects.messagesRemoved(queue.number(), removed);
     }
@@ -452,8 +472,8 @@ public final class BulkMessageOperations {
             try (RecordGroup group = effects.openGroup()) {
                 router.publish(destination, moved, null);
                 removed.clear();
-                deliveries.statistics().trace().onLeft(queue, chunk.number(index), "moved");
-                deliveries.remove(queue, chunk, index, removed);
+                statistics.trace().onLeft(queue, chunk.number(index), "moved");
+                removal.remove(queue, chunk, index, removed);
                 effects.messagesRemoved(queue.number(), removed);
                 group.end();
             }

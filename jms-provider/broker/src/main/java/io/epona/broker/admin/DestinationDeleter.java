@@ -4,6 +4,7 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -28,6 +29,7 @@ public final class DestinationDeleter {
     private final XaBranchStore branches;
     private final MessageHistoryMetadata history;
     private final DeliveryScheduler deliveries;
+    private final DeliveryStatistics statistics;
     private final ConnectionRegistry connections;
 
     public DestinationDeleter(
@@ -37,6 +39,7 @@ public final class DestinationDeleter {
             XaBranchStore branches,
             MessageHistoryMetadata history,
             DeliveryScheduler deliveries,
+            DeliveryStatistics statistics,
             ConnectionRegistry connections) {
         this.destinations = destinations;
         this.effects = effects;
@@ -44,6 +47,7 @@ public final class DestinationDeleter {
         this.branches = branches;
         this.history = history;
         this.deliveries = deliveries;
+        this.statistics = statistics;
         this.connections = connections;
     }
 
@@ -178,6 +182,6 @@ public final class DestinationDeleter {
             group.end();
         }
         history.gaps().onDeleted(false, topic.name());
-        deliveries.statistics().forgetTopic(topic.name());
+        statistics.forgetTopic(topic.name());
     }
 }

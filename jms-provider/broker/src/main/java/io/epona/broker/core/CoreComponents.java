@@ -1,5 +1,9 @@
 package io.epona.broker.core;
 
+import io.epona.broker.session.ConsumerSources;
+import io.epona.broker.session.BrokerConsumerFactory;
+import io.epona.broker.destination.flow.ConsumerBackpressure;
+
 import io.epona.broker.admin.BrokerControlHandler;
 import io.epona.broker.admin.BulkMessageOperations;
 import io.epona.broker.admin.ClusterLeaderControl;
@@ -31,19 +35,23 @@ import io.epona.broker.core.inbound.XaRequestDecoder;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.destination.backlog.LastValueGrowth;
-import io.epona.broker.destination.delivery.ArrivingKeyHold;
 import io.epona.broker.destination.delivery.BacklogIndexUpdater;
 import io.epona.broker.destination.delivery.DeadLetterMover;
+import io.epona.broker.destination.delivery.DeliveryRateLimiter;
+import io.epona.broker.destination.delivery.DeliveryReader;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.DeliveryTrace;
 import io.epona.broker.destination.delivery.ExpiredMessageHandler;
+import io.epona.broker.destination.delivery.MessageBrowser;
 import io.epona.broker.destination.delivery.MessageDeadlineTimer;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.MessageRemover;
+import io.epona.broker.destination.delivery.MovingKeyHolds;
 import io.epona.broker.destination.delivery.QueueOverflowEvictor;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.destination.delivery.SelectorFilterFactory;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.StorageReleaser;
 import io.epona.broker.destination.flow.FlowControl;
@@ -67,6 +75,7 @@ import io.epona.broker.recovery.integrity.DamagedMessageQuarantine;
 import io.epona.broker.recovery.integrity.JournalCorruptionScanner;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.security.access.LoginFailureBackoff;
 import io.epona.broker.session.AckTimeoutHandler;
@@ -135,23 +144,33 @@ final class CoreComponents {
     final DutyCycle dutyCycle;
     final ClientResumeGracePeriod gracePeriod;
     final ClusterLeaderControl leadership = new ClusterLeaderControl();
+    final BrokerState state;
+    final QueuedMessageReader reader;
+    final MessageRemover removal;
+    final DeliveryStatistics statistics;
+    final MessageStageLatencies stages;
+    final DeliveryRateLimiter rates;
+    final SelectorFilterFactory filters;
+    final MessageBrowser browser;
+    final SentMessageRouter router;
+    final CoreSettings settings;
+    final BrokerEventLoop loop;
+    final EpochClock clock;
+    final SubscriptionCatchUpCoordinator catchUp;
+    final HandoverComponents moves;
+    final CronScheduler scheduler;
+    final FlowControl flow;
+    final XaBranchAssociations branches;
+    final Optional<SiteAgent> site;
 
-    private final BrokerState state;
-    private final SentMessageRouter router;
-    private final CoreSettings settings;
-    private final BrokerEventLoop loop;
-    private final EpochClock clock;
-    private final SubscriptionCatchUpCoordinator catchUp;
+    private final RedeliveryHandler redelivery;
+    private final ExpiredMessageHandler expiry;
+    private final MovingKeyHolds holds;
     private final TemporaryDestinationHandler temporaryRequests;
     private final CrossShardResolver resolver;
-    final HandoverComponents moves;
     private final DamagedMessageQuarantine quarantine;
-    private final CronScheduler scheduler;
-    private final FlowControl flow;
     private final ResponsesAwaitingDurability awaitingDurability;
-    private final XaBranchAssociations branches;
     private final CrossShardKeyHolds keyHolds;
-    private final Optional<SiteAgent> site;
     private final LargeTransactionCommitter largeCommitter;
     private final BrokerFrameEncoder frames = new BrokerFrameEncoder();
 
@@ -170,19 +189,23 @@ final class CoreComponents {
         this.router = state.router();
         this.queueMemory = destinations.queueMemory();
         this.indexedJournal = new IndexedJournal(journal, policies::indexedProperties, loop);
-        QueuedMessageReader reader = state.newReader(journal);
+        this.reader = state.newReader(journal);
         ProducerThrottle throttle = producerThrottle(settings);
         this.storage = new StorageReleaser(state.references(), state.memory(), journal.reads(), loop);
-        MessageRemover removal = new MessageRemover(effects, storage, state.memory());
-        DeliveryStatistics statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
+        this.removal = new MessageRemover(effects, storage, state.memory());
+        this.statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
         DeadLetterMover deadLetters =
                 new DeadLetterMover(journal, effects, destinations, router, removal, throttle, statistics, reader);
-        ArrivingKeyHold hold = new ArrivingKeyHold(policies, reader, clock);
-        ExpiredMessageHandler expiry = new ExpiredMessageHandler(deadLetters, removal, effects, hold);
-        RedeliveryHandler redelivery =
+        this.holds = new MovingKeyHolds(policies, reader, loop, clock, this::schedule);
+        this.expiry = new ExpiredMessageHandler(deadLetters, removal, effects, holds.arriving());
+        this.redelivery =
                 new RedeliveryHandler(deadLetters, policies, expiry, removal, state.flags(), effects, clock, loop);
+        this.stages = new MessageStageLatencies(journal);
+        this.rates = new DeliveryRateLimiter(policies, loop, this::schedule);
+        this.filters = new SelectorFilterFactory(indexedJournal, reader);
+        this.browser = new MessageBrowser(reader, holds, clock);
         this.deliveries = new DeliveryScheduler(
-                indexedJournal,
+                journal,
                 loop,
                 clock,
                 policies,
@@ -191,9 +214,12 @@ final class CoreComponents {
                 redelivery,
                 statistics,
                 reader,
-                state.origins());
+                state.origins(),
+                holds,
+                rates,
+                stages);
         this.access = new AccessControl(settings.users(), new LoginFailureBackoff(clock));
-        this.awaitingDurability = new ResponsesAwaitingDurability(deliveries.stages());
+        this.awaitingDurability = new ResponsesAwaitingDurability(stages);
         this.flow = new FlowControl(loop, throttle, settings.limits().producerWindow());
         recovered.onWork(this::onWork);
         this.largeCommitter = new LargeTransactionCommitter(state.large(), router, reader, effects, state.references());
@@ -208,13 +234,13 @@ final class CoreComponents {
         this.scheduler = scheduler();
         this.moves = moves();
         this.sweeper = sweeper(throttle.heap());
-        this.metrics = new MetricsHistorySampler(destinations, router, deliveries, journal, loop, clock);
+        this.metrics = new MetricsHistorySampler(destinations, router, removal, statistics, journal, loop, clock);
         this.acceptor = acceptor(requests());
         List<JournaledState> recorded = journaledParts();
         this.checkpoints = new Checkpointer(journal, state, recorded, recovered.handler, loop);
         this.quarantine = quarantine(throttle);
         this.check = new ConsistencyCheck(state, journal, recovered.handler.unknownQueues());
-        this.dutyCycle = dutyCycle(recovered.deadlines, deadLetters, expiry, recorded);
+        this.dutyCycle = dutyCycle(recovered.deadlines, deadLetters, recorded);
     }
 
     /** The tasks that start the background work, in order, when the broker begins to serve. */
@@ -237,25 +263,20 @@ final class CoreComponents {
     }
 
     private DamagedMessageQuarantine quarantine(ProducerThrottle throttle) {
-        return new DamagedMessageQuarantine(state, indexedJournal, deliveries, loop, clock, checkpoints::request);
+        return new DamagedMessageQuarantine(
+                state, indexedJournal, reader, removal, statistics, loop, clock, checkpoints::request);
     }
 
     private void beginAckTimeouts() {
         AckTimeoutSweeper timeouts = new AckTimeoutSweeper(
-                destinations.policies(),
-                connections,
-                branches,
-                ackTimeoutHandler(),
-                deliveries.statistics(),
-                deliveries.rates(),
-                frames,
-                loop);
+                destinations.policies(), connections, branches, ackTimeoutHandler(), statistics, rates, frames, loop);
         destinations.addListener(timeouts);
         timeouts.schedule();
     }
 
     private AckTimeoutHandler ackTimeoutHandler() {
-        return new AckTimeoutHandler(connections, deliveries, new ResponseSender(frames, awaitingDurability, effects));
+        return new AckTimeoutHandler(
+                connections, deliveries, statistics, holds, new ResponseSender(frames, awaitingDurability, effects));
     }
 
     JournalCorruptionScanner newScrubber(long bytesPerSecond) {
@@ -263,17 +284,21 @@ final class CoreComponents {
     }
 
     private DutyCycle dutyCycle(
-            DeadlineHeap<QueueEntryChunk> deadlines,
-            DeadLetterMover deadLetters,
-            ExpiredMessageHandler expiry,
-            List<JournaledState> recorded) {
+            DeadlineHeap<QueueEntryChunk> deadlines, DeadLetterMover deadLetters, List<JournaledState> recorded) {
         BacklogIndexRegistry backlogs = destinations.sendDestinations().backlogs();
-        QueueOverflowEvictor overflow =
-                new QueueOverflowEvictor(backlogs, deadLetters, deliveries, effects, journal, loop, clock);
+        QueueOverflowEvictor overflow = new QueueOverflowEvictor(
+                backlogs, deadLetters, removal, statistics, holds, effects, journal, loop, clock);
         BacklogIndexUpdater backlogIndexer = new BacklogIndexUpdater(
-                backlogs, deliveries, numbers, effects, flow.throttle().heap(), clock);
+                backlogs,
+                reader,
+                removal,
+                statistics,
+                numbers,
+                effects,
+                flow.throttle().heap(),
+                clock);
         MessageDeadlineTimer dueMessages =
-                new MessageDeadlineTimer(deadlines, expiry, deliveries.redelivery(), deadLetters, loop, clock);
+                new MessageDeadlineTimer(deadlines, expiry, redelivery, deadLetters, loop, clock);
         DutyCycle cycle = new DutyCycle(
                 loop,
                 effects,
@@ -323,6 +348,9 @@ final class CoreComponents {
                 effects,
                 state.duplicateDetector(),
                 deliveries,
+                reader,
+                removal,
+                statistics,
                 throttle,
                 indexedJournal,
                 clock,
@@ -364,75 +392,31 @@ final class CoreComponents {
         destinations.addListener(checks);
 
         return new ClientRequestDecoder(
-                new ConsumerRequestHandler(
-                        connections,
-                        destinations,
-                        deliveries,
-                        catchUp,
-                        branches,
-                        flow.backpressure(),
-                        responses,
-                        clock),
-                new QueueBrowseHandler(destinations, numbers, deliveries, loop, responses),
+                consumerRequests(responses),
+                new QueueBrowseHandler(destinations, numbers, reader, filters, browser, loop, responses),
                 temporaryRequests,
                 responses,
                 new GatewayRequestDecoder(checks),
                 new AckTimeoutRequestDecoder(ackTimeoutHandler()),
                 new XaRequestDecoder(new XaRequestExecutor(branches, xaDispatcher(), resolver, flow, responses)),
-                adminRequests(responses));
+                new AdminComponents(this).requests(responses));
     }
 
-    private AdminRequestDecoder adminRequests(ResponseSender responses) {
-        boolean isDurable = settings.isDurable();
-        DestinationDeleter deleter = deleter();
-        BulkMessageOperations bulkOperations = new BulkMessageOperations(
-                destinations, effects, numbers, router, state.history(), deliveries, moves.source, loop);
-        ShardMapHandler shardMaps = new ShardMapHandler(
-                destinations, effects, numbers, state.history(), shardConnections(), isDurable, clock);
-        return new AdminRequestDecoder(
-                responses,
-                new DestinationAdminHandler(
-                        destinations, access, deleter, flow.throttle().heap(), router.duplicates(), effects.versions()),
-                bulkOperations,
-                new SubscriptionAdminHandler(destinations, catchUp, bulkOperations, deleter),
-                new ReplayRequestHandler(
-                        destinations,
-                        effects,
-                        numbers,
-                        state.ages(),
-                        router,
-                        state.duplicateDetector(),
-                        state.history(),
-                        flow.throttle(),
-                        loop,
-                        indexedJournal,
-                        isDurable,
-                        clock),
-                new SubscriptionSeekHandler(destinations, state.history(), catchUp, indexedJournal, isDurable),
-                new ScheduleRequestHandler(destinations, effects.versions(), numbers, scheduler),
-                reports(shardMaps),
-                new BrokerControlHandler(access, connections, leadership, loop),
-                backups(),
-                shardMaps,
-                new SharedUseHandler(destinations, access),
-                new HandoverRequestDecoder(moves.source, moves.target, moves.deadline));
+    private ConsumerRequestHandler consumerRequests(ResponseSender responses) {
+        ConsumerBackpressure backpressure = flow.backpressure();
+        return new ConsumerRequestHandler(
+                connections,
+                destinations,
+                new ConsumerSources(destinations, deliveries, redelivery, filters, catchUp, backpressure, responses),
+                new BrokerConsumerFactory(deliveries, new DeliveryReader(reader, holds), statistics.trace(), stages, rates, redelivery, expiry, backpressure, frames, clock),
+                catchUp,
+                branches,
+                responses);
     }
 
-    private ReportRequestHandler reports(ShardMapHandler shardMaps) {
-        ReportComponents reports =
-                new ReportComponents(state, deliveries, connections, indexedJournal, catchUp, settings, access, clock);
-        reports.addBrokerReports(flow, leadership, new SiteReport(site));
-        reports.addLatencyReports(loop, () -> dutyCycle.maintenance().sorter().copiedLength());
-        reports.addDestinationReports(scheduler);
-        reports.addShardReports(shardMaps, shardConnections(), moves.progress::rows);
-        return reports.handler()
-                .with(ReportType.SHARD_MOVE_CHECK, new MoveCheckReport(destinations, shardMaps, deliveries))
-                .with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(metrics));
-    }
-
-    private DestinationDeleter deleter() {
+    DestinationDeleter deleter() {
         return new DestinationDeleter(
-                destinations, effects, numbers, state.branches(), state.history(), deliveries, connections);
+                destinations, effects, numbers, state.branches(), state.history(), deliveries, statistics, connections);
     }
 
     private IdleDestinationSweeper sweeper(HeapBudget heap) {
@@ -442,31 +426,20 @@ final class CoreComponents {
                 destinations, effects, router, deleter(), dependents, connections, access, heap, loop);
     }
 
-    private BackupRequestHandler backups() {
-        BackupGuard guard = branches.backupGuard();
-        Optional<PrimaryCuts> cuts = site.map(SiteAgent::cuts);
-        return new BackupRequestHandler(
-                indexedJournal,
-                state.shards(),
-                effects,
-                state.corruption(),
-                guard,
-                cuts,
-                settings.isDurable(),
-                loop,
-                clock);
-    }
-
     private HandoverComponents moves() {
         return new HandoverComponents(
                 state,
                 deliveries,
+                reader,
+                removal,
+                statistics,
+                holds,
                 catchUp,
                 scheduler,
                 flow.throttle(),
                 branches,
                 shardConnections(),
-                new DeliveryRecall(connections, deliveries, frames),
+                new DeliveryRecall(connections, holds, frames),
                 task -> awaitingDurability.addTask(effects.lastPosition(), task),
                 loop,
                 clock,
@@ -492,7 +465,7 @@ final class CoreComponents {
                 state.branches(),
                 windows,
                 loop,
-                deliveries.redelivery(),
+                redelivery,
                 new BackupGuard(state.shards(), effects));
     }
 
@@ -502,25 +475,18 @@ final class CoreComponents {
     }
 
     private UndecidedIds undecidedIds() {
-        return new UndecidedIds(destinations, router, deliveries.reader());
+        return new UndecidedIds(destinations, router, reader);
     }
 
     private XaVerbDispatcher xaDispatcher() {
         XaBranchDeadLetterSender deadLetters =
-                new XaBranchDeadLetterSender(destinations, router, deliveries.reader(), state.corruption());
+                new XaBranchDeadLetterSender(destinations, router, reader, state.corruption());
         XaBranchCompleter completer = new XaBranchCompleter(
-                branches,
-                effects,
-                router,
-                largeCommitter,
-                deadLetters,
-                deliveries.removal(),
-                deliveries.redelivery(),
-                keyHolds::release);
+                branches, effects, router, largeCommitter, deadLetters, removal, redelivery, keyHolds::release);
         return new XaVerbDispatcher(branches, completer, effects, state.shards(), keyHolds);
     }
 
-    private ShardConnections shardConnections() {
+    ShardConnections shardConnections() {
         return new ShardConnections(connections, state.shards(), frames);
     }
 
@@ -551,7 +517,8 @@ final class CoreComponents {
                 state.duplicateDetector(),
                 settings.limits().messageSize(),
                 flow,
-                deliveries,
+                removal,
+                statistics,
                 branches,
                 keyHolds,
                 transactions,
@@ -583,15 +550,19 @@ final class CoreComponents {
                 journal,
                 effects,
                 destinations.sendDestinations(),
-                deliveries.statistics(),
+                statistics,
                 flow.throttle().heap(),
                 connections,
                 requests,
                 new LargeSendReceiver(settings, state.bodies(), effects.versions(), flow.throttle()));
     }
 
-    private void onWork(MessageQueue queue) {
+    private void schedule(MessageQueue queue) {
         deliveries.schedule(queue);
+    }
+
+    private void onWork(MessageQueue queue) {
+        schedule(queue);
         loop.requestCycle();
     }
 }

@@ -12,7 +12,11 @@ import io.epona.broker.admin.handover.ScheduleHandover;
 import io.epona.broker.admin.handover.TransferStore;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.MessageRemover;
+import io.epona.broker.destination.delivery.MovingKeyHolds;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.ShardMembership;
@@ -40,6 +44,10 @@ final class HandoverComponents {
     HandoverComponents(
             BrokerState state,
             DeliveryScheduler deliveries,
+            QueuedMessageReader reader,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
+            MovingKeyHolds holds,
             SubscriptionCatchUpCoordinator catchUp,
             CronScheduler scheduler,
             ProducerThrottle throttle,
@@ -56,16 +64,18 @@ final class HandoverComponents {
         MessageNumberSequence numbers = state.numbers();
         SentMessageRouter router = state.router();
         SendKeyReader keys = new SendKeyReader(destinations, router.parser());
-        UndecidedIds ids = new UndecidedIds(destinations, router, deliveries.reader());
+        UndecidedIds ids = new UndecidedIds(destinations, router, reader);
         OpenWork work = new OpenWork(destinations, connections, state.branches(), keys, ids);
-        HoldSurvey survey = new HoldSurvey(destinations.policies(), work, deliveries, catchUp, loop);
+        HoldSurvey survey = new HoldSurvey(destinations.policies(), work, deliveries, reader, holds, catchUp, loop);
         ScheduleHandover schedules = new ScheduleHandover(shards, effects, numbers, scheduler, throttle.heap());
         this.source = new HandoverSource(
                 destinations,
                 effects,
                 numbers,
                 state.bodies(),
-                deliveries,
+                reader,
+                removal,
+                statistics,
                 catchUp,
                 schedules,
                 work,
@@ -77,11 +87,12 @@ final class HandoverComponents {
 
         TransferStore store = new TransferStore(
                 destinations, effects, numbers, state.bodies(), state.references(), router, throttle.heap(), catchUp);
-        HoldRelease release = new HoldRelease(shards, work, deliveries);
+        HoldRelease release = new HoldRelease(shards, work, deliveries, holds);
         this.target = new HandoverTarget(destinations, effects, state.bodies(), store, release, schedules);
 
         HoldConcession concession =
                 new HoldConcession(shards, work, connections, survey, branches, numbers, whenDurable, loop, clock);
-        this.deadline = new HoldDeadline(shards, work, connections, survey, concession, deliveries, effects, loop);
+        this.deadline =
+                new HoldDeadline(shards, work, connections, survey, concession, deliveries, holds, effects, loop);
     }
 }

@@ -1,6 +1,6 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.message.queue.CpuCachePrefetcher;
+import io.epona.broker.message.queue.CpuCacheWarmer;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.buffer.NioBuffer;
 import java.nio.ByteOrder;
@@ -25,10 +25,10 @@ final class SendDestinationHashTable {
     private int count;
 
     /** The slots that upcoming messages are expected to look up. */
-    private final int[] expected = new int[CpuCachePrefetcher.LIMIT];
+    private final int[] expected = new int[CpuCacheWarmer.LIMIT];
 
     private int expectedCount;
-    private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
+    private final CpuCacheWarmer cpuCache = new CpuCacheWarmer();
     /** Keeps the JIT compiler from eliminating the reads. */
     private int fetched;
 
@@ -80,7 +80,7 @@ final class SendDestinationHashTable {
         }
         fetched += sum;
         expectedCount = 0;
-        prefetch.beforeAdding(queues);
+        cpuCache.beforeAdding(queues);
     }
 
     /** The slot that holds a name, or the free slot where it belongs. */

@@ -69,7 +69,7 @@ public final class SendDestinationRegistry {
     }
 
     /** Whether there are so many queues that the next ones are unlikely to be in the CPU cache. */
-    public boolean shouldPrefetch() {
+    public boolean shouldWarmCpuCache() {
         return queues.count() >= MANY;
     }
 

@@ -1,6 +1,8 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.MovingKeyHolds;
 import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
@@ -21,11 +23,20 @@ public final class AckTimeoutHandler {
 
     private final ConnectionRegistry connections;
     private final DeliveryScheduler deliveries;
+    private final DeliveryStatistics statistics;
+    private final MovingKeyHolds holds;
     private final ResponseSender responses;
 
-    public AckTimeoutHandler(ConnectionRegistry connections, DeliveryScheduler deliveries, ResponseSender responses) {
+    public AckTimeoutHandler(
+            ConnectionRegistry connections,
+            DeliveryScheduler deliveries,
+            DeliveryStatistics statistics,
+            MovingKeyHolds holds,
+            ResponseSender responses) {
         this.connections = connections;
         this.deliveries = deliveries;
+        this.statistics = statistics;
+        this.holds = holds;
         this.responses = responses;
     }
 
@@ -96,7 +107,7 @@ public final class AckTimeoutHandler {
             long before = consumer.unacknowledgedCount();
             ranges.forEach(range -> consumer.fail(range.from(), range.to(), RedeliveryCause.INTERRUPTED));
             if (consumer.unacknowledgedCount() < before) {
-                deliveries.withholdLeavingKeys(consumer.queue());
+                holds.withholdLeavingKeys(consumer.queue());
                 LOGGER.warn(
                         "a move has recalled a consumer's incomplete batch: {} messages={} consumer={} {}",
                         describe(consumer.queue().fullName()),
@@ -147,7 +158,7 @@ public final class AckTimeoutHandler {
     }
 
     private void record(BrokerConnection connection, BrokerConsumer consumer, int count, String effect) {
-        deliveries.statistics().onTimedOut(consumer.queue(), count);
+        statistics.onTimedOut(consumer.queue(), count);
         LOGGER.warn(
                 "acknowledgement timeout, {}: {} messages={} consumer={} {}",
                 effect,

@@ -3,8 +3,12 @@ package io.epona.broker.session;
 import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.delivery.ConsumerProgress;
+import io.epona.broker.destination.delivery.DeliveryRateLimiter;
+import io.epona.broker.destination.delivery.DeliveryReader;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.DeliveryTrace;
+import io.epona.broker.destination.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
@@ -16,6 +20,7 @@ import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryVisitor;
 import io.epona.broker.message.recall.IsolationTurn;
+import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.session.outbound.DeliveryEncoding;
@@ -36,7 +41,11 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     private final BrokerSession session;
     private final int number;
     private final DeliveryScheduler deliveries;
-    private final BrokerFrameEncoder frames;
+    private final MessageStageLatencies stages;
+    private final DeliveryRateLimiter rates;
+    private final RedeliveryHandler redelivery;
+    private final ExpiredMessageHandler expiry;
+    private final DeliveryWriter writer;
     private final ConsumerBackpressure backpressure;
     private final QueueConsumer consumer;
     /** The non-durable subscription that this consumer reads; null for a queue or a durable subscription. */
@@ -68,14 +77,6 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     /** The generation of the socket that had no memory for the next message; -1 for none. */
     private int refusedGeneration = -1;
 
-    /** Replaced whenever the consumer is opened on a socket. */
-    private DeliveryEncoding encoding = new DeliveryEncoding(false);
-
-    /** The trace event shared by all deliveries to this consumer; null before the first delivery. */
-    private DeliveryTrace.DeliveryTraceDetail traceEvent;
-
-    private int traceSlot = DeliveryTrace.NOWHERE;
-
     /** The deliveries in this inclusive range of ids have gone to the target. */
     private record Load(BrokerConsumer target, long fromId, long toId) {}
 
@@ -86,7 +87,11 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             ConsumerSource source,
             long sinceMs,
             DeliveryScheduler deliveries,
-            BrokerFrameEncoder frames,
+            MessageStageLatencies stages,
+            DeliveryRateLimiter rates,
+            RedeliveryHandler redelivery,
+            ExpiredMessageHandler expiry,
+            DeliveryWriter writer,
             ConsumerBackpressure backpressure) {
         this.session = session;
         this.progress = new ConsumerProgress(session.settlements(), connection.isGateway());
@@ -94,7 +99,11 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         this.connection = connection;
         this.number = number;
         this.deliveries = deliveries;
-        this.frames = frames;
+        this.stages = stages;
+        this.rates = rates;
+        this.redelivery = redelivery;
+        this.expiry = expiry;
+        this.writer = writer;
         this.backpressure = backpressure;
         this.subscription = source.subscription();
         this.consumer = new QueueConsumer(source.queue(), this, source.filter());
@@ -118,7 +127,11 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         this.connection = connection;
         this.number = number;
         this.deliveries = source.deliveries;
-        this.frames = source.frames;
+        this.stages = source.stages;
+        this.rates = source.rates;
+        this.redelivery = source.redelivery;
+        this.expiry = source.expiry;
+        this.writer = source.writer.forConsumer(number);
         this.backpressure = source.backpressure;
         this.subscription = source.subscription;
         this.consumer = new QueueConsumer(source.queue(), this);
@@ -141,7 +154,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             backpressure.onAcknowledged(queue(), alone);
         }
         if (connection.clientSocket() != null) {
-            times.onAcknowledged(range, connection.lastReadNs(), deliveries.stages());
+            times.onAcknowledged(range, connection.lastReadNs(), stages);
         }
     }
 
@@ -249,16 +262,14 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         order.rewind(nextDeliveryId);
         consumer.limitInFlight(Protocol.MAX_IN_FLIGHT);
         generation = connection.generation();
-        // The client's address may have changed.
-        traceEvent = null;
         prefetchLimit = 0;
     }
 
     /** Sends the limit of the prefetch window, if it has changed on this socket. */
     void updatePrefetchLimit(ClientSocket socket) {
-        int limit = deliveries.rates().prefetchLimit(queue());
+        int limit = rates.prefetchLimit(queue());
         if (limit != prefetchLimit && connection.acceptsPrefetchLimit()) {
-            frames.prefetchLimit(socket, number, limit);
+            writer.writePrefetchLimit(socket, limit);
         }
         prefetchLimit = limit;
     }
@@ -277,7 +288,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         consumer.configureGroups(options.loads(), options.reportsStarvation());
         consumer.onOpened(options.isRecallable());
         new PrefetchRecall(queue()).onOpened(consumer);
-        encoding = new DeliveryEncoding(options.acceptsBatches());
+        writer.onOpened(options.acceptsBatches());
     }
 
     /**
@@ -286,7 +297,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      */
     public void startFetch(int firstRation, long nextDeliveryId, long[] cachedNumbers) {
         new PrefetchRecall(queue()).beginSlowStart(consumer, subscription == null ? firstRation : 0);
-        encoding.setCached(nextDeliveryId > consumer.lastDeliveryId() ? cachedNumbers : new long[0]);
+        writer.setCached(nextDeliveryId > consumer.lastDeliveryId() ? cachedNumbers : new long[0]);
     }
 
     /** Notes that the application waits for more messages before it settles those that it has. */
@@ -380,10 +391,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     /** See {@link RedeliveryHandler#requeueLost}. */
     public void requeueLost(long from, long to) {
-        deliveries
-                .redelivery()
-                .requeueLost(
-                        consumer, from, to, progress, !connection.consumers().hadSeveralInWork());
+        redelivery.requeueLost(
+                consumer, from, to, progress, !connection.consumers().hadSeveralInWork());
     }
 
     /**
@@ -401,11 +410,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     void requeue(long from, long to, RedeliveryCause cause) {
         int before = consumer.inFlightCount();
         if (cause == RedeliveryCause.FAILED && claims.countedTo() > 0) {
-            deliveries
-                    .redelivery()
-                    .requeue(consumer, from, Math.min(to, claims.countedTo()), RedeliveryCause.INTERRUPTED);
+            redelivery.requeue(consumer, from, Math.min(to, claims.countedTo()), RedeliveryCause.INTERRUPTED);
         }
-        deliveries.redelivery().requeue(consumer, from, to, cause);
+        redelivery.requeue(consumer, from, to, cause);
         if (cause.isFlagged()) {
             if (connection.isGateway()) {
                 connection.consumers().onRolledBack(deliveries.nowMs());
@@ -413,13 +420,13 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             progress.onSettled(before, consumer.inFlightCount(), to);
         } else if (!connection.isGateway()) {
             // A gateway's client may release what its application has worked on, and must not loop above the rate.
-            deliveries.rates().refund(queue(), before - consumer.inFlightCount());
+            rates.refund(queue(), before - consumer.inFlightCount());
         }
     }
 
     /** Flags a message that the client has rolled back, and that is no longer in flight here. */
     void flagRolledBack(long messageNumber) {
-        deliveries.redelivery().flag(queue(), messageNumber);
+        redelivery.flag(queue(), messageNumber);
     }
 
     void requeueAll(RedeliveryCause cause) {
@@ -428,7 +435,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     /** Handles the client's report that a message expired before it reached the application. */
     public void expire(long deliveryId) {
-        deliveries.expire(consumer, deliveryId);
+        expiry.expire(consumer, deliveryId, deliveries.nowMs());
     }
 
     /** Takes over deliveries from another consumer of the same queue, as far as that consumer still has them. */
@@ -498,8 +505,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     }
 
     @Override
-    public int prefetch() {
-        return (int) sinceMs + traceSlot + (traceEvent == null ? 1 : 0);
+    public int touchForCpuCache() {
+        return (int) sinceMs + writer.touchForCpuCache();
     }
 
     /**
@@ -517,7 +524,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     @Override
     public void recall(long deliveryId) {
         if (connection.clientSocket() != null && generation == connection.generation()) {
-            frames.recall(connection.clientSocket(), number, deliveryId);
+            writer.writeRecall(deliveryId);
         }
     }
 
@@ -558,28 +565,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         if (times.needsSample()) {
             times.sample(firstId, connection.totals().nanoTime());
         }
-        if (traceEvent == null) {
-            traceEvent = new DeliveryTrace.DeliveryTraceDetail(
-                    queue().fullName(), DeliveryTrace.DELIVERED, connection.describeClient());
-        }
-        traceSlot = deliveries.statistics().trace().onDelivered(chunk.number(from), count, traceEvent, traceSlot);
-        deliveries.onDelivered(chunk, from, count, isHistory(chunk, from));
-        ClientSocket socket = connection.clientSocket();
-        updatePrefetchLimit(socket);
-        for (int i = 0; i < count; i++) {
-            QueuedMessageReader message = deliveries.readForDelivery(chunk, from + i, isHistory(chunk, from + i));
-            if (deliveries.extendExpiration(chunk, from + i)) {
-                encoding.disableCache();
-            }
-            if (!connection.supportsCompression()) {
-                consumer.chargeBytes(message.decompress());
-            }
-            frames.delivery(socket, number, firstId + i, chunk, from + i, message, encoding);
-        }
-    }
-
-    private boolean isHistory(QueueEntryChunk chunk, int index) {
-        return subscription != null && subscription.isHistorical(chunk.number(index));
+        updatePrefetchLimit(connection.clientSocket());
+        writer.write(consumer, subscription, firstId, chunk, from, count);
     }
 
     void audit(ReferenceCountCheck check) {

@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.BlockedSendQueue;
 import io.epona.broker.destination.flow.FlowControl;
@@ -27,7 +28,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
     private final SentMessageValidator validator;
     private final SendBatch received;
     private final FlowControl flow;
-    private final DeliveryScheduler deliveries;
+    private final MessageRemover removal;
     private final XaBranchAssociations branches;
     private final CrossShardKeyHolds holds;
     private final Supplier<TransactionSendBuffer> transactions;
@@ -42,7 +43,8 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
             DuplicateSendDetector duplicateDetector,
             int messageLimit,
             FlowControl flow,
-            DeliveryScheduler deliveries,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
             XaBranchAssociations branches,
             CrossShardKeyHolds holds,
             Supplier<TransactionSendBuffer> transactions,
@@ -52,10 +54,10 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
         this.router = router;
         this.memory = memory;
         this.duplicateDetector = duplicateDetector;
-        this.validator = new SentMessageValidator(messageLimit, effects.versions(), deliveries.statistics());
+        this.validator = new SentMessageValidator(messageLimit, effects.versions(), statistics);
         this.received = new SendBatch(router.parser());
         this.flow = flow;
-        this.deliveries = deliveries;
+        this.removal = removal;
         this.branches = branches;
         this.holds = holds;
         this.transactions = transactions;
@@ -78,8 +80,7 @@ public final class BrokerSessionFactory implements BrokerConnection.SessionFacto
                 duplicateDetector,
                 awaitingDurability,
                 frames);
-        SessionAcknowledger acknowledger =
-                new SessionAcknowledger(connection.consumers(), confirmer, effects, deliveries.removal());
+        SessionAcknowledger acknowledger = new SessionAcknowledger(connection.consumers(), confirmer, effects, removal);
         SendPipeline sendPipeline = new SendPipeline(
                 connection,
                 received,

@@ -1,8 +1,9 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.backlog.BacklogIndex;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MessageBrowser;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.destination.delivery.SelectorFilterFactory;
 import io.epona.broker.message.queue.CandidateFetcher;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryFilter;
@@ -24,7 +25,8 @@ final class BrowsePage {
     private final QueueIterator iterator;
     private final MessageSelector selector;
     private final QueueEntryFilter filter;
-    private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader reader;
+    private final MessageBrowser browser;
     private final ResponseSender responses;
     private final CandidateFetcher candidates = new CandidateFetcher();
 
@@ -49,7 +51,9 @@ final class BrowsePage {
             MessageQueue queue,
             long last,
             MessageSelector selector,
-            DeliveryScheduler deliveries,
+            QueuedMessageReader reader,
+            SelectorFilterFactory filters,
+            MessageBrowser browser,
             ResponseSender responses) {
         this.connection = connection;
         this.generation = connection.generation();
@@ -58,8 +62,9 @@ final class BrowsePage {
         this.last = last;
         this.iterator = new QueueIterator(queue, last, request.priority(), request.afterMessage());
         this.selector = selector;
-        this.filter = deliveries.filter(selector);
-        this.deliveries = deliveries;
+        this.filter = filters.create(selector);
+        this.reader = reader;
+        this.browser = browser;
         this.responses = responses;
         budget.refill(1);
     }
@@ -87,7 +92,7 @@ final class BrowsePage {
         while (count < request.messages() && bytes < Math.min(request.bytes(), MAX_BYTES) && iterator.next(budget)) {
             int length = iterator.chunk().length(iterator.index());
             if (length > connection.maxReceivableLength()
-                    || !deliveries.isBrowsable(iterator.chunk(), iterator.index())
+                    || !browser.isBrowsable(iterator.chunk(), iterator.index())
                     || !fetch()) {
                 continue;
             } else if (length > Protocol.LARGE_FRAME_LENGTH && !socket.admitsLarge(iterator.number(), length)) {
@@ -111,7 +116,7 @@ final class BrowsePage {
 
     /** Whether the current message may match, and is in memory. Steps back if it is being read. */
     private boolean fetch() {
-        if (filter == null && !deliveries.reader().fetch(iterator.chunk(), iterator.index(), aheadCount())) {
+        if (filter == null && !reader.fetch(iterator.chunk(), iterator.index(), aheadCount())) {
             budget.awaitRead();
         } else if (filter == null || candidates.fetch(filter, iterator.chunk(), iterator.index(), budget)) {
             return true;
@@ -130,7 +135,7 @@ final class BrowsePage {
 
     private void sendIfMatching(ClientSocket socket, int length) {
         budget.chargeMessage(length, filter == null ? 0 : filter.cost());
-        QueuedMessageReader message = deliveries.readForBrowsing(iterator.chunk(), iterator.index(), selector);
+        QueuedMessageReader message = browser.read(iterator.chunk(), iterator.index(), selector);
         if (message != null) {
             if (!connection.supportsCompression()) {
                 message.decompress();

@@ -7,7 +7,13 @@ import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.DeliveryRateLimiter;
+import io.epona.broker.destination.delivery.DeliveryReader;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.ExpiredMessageHandler;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.destination.delivery.SelectorFilterFactory;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
@@ -18,6 +24,7 @@ import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.ReclaimedMessageLocks;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -42,32 +49,20 @@ public final class ConsumerRequestHandler {
 
     private final ConnectionRegistry connections;
     private final DestinationRegistry destinations;
-    private final DeliveryScheduler deliveries;
+    private final ConsumerSources sources;
+    private final BrokerConsumerFactory factory;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final XaBranchAssociations branches;
-    private final ConsumerBackpressure backpressure;
     private final ResponseSender responses;
-    private final EpochClock clock;
-    private final NonDurableSubscriptionRegistry volatileSubscriptions;
 
-    public ConsumerRequestHandler(
-            ConnectionRegistry connections,
-            DestinationRegistry destinations,
-            DeliveryScheduler deliveries,
-            SubscriptionCatchUpCoordinator catchUp,
-            XaBranchAssociations branches,
-            ConsumerBackpressure backpressure,
-            ResponseSender responses,
-            EpochClock clock) {
+    public ConsumerRequestHandler(ConnectionRegistry connections, DestinationRegistry destinations, ConsumerSources sources, BrokerConsumerFactory factory, SubscriptionCatchUpCoordinator catchUp, XaBranchAssociations branches, ResponseSender responses) {
         this.connections = connections;
         this.destinations = destinations;
-        this.deliveries = deliveries;
+        this.sources = sources;
+        this.factory = factory;
         this.catchUp = catchUp;
         this.branches = branches;
-        this.backpressure = backpressure;
         this.responses = responses;
-        this.clock = clock;
-        volatileSubscriptions = new NonDurableSubscriptionRegistry(destinations, deliveries, catchUp, backpressure);
     }
 
     /**
@@ -308,22 +303,14 @@ public final class ConsumerRequestHandler {
             throws RequestRejectedException {
         connection.quotas().check(Quota.CONSUMERS, 1, request.isInUse());
         admitConsumer(connection, request.kind().isTopic(), request.selector());
-        ConsumerSource source = source(connection, request);
+        ConsumerSource source = sources.open(connection, request);
         QueueName name = source.queue().fullName();
         source.queue()
                 .setExclusive(destinations
                         .properties(name.destination(), name.isTopic())
                         .isExclusive());
         source.queue().setStickyGroups(destinations.policies().hasStickyGroups(name));
-        BrokerConsumer consumer = new BrokerConsumer(
-                session,
-                connection,
-                request.consumer(),
-                source,
-                clock.time(),
-                deliveries,
-                responses.frames(),
-                backpressure);
+        BrokerConsumer consumer = factory.create(connection, session, request.consumer(), source);
         connection.consumers().add(consumer, request.isResumed());
         if (!request.isResumed()) {
             ConsumerSuccession.onOpened(connection, consumer, connections.detached());
@@ -346,211 +333,8 @@ public final class ConsumerRequestHandler {
                 + (isOfTopic ? ObjectSizeEstimates.DESTINATION : 0));
     }
 
-    private MessageSelector validate(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
-        if (!request.isResumed()) {
-            connection.authorizer().shards().checkServing();
-        }
-        MessageSelector selector = SelectorTextParser.parse(request.selector());
-        ConsumerKind kind = request.kind();
-        destinations.temporaries().checkOwner(connection.sender(), request.destination(), !kind.isTopic());
-        if (!request.destination().isEmpty()) {
-            PermissionScope scope = kind.isTopic()
-                    ? PermissionScope.topic(request.destination())
-                    : PermissionScope.queue(request.destination());
-            connection.authorizer().require(Permission.RECEIVE, scope);
-            boolean isQueue = !kind.isTopic();
-            connection.authorizer().shards().checkConsume(request.destination(), isQueue, isQueue || kind.isDurable());
-            connection.authorizer().checkAddress(request.destination(), isQueue);
-        }
-        return selector;
-    }
-
-    private ConsumerSource source(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
-        MessageSelector selector = responses.failureGuard().get(connection, () -> validate(connection, request));
-        ConsumerKind kind = request.kind();
-        if (!request.destination().isEmpty()) {
-            connection.authorizer().createIfHomeElsewhere(destinations, request.destination(), !kind.isTopic());
-        }
-        if (!kind.isTopic()) {
-            requireNow(request);
-            MessageQueue queue = destinations.queue(request.destination(), creator(connection, request));
-            if (kind.isAutoDelete() && connection.authorizer().mayCreate(PermissionScope.queue(queue.name()))) {
-                destinations.changeOrigin(queue.number(), DestinationOrigin.AUTO_DELETE);
-            }
-            return new ConsumerSource(queue, null, selector, deliveries.filter(selector));
-        }
-        if (kind.isDurable()) {
-            return new ConsumerSource(subscription(connection, request, selector), null, selector, null);
-        }
-        Topic topic = topic(connection, request);
-        if (kind.isShared()) {
-            SubscriptionKey key = connection.subscriptionKey(request.subscription());
-            return ConsumerSource.of(volatileSubscriptions.share(key, topic, selector, kind.from()));
-        }
-        MessageHistoryReader history = catchUp.openHistory(topic, selector, kind.from());
-        return ConsumerSource.of(volatileSubscriptions.open(connection, topic, selector, kind.isNoLocal(), history));
-    }
-
-    /** A wildcard needs no permission to be created, but it is stored like a topic. */
-    private Topic topic(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
-        String name = request.destination();
-        if (NamePattern.isPattern(name) && destinations.findTopic(name) == null) {
-            connection.authorizer().checkRoomFor(ObjectSizeEstimates.ofDestination(name));
-        }
-        return destinations.topic(name, creator(connection, request));
-    }
-
-    private static DestinationAuthorizer creator(BrokerConnection connection, OpenRequest request) {
-        return request.isInUse() ? connection.authorizer().forResume() : connection.authorizer();
-    }
-
-    /** Checks a new durable subscription together with its topic, so that a rejection leaves neither behind. */
-    private void checkQuota(BrokerConnection connection, OpenRequest request, DurableSubscription replaced)
-            throws RequestRejectedException {
-        String topic = request.destination();
-        boolean isTopicNew = destinations.findTopic(topic) == null && !NamePattern.isPattern(topic);
-        boolean replacesOwn = replaced != null
-                && destinations
-                        .creators()
-                        .of(replaced.queue().number())
-                        .equals(connection.quotas().creator());
-        int count = (isTopicNew ? 1 : 0) + (replacesOwn ? 0 : 1);
-        connection.quotas().check(Quota.DESTINATIONS, count, request.isInUse());
-    }
-
-    private static void requireNow(OpenRequest request) throws RequestRejectedException {
-        if (request.kind().from() != StartPosition.NOW) {
-            throw new RequestRejectedException(
-                    ErrorCode.INVALID_DESTINATION,
-                    "queue consumers cannot have a start position: queue=" + request.destination()
-                            + " remedy=\"epona messages replay\"");
-        }
-    }
-
-    private MessageQueue subscription(BrokerConnection connection, OpenRequest request, MessageSelector selector)
-            throws RequestRejectedException {
-        boolean isShared = request.kind().isShared();
-        boolean isNoLocal = request.kind().isNoLocal() && !isShared;
-        SubscriptionKey key = key(connection, request);
-        DurableSubscription known = destinations.subscription(key);
-        if (known == null && request.destination().isEmpty()) {
-            throw new RequestRejectedException(
-                    ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
-        }
-        if (known != null) {
-            requireReceive(connection, known);
-        }
-        if (TemporaryDestinations.isTemporary(request.destination())) {
-            throw new RequestRejectedException(
-                    ErrorCode.INVALID_DESTINATION,
-                    "a temporary topic has no durable subscriptions: topic=" + request.destination());
-        }
-        if (known != null && known.definition().isShared() != isShared) {
-            throw new RequestRejectedException(
-                    ErrorCode.SUBSCRIPTION_MISMATCH,
-                    "durable subscription exists with a different shared flag: " + key.describe() + " shared="
-                            + known.definition().isShared());
-        }
-        boolean isSame = known != null
-                && (request.destination().isEmpty()
-                        || known.definition().isSame(request.destination(), request.selector(), isNoLocal));
-        if (known != null && !isSame && !request.kind().mayReplace()) {
-            throw new RequestRejectedException(
-                    ErrorCode.SUBSCRIPTION_MISMATCH,
-                    "durable subscription exists with another topic, selector or noLocal: " + key.describe());
-        } else if (known != null && !(isShared && isSame)) {
-            checkFree(connection, request, known);
-        }
-        if (isSame) {
-            return known.queue();
-        }
-        connection.authorizer().shards().checkDefinitionChange();
-        // During a move, the target would lack a subscription that is created or replaced here.
-        connection.authorizer().shards().checkRead(request.destination(), false);
-        if (known != null) {
-            connection.authorizer().shards().checkRead(known.topic().name(), false);
-        }
-        checkQuota(connection, request, known);
-        connection
-                .authorizer()
-                .checkRoomFor(ObjectSizeEstimates.ofDestination(key.name())
-                        + ObjectSizeEstimates.ofSelector(request.selector()));
-        Topic topic = topic(connection, request);
-        MessageHistoryReader history =
-                catchUp.openHistory(topic, selector, request.kind().from());
-        if (known != null) {
-            delete(connection, known);
-        }
-        return catchUp.create(
-                key,
-                new SubscriptionDefinition(topic, selector, isShared, isNoLocal),
-                history,
-                connection.quotas().creator());
-    }
-
-    private static void checkFree(BrokerConnection connection, OpenRequest request, DurableSubscription known)
-            throws RequestRejectedException {
-        // A resuming client also reopens closed consumers with unsettled messages, so it may briefly have two on one
-        // subscription.
-        boolean isOwn = request.isResumed() && connection.consumers().isConsuming(known.queue());
-        if (!isOwn && known.queue().consumerCount() > 0) {
-            throw new RequestRejectedException(
-                    ErrorCode.SUBSCRIPTION_IN_USE,
-                    "subscription has a consumer: " + known.key().describe());
-        }
-    }
-
     /** Deletes a durable subscription, shared or unshared. */
     public void unsubscribe(BrokerConnection connection, String name) throws RequestRejectedException {
-        connection.authorizer().shards().checkDefinitionChange();
-        SubscriptionKey key = connection.subscriptionKey(name);
-        DurableSubscription known = destinations.subscription(key);
-        if (known == null) {
-            throw new RequestRejectedException(
-                    ErrorCode.NO_SUCH_SUBSCRIPTION, "no such subscription: " + key.describe());
-        }
-        requireReceive(connection, known);
-        connection.authorizer().shards().checkRead(known.topic().name(), false);
-        delete(connection, known);
-    }
-
-    /** Any user who may receive from the topic may use the subscription, whoever created it. */
-    private static void requireReceive(BrokerConnection connection, DurableSubscription subscription)
-            throws RequestRejectedException {
-        connection
-                .authorizer()
-                .require(
-                        Permission.RECEIVE,
-                        PermissionScope.topic(subscription.definition().topic().name()));
-        connection.authorizer().shards().checkConsume(subscription.topic().name(), false, true);
-    }
-
-    /** An in-flight message could not be settled once its subscription is deleted. */
-    private void delete(BrokerConnection connection, DurableSubscription subscription) throws RequestRejectedException {
-        if (!subscription.queue().isIdle()) {
-            throw new RequestRejectedException(
-                    ErrorCode.SUBSCRIPTION_IN_USE,
-                    "subscription has a consumer or messages in flight: "
-                            + subscription.key().describe());
-        }
-        deliveries.discard(subscription.queue());
-        destinations.deleteSubscription(subscription);
-        connection
-                .authorizer()
-                .shards()
-                .onDefinitionChanged(subscription.key().onAllShards(), DefinitionChange.DELETED);
-    }
-
-    /** Only a shared subscription may lack a client id. */
-    private static SubscriptionKey key(BrokerConnection connection, OpenRequest request)
-            throws RequestRejectedException {
-        SubscriptionKey key = connection.subscriptionKey(request.subscription());
-        if (key.clientId().isEmpty() && !request.kind().isShared()) {
-            throw new RequestRejectedException(
-                    ErrorCode.CLIENT_ID_REQUIRED,
-                    "a durable subscription needs a client id, unless it is shared: subscription="
-                            + request.subscription());
-        }
-        return key;
+        sources.unsubscribe(connection, name);
     }
 }

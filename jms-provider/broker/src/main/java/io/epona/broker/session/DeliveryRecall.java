@@ -1,6 +1,6 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MovingKeyHolds;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.protocol.Protocol;
@@ -15,11 +15,11 @@ public final class DeliveryRecall {
     private static final long STARVED_MS = 10_000;
 
     private final ConnectionRegistry connections;
-    private final DeliveryScheduler deliveries;
+    private final MovingKeyHolds holds;
     private final BrokerFrameEncoder frames;
 
-    public DeliveryRecall(ConnectionRegistry connections, DeliveryScheduler deliveries, BrokerFrameEncoder frames) {
-        this.deliveries = deliveries;
+    public DeliveryRecall(ConnectionRegistry connections, MovingKeyHolds holds, BrokerFrameEncoder frames) {
+        this.holds = holds;
         this.connections = connections;
         this.frames = frames;
     }
@@ -35,7 +35,7 @@ public final class DeliveryRecall {
             for (BrokerConsumer consumer : connection.consumers().all()) {
                 if (consumer.queue() == queue && consumer.unacknowledgedCount() > 0 && consumer.isWritable()) {
                     long deliveryId = consumer.queueConsumer().deliveryIdOf(messageNumber);
-                    deliveries.recallForMove(consumer.queueConsumer(), deliveryId);
+                    holds.recallForMove(consumer.queueConsumer(), deliveryId);
                     frames.recallBatch(
                             connection.clientSocket(),
                             consumer.number(),

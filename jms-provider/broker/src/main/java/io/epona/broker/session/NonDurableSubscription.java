@@ -3,6 +3,7 @@ package io.epona.broker.session;
 import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.RedeliveryCause;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueConsumer;
 import java.util.LinkedHashSet;
@@ -14,6 +15,7 @@ final class NonDurableSubscription {
     private final SubscriptionDefinition definition;
     private final MessageQueue queue;
     private final DeliveryScheduler deliveries;
+    private final RedeliveryHandler redelivery;
     private final Runnable onEnd;
     /** The consumers, including closed ones that still have messages in flight. */
     private final Set<QueueConsumer> members = new LinkedHashSet<>();
@@ -24,10 +26,15 @@ final class NonDurableSubscription {
     private boolean isEnded;
     /** @param onEnd runs after the subscription has been removed from its topic */
     NonDurableSubscription(
-            SubscriptionDefinition definition, MessageQueue queue, DeliveryScheduler deliveries, Runnable onEnd) {
+            SubscriptionDefinition definition,
+            MessageQueue queue,
+            DeliveryScheduler deliveries,
+            RedeliveryHandler redelivery,
+            Runnable onEnd) {
         this.definition = definition;
         this.queue = queue;
         this.deliveries = deliveries;
+        this.redelivery = redelivery;
         this.onEnd = onEnd;
     }
 
@@ -73,7 +80,7 @@ final class NonDurableSubscription {
         if (queue.consumerCount() == 0) {
             definition.topic().remove(queue);
             for (QueueConsumer member : members) {
-                deliveries.redelivery().requeue(member, Long.MIN_VALUE, Long.MAX_VALUE, RedeliveryCause.UNSEEN);
+                redelivery.requeue(member, Long.MIN_VALUE, Long.MAX_VALUE, RedeliveryCause.UNSEEN);
             }
             members.clear();
             isEnded = true;

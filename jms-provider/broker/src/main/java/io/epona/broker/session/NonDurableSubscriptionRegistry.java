@@ -7,6 +7,7 @@ import io.epona.broker.destination.SubscriptionFilter;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.history.search.MessageHistoryReader;
@@ -27,6 +28,7 @@ import java.util.Map;
 final class NonDurableSubscriptionRegistry {
     private final DestinationRegistry destinations;
     private final DeliveryScheduler deliveries;
+    private final RedeliveryHandler redelivery;
     private final SubscriptionCatchUpCoordinator catchUps;
     private final ConsumerBackpressure backpressure;
     private final Map<SubscriptionKey, NonDurableSubscription> shared = new HashMap<>();
@@ -34,10 +36,12 @@ final class NonDurableSubscriptionRegistry {
     NonDurableSubscriptionRegistry(
             DestinationRegistry destinations,
             DeliveryScheduler deliveries,
+            RedeliveryHandler redelivery,
             SubscriptionCatchUpCoordinator catchUps,
             ConsumerBackpressure backpressure) {
         this.destinations = destinations;
         this.deliveries = deliveries;
+        this.redelivery = redelivery;
         this.catchUps = catchUps;
         this.backpressure = backpressure;
     }
@@ -96,10 +100,11 @@ final class NonDurableSubscriptionRegistry {
             Runnable onEnd) {
         MessageQueue queue = destinations.newVolatileQueue(name);
         definition.topic().add(queue, filter);
-        NonDurableSubscription subscription = new NonDurableSubscription(definition, queue, deliveries, () -> {
-            backpressure.removeSubscriber(queue);
-            onEnd.run();
-        });
+        NonDurableSubscription subscription =
+                new NonDurableSubscription(definition, queue, deliveries, redelivery, () -> {
+                    backpressure.removeSubscriber(queue);
+                    onEnd.run();
+                });
         if (historyReader == null) {
             backpressure.addSubscriber(queue);
         } else {

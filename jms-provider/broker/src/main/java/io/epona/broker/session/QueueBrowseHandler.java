@@ -2,8 +2,10 @@ package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MessageBrowser;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.destination.delivery.SelectorFilterFactory;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -27,7 +29,9 @@ public final class QueueBrowseHandler {
 
     private final DestinationRegistry destinations;
     private final MessageNumberSequence numbers;
-    private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader reader;
+    private final SelectorFilterFactory filters;
+    private final MessageBrowser browser;
     private final BrokerEventLoop loop;
     private final ResponseSender responses;
     private final ArrayDeque<BrowsePage> pending = new ArrayDeque<>();
@@ -40,12 +44,16 @@ public final class QueueBrowseHandler {
     public QueueBrowseHandler(
             DestinationRegistry destinations,
             MessageNumberSequence numbers,
-            DeliveryScheduler deliveries,
+            QueuedMessageReader reader,
+            SelectorFilterFactory filters,
+            MessageBrowser browser,
             BrokerEventLoop loop,
             ResponseSender responses) {
         this.destinations = destinations;
         this.numbers = numbers;
-        this.deliveries = deliveries;
+        this.reader = reader;
+        this.filters = filters;
+        this.browser = browser;
         this.loop = loop;
         this.responses = responses;
     }
@@ -60,7 +68,8 @@ public final class QueueBrowseHandler {
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending browse requests: limit=" + PENDING_LIMIT);
         }
         long last = request.lastMessage() == 0 ? numbers.last() : request.lastMessage();
-        BrowsePage page = new BrowsePage(connection, request, queue, last, selector, deliveries, responses);
+        BrowsePage page =
+                new BrowsePage(connection, request, queue, last, selector, reader, filters, browser, responses);
         session.afterDurable(socket -> enqueue(page));
     }
 
@@ -133,7 +142,7 @@ public final class QueueBrowseHandler {
             loop.schedule(RETRY_MS, () -> enqueue(page));
         } else if (progress == BrowsePage.Progress.AWAITING_READ) {
             parkedCount++;
-            deliveries.reader().park(() -> {
+            reader.park(() -> {
                 parkedCount--;
                 // Behind all other requests, the page could find its message evicted again.
                 if (!tryRespond(page)) {

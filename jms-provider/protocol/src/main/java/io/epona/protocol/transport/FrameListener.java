@@ -19,8 +19,8 @@ public interface FrameListener {
         return null;
     }
 
-    /** The prefetcher that previews the next frames, or null, which is the usual case. */
-    default FrameCpuPrefetcher cachePrefetcher() {
+    /** The warmer that previews the next frames, or null, which is the usual case. */
+    default FrameCacheWarmer cacheWarmer() {
         return null;
     }
 

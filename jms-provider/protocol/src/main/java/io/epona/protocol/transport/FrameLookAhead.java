@@ -6,10 +6,10 @@ import io.epona.shaded.io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Shows the next frames of a read to a {@link FrameCpuPrefetcher}. */
+/** Shows the next frames of a read to a {@link FrameCacheWarmer}. */
 final class FrameLookAhead {
     /**
-     * The number of frames previewed at once; with more, their prefetched state would evict each other from the cache.
+     * The number of frames previewed at once; with more, their state would evict each other from the cache.
      */
     private static final int LIMIT = 32;
 
@@ -21,8 +21,8 @@ final class FrameLookAhead {
      * @return the index up to which frames have been previewed
      */
     static int preview(MultiplexedTcpLink link, NioBuffer view, ByteBuf in, int start) {
-        FrameCpuPrefetcher prefetcher = link == null || !link.isOpen() ? null : link.cachePrefetcher();
-        if (prefetcher == null) {
+        FrameCacheWarmer warmer = link == null || !link.isOpen() ? null : link.cacheWarmer();
+        if (warmer == null) {
             return in.writerIndex();
         }
         int available = in.writerIndex() - start;
@@ -36,10 +36,10 @@ final class FrameLookAhead {
                 // A tag, a partial frame, or malformed input.
                 break;
             }
-            prefetcher.preview(view, body, length);
+            warmer.preview(view, body, length);
             at = body + length;
         }
-        prefetcher.fetch();
+        warmer.fetch();
         return start + at;
     }
 }

@@ -67,9 +67,9 @@ final class MultiplexedTcpLink implements FrameLink, FragmentSender.Link {
         return isOpen ? listener.stream(length) : null;
     }
 
-    /** See {@link FrameListener#cachePrefetcher}. */
-    FrameCpuPrefetcher cachePrefetcher() {
-        return listener.cachePrefetcher();
+    /** See {@link FrameListener#cacheWarmer}. */
+    FrameCacheWarmer cacheWarmer() {
+        return listener.cacheWarmer();
     }
 
     void onFramesEnd() {

@@ -3,8 +3,10 @@ package io.epona.broker.admin.handover;
 import io.epona.broker.admin.AdminRequest;
 import io.epona.broker.admin.CrossShardMover;
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.MessageRemover;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.destination.schedule.CronSchedule;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
@@ -59,7 +61,9 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
     private final ExternalBodyStore bodies;
     private final ShardMembership shards;
     private final JournalEffectWriter effects;
-    private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader queued;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final BrokerEventLoop loop;
     private final ScheduleHandover schedules;
@@ -96,7 +100,9 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
             JournalEffectWriter effects,
             MessageNumberSequence numbers,
             ExternalBodyStore bodies,
-            DeliveryScheduler deliveries,
+            QueuedMessageReader queued,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
             SubscriptionCatchUpCoordinator catchUp,
             ScheduleHandover schedules,
             OpenWork work,
@@ -109,7 +115,9 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
         this.bodies = bodies;
         this.shards = destinations.shards();
         this.effects = effects;
-        this.deliveries = deliveries;
+        this.queued = queued;
+        this.removal = removal;
+        this.statistics = statistics;
         this.catchUp = catchUp;
         this.schedules = schedules;
         this.recall = recall;
@@ -129,7 +137,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
             return duplicateIds.lock(new DuplicateIdHandover.Copy(transfer.destination(), transfer.target()));
         }
         MessageQueue queue = destinations.queueByNumber(transfer.destination());
-        return queue == null ? null : new LockedMessages(transfer, queue, deliveries, effects);
+        return queue == null ? null : new LockedMessages(transfer, queue, queued, removal, statistics, effects);
     }
 
     /**
@@ -144,7 +152,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
                 : nextFragment(request, selection, receipt);
         if (offer == null) {
             // A client may resend any request, so it can also be repeated here.
-            deliveries.reader().park(request.continuation(() -> take(request, selection, receipt)));
+            queued.park(request.continuation(() -> take(request, selection, receipt)));
             return;
         }
         request.whenDurable(
@@ -289,7 +297,7 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
     private BacklogOffer openMessages(AdminRequest request, BacklogSelection selection)
             throws RequestRejectedException {
         if (search == null || !search.isFor(selection)) {
-            search = new BacklogSearch(selection, destinations, deliveries.reader(), recall::recall);
+            search = new BacklogSearch(selection, destinations, queued, recall::recall);
         }
         BacklogSearch.Result found = request.get(() ->
                 search.next((queue, target) -> veto(request.authorizer(), queue, target, selection), loop.nanoTime()));

@@ -1,6 +1,7 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MovingKeyHolds;
 import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.destination.delivery.RemainingKeys;
 import io.epona.broker.destination.policy.ShardMembership;
@@ -51,6 +52,7 @@ public final class HoldDeadline {
     private final HoldSurvey survey;
     private final HoldConcession concession;
     private final DeliveryScheduler deliveries;
+    private final MovingKeyHolds holds;
     private final JournalEffectWriter effects;
     private final BrokerEventLoop loop;
     private final QueueScanBudget budget = new QueueScanBudget();
@@ -87,6 +89,7 @@ public final class HoldDeadline {
             HoldSurvey survey,
             HoldConcession concession,
             DeliveryScheduler deliveries,
+            MovingKeyHolds holds,
             JournalEffectWriter effects,
             BrokerEventLoop loop) {
         this.shards = shards;
@@ -95,13 +98,14 @@ public final class HoldDeadline {
         this.survey = survey;
         this.concession = concession;
         this.deliveries = deliveries;
+        this.holds = holds;
         this.effects = effects;
         this.loop = loop;
     }
 
     /** Called when the broker starts serving. */
     public void begin() {
-        deliveries.hold().onMoveStarted(() -> checkAfter(0));
+        holds.arriving().onMoveStarted(() -> checkAfter(0));
         check();
         for (Wait wait : waits.values()) {
             // A restart must not prolong a hold. Asking early is safe, since sources time their rollbacks themselves.
@@ -122,7 +126,7 @@ public final class HoldDeadline {
     }
 
     private void check() {
-        List<IncomingHandover.SparedMove> spared = deliveries.hold().sparedMoves();
+        List<IncomingHandover.SparedMove> spared = holds.arriving().sparedMoves();
         effects.require(Durability.FSYNC).run(() -> shards.incoming().setSparedMoves(spared, effects));
         concession.follow(assigned());
         ShardRule rule = shards.arriving() == null ? null : assigned();
@@ -132,7 +136,7 @@ public final class HoldDeadline {
         waits = new HashMap<>();
         if (rule != null) {
             Map<MessageQueue, List<Receiver>> queues = work.queuesOf(rule);
-            queues.keySet().removeIf(queue -> !deliveries.hold().awaitsRelease(queue));
+            queues.keySet().removeIf(queue -> !holds.arriving().awaitsRelease(queue));
             queues.forEach((queue, receivers) -> {
                 waits.put(queue, earlier.getOrDefault(queue, new Wait()));
                 budget.refill(queues.size());
@@ -174,7 +178,7 @@ public final class HoldDeadline {
         BrokerConnection relay = relays.get(Math.floorMod(wait.turn, relays.size()));
         byte[] keys = new RemainingKeys(held, false, 0).encode(OpenWork.idOf(queue, receivers));
         long version = shards.map().version();
-        long generation = deliveries.hold().generation(queue);
+        long generation = holds.arriving().generation(queue);
         long sessions = OpenWork.sessionsOf(receivers);
         for (int source : ShardSets.list(checked.sources())) {
             connections.relay(relay, new HoldResolution(source, shards.shard(), version, generation, sessions, keys));
@@ -186,7 +190,7 @@ public final class HoldDeadline {
      * then redelivers the earlier messages to another. The recall is repeated, since a resume can lose it.
      */
     private void recallWithdrawn(MessageQueue queue, Wait wait) {
-        boolean isWithdrawn = deliveries.hold().takeWithdrawal(queue);
+        boolean isWithdrawn = holds.arriving().takeWithdrawal(queue);
         Map<QueueConsumer, Long> earlier = wait.withdrawnAfter;
         wait.withdrawnAfter = new HashMap<>();
         for (Receiver receiver : wait.receivers) {
@@ -194,7 +198,7 @@ public final class HoldDeadline {
             boolean recallsAll = isWithdrawn || wait.isRecovered && !earlier.containsKey(consumer);
             long lastId = recallsAll ? consumer.lastDeliveryId() : earlier.getOrDefault(consumer, 0L);
             wait.withdrawnAfter.put(consumer, lastId);
-            deliveries.recallHeld(consumer, Math.min(consumer.lastDeliveryId(), lastId));
+            holds.recallHeld(consumer, Math.min(consumer.lastDeliveryId(), lastId));
         }
     }
 
@@ -213,7 +217,7 @@ public final class HoldDeadline {
                     break;
                 }
                 budget.chargeMessage(chunk.length(index), 0);
-                if (deliveries.hold().holds(queue, chunk, index)) {
+                if (holds.arriving().holds(queue, chunk, index)) {
                     keys.add(moving.keyOf(chunk, index));
                 }
             }
@@ -270,8 +274,8 @@ public final class HoldDeadline {
     private void onResponse(
             MessageQueue queue, HoldResolution response, RemainingKeys remaining, Map<Long, QueueConsumer> owners) {
         Wait wait = waits.get(queue);
-        if (wait != null && wait.waitedMs > DEADLINE_MS && deliveries.hold().awaitsRelease(queue)) {
-            deliveries.hold().onResponse(queue, response, remaining, owners);
+        if (wait != null && wait.waitedMs > DEADLINE_MS && holds.arriving().awaitsRelease(queue)) {
+            holds.arriving().onResponse(queue, response, remaining, owners);
             deliveries.schedule(queue);
             wait.turnEndMs = owners.isEmpty() ? 0 : wait.turnEndMs;
         }

@@ -1,6 +1,7 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MovingKeyHolds;
 import io.epona.broker.destination.delivery.RemainingKeys;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
@@ -23,16 +24,18 @@ public final class HoldRelease {
     private final ShardMembership shards;
     private final OpenWork work;
     private final DeliveryScheduler deliveries;
+    private final MovingKeyHolds holds;
 
     /** The queues that existed when the last reports arrived. */
     private final Set<MessageQueue> known = Collections.newSetFromMap(new WeakHashMap<>());
 
     private long knownVersion;
 
-    public HoldRelease(ShardMembership shards, OpenWork work, DeliveryScheduler deliveries) {
+    public HoldRelease(ShardMembership shards, OpenWork work, DeliveryScheduler deliveries, MovingKeyHolds holds) {
         this.shards = shards;
         this.work = work;
         this.deliveries = deliveries;
+        this.holds = holds;
     }
 
     /**
@@ -55,12 +58,12 @@ public final class HoldRelease {
             }
         });
         knownVersion = reports.mapVersion();
-        deliveries.hold().onReports(reports.source(), RemainingKeys.decode(reports.content()), ids);
+        holds.arriving().onReports(reports.source(), RemainingKeys.decode(reports.content()), ids);
         ids.keySet().stream().filter(queue -> queue.consumerCount() > 0).forEach(deliveries::schedule);
     }
 
     /** Called when a transfer was added to a queue. */
     void onStored(MessageQueue queue) {
-        deliveries.hold().onStored(queue);
+        holds.arriving().onStored(queue);
     }
 }

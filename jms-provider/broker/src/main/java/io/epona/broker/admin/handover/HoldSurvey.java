@@ -1,7 +1,9 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.MovingKeyHolds;
 import io.epona.broker.destination.delivery.MovingKeys;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RemainingKeys;
 import io.epona.broker.destination.delivery.XaLockedMessages;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
@@ -40,6 +42,8 @@ public final class HoldSurvey {
     private final DestinationPolicyResolver policies;
     private final OpenWork work;
     private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader reader;
+    private final MovingKeyHolds holds;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final BrokerEventLoop loop;
     private final QueueScanBudget budget = new QueueScanBudget();
@@ -56,12 +60,16 @@ public final class HoldSurvey {
             DestinationPolicyResolver policies,
             OpenWork work,
             DeliveryScheduler deliveries,
+            QueuedMessageReader reader,
+            MovingKeyHolds holds,
             SubscriptionCatchUpCoordinator catchUp,
             BrokerEventLoop loop) {
         this.policies = policies;
         this.shards = policies.shards();
         this.work = work;
         this.deliveries = deliveries;
+        this.reader = reader;
+        this.holds = holds;
         this.catchUp = catchUp;
         this.loop = loop;
     }
@@ -130,18 +138,18 @@ public final class HoldSurvey {
 
     /** Continues a scan once the read that has stopped it has ended. */
     void park(Runnable resume) {
-        deliveries.reader().park(resume);
+        reader.park(resume);
     }
 
     MovingKeys movingKeys() {
-        return new MovingKeys(shards.map().moving(), policies, deliveries.reader());
+        return new MovingKeys(shards.map().moving(), policies, reader);
     }
 
     /** The backlog of a non-durable subscription is not handed over, so it might as well stay with its consumer. */
     void recall(Receiver receiver) {
         QueueConsumer consumer = receiver.consumer();
         if (consumer.queue().isDurable() || consumer.queue().hasCompetingConsumers()) {
-            deliveries.recallForMove(consumer, consumer.lastDeliveryId());
+            holds.recallForMove(consumer, consumer.lastDeliveryId());
         }
     }
 
@@ -156,7 +164,7 @@ public final class HoldSurvey {
     }
 
     RemainingKeys reportOf(MessageQueue queue, Set<Long> keys, List<Receiver> receivers) {
-        return new RemainingKeys(keys, isBusy(receivers), deliveries.hold().lagMs(queue));
+        return new RemainingKeys(keys, isBusy(receivers), holds.arriving().lagMs(queue));
     }
 
     /** Whether this shard may have nothing for a consumer that wants a message. It asks them for their demand. */

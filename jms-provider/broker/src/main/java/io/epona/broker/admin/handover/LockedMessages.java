@@ -1,6 +1,8 @@
 package io.epona.broker.admin.handover;
 
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.MessageRemover;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.DeliveryHistory;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -24,7 +26,9 @@ import java.util.stream.Collectors;
 final class LockedMessages implements LockedTransfer {
     private final Transfer transfer;
     private final MessageQueue queue;
-    private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader reader;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
     private final JournalEffectWriter effects;
     /** The locked messages. After a restart, the non-persistent ones are missing. */
     private final List<Locked> messages = new ArrayList<>();
@@ -38,11 +42,19 @@ final class LockedMessages implements LockedTransfer {
     }
 
     /** Locks the messages. */
-    LockedMessages(Transfer transfer, MessageQueue queue, DeliveryScheduler deliveries, JournalEffectWriter effects) {
+    LockedMessages(
+            Transfer transfer,
+            MessageQueue queue,
+            QueuedMessageReader reader,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
+            JournalEffectWriter effects) {
         this.effects = effects;
         this.transfer = transfer;
         this.queue = queue;
-        this.deliveries = deliveries;
+        this.reader = reader;
+        this.removal = removal;
+        this.statistics = statistics;
         queue.setLockedEarly(transfer.messages().stream()
                 .filter(message -> message.dueMs() != 0)
                 .map(TakenMessage::number)
@@ -76,12 +88,12 @@ final class LockedMessages implements LockedTransfer {
     @Override
     public boolean fetch() {
         for (Locked locked : messages.subList(entries.size(), messages.size())) {
-            if (!locked.chunk().fetch() || !deliveries.reader().fetch(locked.chunk(), locked.index())) {
+            if (!locked.chunk().fetch() || !reader.fetch(locked.chunk(), locked.index())) {
                 return false;
             }
             QueueEntryChunk chunk = locked.chunk();
             int index = locked.index();
-            StoredMessage message = deliveries.reader().intact(chunk, index);
+            StoredMessage message = reader.intact(chunk, index);
             if (message == null) {
                 entries.clear();
                 return true;
@@ -112,10 +124,10 @@ final class LockedMessages implements LockedTransfer {
         LongArrayList removed = new LongArrayList();
         for (Locked locked : messages) {
             int index = locked.index();
-            deliveries.statistics().trace().onLeft(queue, locked.chunk().number(index), "moved");
-            deliveries.remove(queue, locked.chunk(), index, removed);
+            statistics.trace().onLeft(queue, locked.chunk().number(index), "moved");
+            removal.remove(queue, locked.chunk(), index, removed);
         }
-        deliveries.statistics().onTaken(queue, messages.size());
+        statistics.onTaken(queue, messages.size());
         effects.messagesRemoved(queue.number(), removed);
     }
 

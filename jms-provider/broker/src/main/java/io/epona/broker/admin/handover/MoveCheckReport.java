@@ -3,7 +3,6 @@ package io.epona.broker.admin.handover;
 import io.epona.broker.admin.ShardMapHandler;
 import io.epona.broker.admin.report.ShardBacklogReport;
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.MovingKeys;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.queue.MessageQueue;
@@ -34,10 +33,10 @@ public final class MoveCheckReport implements Report<ShardBacklogRow> {
     private final ShardMapHandler maps;
     private final QueuedMessageReader reader;
 
-    public MoveCheckReport(DestinationRegistry destinations, ShardMapHandler maps, DeliveryScheduler deliveries) {
+    public MoveCheckReport(DestinationRegistry destinations, ShardMapHandler maps, QueuedMessageReader reader) {
         this.destinations = destinations;
         this.maps = maps;
-        this.reader = deliveries.reader();
+        this.reader = reader;
     }
 
     @Override

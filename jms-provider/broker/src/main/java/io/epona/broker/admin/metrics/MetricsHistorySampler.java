@@ -2,7 +2,8 @@ package io.epona.broker.admin.metrics;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.Topic;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.BrokerEventLoop;
@@ -28,7 +29,8 @@ public final class MetricsHistorySampler {
 
     private final DestinationRegistry destinations;
     private final SentMessageRouter router;
-    private final DeliveryScheduler deliveries;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
     private final Journal journal;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
@@ -45,13 +47,15 @@ public final class MetricsHistorySampler {
     public MetricsHistorySampler(
             DestinationRegistry destinations,
             SentMessageRouter router,
-            DeliveryScheduler deliveries,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
             Journal journal,
             BrokerEventLoop loop,
             EpochClock clock) {
         this.destinations = destinations;
         this.router = router;
-        this.deliveries = deliveries;
+        this.removal = removal;
+        this.statistics = statistics;
         this.journal = journal;
         this.loop = loop;
         this.clock = clock;
@@ -111,21 +115,19 @@ public final class MetricsHistorySampler {
     }
 
     private TrafficCounters totals(long messages) {
-        long removed = deliveries.removal().removedCount();
+        long removed = removal.removedCount();
         return new TrafficCounters(
-                router.appender().publishedCount(),
-                deliveries.statistics().all().acknowledged(removed),
-                messages);
+                router.appender().publishedCount(), statistics.all().acknowledged(removed), messages);
     }
 
     /** Returns null if the destination does not exist. */
     private TrafficCounters read(PermissionScope destination) {
         if (destination.kind() == PermissionScope.Kind.TOPIC) {
             Topic topic = destinations.findTopic(destination.name());
-            return topic == null ? null : TrafficCounters.of(topic, deliveries.statistics());
+            return topic == null ? null : TrafficCounters.of(topic, statistics);
         }
         MessageQueue queue = destinations.findQueue(destination.name());
-        return queue == null ? null : TrafficCounters.of(queue, deliveries.statistics());
+        return queue == null ? null : TrafficCounters.of(queue, statistics);
     }
 
     private void track(PermissionScope destination) {

@@ -1,8 +1,9 @@
 package io.epona.broker.admin.report;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.DequeueCounters;
+import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.message.queue.MessageQueue;
@@ -38,7 +39,8 @@ final class BrokerStatusReport implements Report<StatusRow> {
     private final XaBranchStore branches;
     private final DestinationRegistry destinations;
     private final SentMessageRouter router;
-    private final DeliveryScheduler deliveries;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
     private final FlowControl flow;
     private final CoreSettings settings;
     private final ConnectionRegistry connections;
@@ -56,7 +58,8 @@ final class BrokerStatusReport implements Report<StatusRow> {
             InMemoryMessageStore memory,
             PendingCorruptionReports corruption,
             XaBranchStore branches,
-            DeliveryScheduler deliveries,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
             FlowControl flow,
             ConnectionRegistry connections,
             IndexedJournal indexedJournal,
@@ -70,7 +73,8 @@ final class BrokerStatusReport implements Report<StatusRow> {
         this.branches = branches;
         this.destinations = destinations;
         this.router = router;
-        this.deliveries = deliveries;
+        this.removal = removal;
+        this.statistics = statistics;
         this.flow = flow;
         this.settings = settings;
         this.access = access;
@@ -90,7 +94,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
                 .filter(XaBranch::isPrepared)
                 .mapToLong(XaBranch::preparedMs)
                 .summaryStatistics();
-        DequeueCounters exits = deliveries.statistics().all();
+        DequeueCounters exits = statistics.all();
         QueuePager pager = destinations.queueMemory().pager();
         page.add(new StatusRow(
                 startedMs,
@@ -102,7 +106,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
                 connections.consumerCount(),
                 flow.waitingCount(),
                 router.appender().publishedCount(),
-                exits.acknowledged(deliveries.removal().removedCount()),
+                exits.acknowledged(removal.removedCount()),
                 exits.redelivered(),
                 exits.deadLettered(),
                 exits.expired(),
@@ -165,7 +169,7 @@ final class BrokerStatusReport implements Report<StatusRow> {
         return new StatusRow.Integrity(
                 quarantine == null ? 0 : quarantine.messageCount(),
                 corruption.damagedRecords(),
-                deliveries.statistics().damagedInTransit(),
+                statistics.damagedInTransit(),
                 corruption.scrubbedBytes(),
                 corruption.lastScrubMs());
     }

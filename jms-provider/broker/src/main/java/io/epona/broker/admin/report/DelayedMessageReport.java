@@ -1,7 +1,7 @@
 package io.epona.broker.admin.report;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -25,12 +25,12 @@ final class DelayedMessageReport implements Report<DelayedMessageRow> {
     private static final int TOP = MessageQueue.PRIORITIES - 1;
 
     private final DestinationRegistry destinations;
-    private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader reader;
     private final EncodedMessage encoded = new EncodedMessage();
 
-    DelayedMessageReport(DestinationRegistry destinations, DeliveryScheduler deliveries) {
+    DelayedMessageReport(DestinationRegistry destinations, QueuedMessageReader reader) {
         this.destinations = destinations;
-        this.deliveries = deliveries;
+        this.reader = reader;
     }
 
     @Override
@@ -66,7 +66,7 @@ final class DelayedMessageReport implements Report<DelayedMessageRow> {
         budget.endScan();
         while (!page.isFull() && queue.delayedCount() > 0 && iterator.next(budget)) {
             boolean isDelayed = iterator.chunk().dueMs(iterator.index()) != 0;
-            if (isDelayed && deliveries.reader().fetch(iterator.chunk(), iterator.index(), page.room() - 1)) {
+            if (isDelayed && reader.fetch(iterator.chunk(), iterator.index(), page.room() - 1)) {
                 add(page, iterator.chunk(), iterator.index());
             } else if (isDelayed) {
                 iterator.awaitRead(budget);
@@ -80,7 +80,7 @@ final class DelayedMessageReport implements Report<DelayedMessageRow> {
     }
 
     private void add(ReportPageBuilder<DelayedMessageRow> page, QueueEntryChunk chunk, int index) {
-        StoredMessage message = deliveries.stored(chunk, index);
+        StoredMessage message = reader.stored(chunk, index);
         encoded.wrap(message.buffer(), message.offset(), message.length());
         page.add(new DelayedMessageRow(
                 encoded.text(MessagePart.MESSAGE_ID),

@@ -1,7 +1,7 @@
 package io.epona.broker.admin.report;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.history.search.MessageTracer;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.runtime.report.PagedSearchCache;
@@ -17,7 +17,7 @@ import io.epona.protocol.report.TraceEventRow;
 final class MessageTraceReport implements Report<TraceEventRow> {
 
     private final DestinationRegistry destinations;
-    private final DeliveryScheduler deliveries;
+    private final DeliveryStatistics statistics;
     private final IndexedJournal journal;
     private final MessageHistoryMetadata history;
     private final boolean isDurable;
@@ -26,13 +26,13 @@ final class MessageTraceReport implements Report<TraceEventRow> {
     /** @param isDurable whether there is a log on disk */
     MessageTraceReport(
             DestinationRegistry destinations,
-            DeliveryScheduler deliveries,
+            DeliveryStatistics statistics,
             IndexedJournal journal,
             MessageHistoryMetadata history,
             boolean isDurable) {
         this.history = history;
         this.destinations = destinations;
-        this.deliveries = deliveries;
+        this.statistics = statistics;
         this.journal = journal;
         this.isDurable = isDurable;
     }
@@ -43,7 +43,7 @@ final class MessageTraceReport implements Report<TraceEventRow> {
             throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
         }
         MessageTracer trace = after == 0
-                ? new MessageTracer(journal, history, destinations, deliveries, about)
+                ? new MessageTracer(journal, history, destinations, statistics, about)
                 : searches.take(after);
         read(page, about, trace);
     }

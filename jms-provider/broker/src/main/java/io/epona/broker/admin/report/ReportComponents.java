@@ -3,7 +3,10 @@ package io.epona.broker.admin.report;
 import io.epona.broker.admin.ClusterLeaderControl;
 import io.epona.broker.admin.ShardMapHandler;
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryRateLimiter;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.MessageRemover;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.schedule.CronScheduler;
@@ -11,6 +14,7 @@ import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.recovery.BrokerState;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.security.access.EffectivePermissionReport;
 import io.epona.broker.security.access.UserListReport;
@@ -36,7 +40,11 @@ import org.agrona.concurrent.EpochClock;
 /** Wires the reports to the parts of the broker that they read. It is not used once the broker serves. */
 public final class ReportComponents {
     private final BrokerState state;
-    private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader reader;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
+    private final MessageStageLatencies stages;
+    private final DeliveryRateLimiter rates;
     private final ConnectionRegistry connections;
     private final IndexedJournal journal;
     private final SubscriptionCatchUpCoordinator catchUp;
@@ -48,7 +56,11 @@ public final class ReportComponents {
 
     public ReportComponents(
             BrokerState state,
-            DeliveryScheduler deliveries,
+            QueuedMessageReader reader,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
+            MessageStageLatencies stages,
+            DeliveryRateLimiter rates,
             ConnectionRegistry connections,
             IndexedJournal journal,
             SubscriptionCatchUpCoordinator catchUp,
@@ -56,7 +68,11 @@ public final class ReportComponents {
             AccessControl access,
             EpochClock clock) {
         this.state = state;
-        this.deliveries = deliveries;
+        this.reader = reader;
+        this.removal = removal;
+        this.statistics = statistics;
+        this.stages = stages;
+        this.rates = rates;
         this.connections = connections;
         this.journal = journal;
         this.catchUp = catchUp;
@@ -82,7 +98,8 @@ public final class ReportComponents {
                         state.memory(),
                         state.corruption(),
                         state.branches(),
-                        deliveries,
+                        removal,
+                        statistics,
                         flow,
                         connections,
                         journal,
@@ -111,7 +128,7 @@ public final class ReportComponents {
         handler.with(
                 ReportType.READS,
                 new LatencyHistogramReport(() -> reads.statistics().times()));
-        handler.with(ReportType.STAGES, new MessageStageLatencyReport(deliveries.stages()));
+        handler.with(ReportType.STAGES, new MessageStageLatencyReport(stages));
         handler.with(ReportType.WAITS, (page, about, after) -> {
             ReadStatistics read = reads.statistics();
             long stallMs = TimeUnit.NANOSECONDS.toMillis(loop.longestStallNs());
@@ -141,21 +158,21 @@ public final class ReportComponents {
         handler.with(ReportType.SUBSCRIPTION, new SingleSubscriptionReport(destinations, subscriptions));
         handler.with(ReportType.SCHEDULES, new ScheduleReport(scheduler));
         handler.with(ReportType.SCHEDULE_MESSAGE, new ScheduleMessageReport(state.schedules()));
-        handler.with(ReportType.DELAYED_MESSAGES, new DelayedMessageReport(destinations, deliveries));
+        handler.with(ReportType.DELAYED_MESSAGES, new DelayedMessageReport(destinations, reader));
         handler.with(
                 ReportType.PAST_MESSAGES,
                 new MessageHistoryReport(state.router().lookup(), journal, state.history(), state.ages(), isDurable));
         handler.with(ReportType.HISTORY_START, new HistoryStartReport(destinations, state.history()));
         handler.with(
                 ReportType.MESSAGE_TRACE,
-                new MessageTraceReport(destinations, deliveries, journal, state.history(), isDurable));
+                new MessageTraceReport(destinations, statistics, journal, state.history(), isDurable));
         handler.with(
                 ReportType.DESTINATIONS,
                 new DestinationReport(
                         destinations,
                         policies,
-                        deliveries.statistics(),
-                        deliveries.rates(),
+                        statistics,
+                        rates,
                         state.history().archive(),
                         clock));
     }

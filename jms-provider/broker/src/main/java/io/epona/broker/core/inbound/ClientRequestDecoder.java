@@ -1,7 +1,7 @@
 package io.epona.broker.core.inbound;
 
 import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.message.queue.CpuCachePrefetcher;
+import io.epona.broker.message.queue.CpuCacheWarmer;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
@@ -81,7 +81,7 @@ public final class ClientRequestDecoder {
     private final LoadDecoder load = new LoadDecoder();
     private final List<DeliveryIdRange> ranges = new ArrayList<>();
     private final LongArrayList deliveryIds = new LongArrayList();
-    private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
+    private final CpuCacheWarmer cpuCache = new CpuCacheWarmer();
 
     public ClientRequestDecoder(
             ConsumerRequestHandler consumerRequests,
@@ -212,16 +212,16 @@ public final class ClientRequestDecoder {
         }
         BrokerSession session = connection.session((int) frame.session());
         if (ranges.size() > 1) {
-            prefetch.beforeSettling(consumers(session));
+            cpuCache.beforeSettling(consumers(session));
         }
         session.acknowledger().acknowledge(frame.sequence(), ranges);
     }
 
     /**
-     * Returns the consumers of the first ranges, for CPU cache prefetching; null for a consumer that no longer exists.
+     * Returns the consumers of the first ranges, to warm the CPU cache; null for a consumer that no longer exists.
      */
     private QueueConsumer[] consumers(BrokerSession session) {
-        QueueConsumer[] consumers = new QueueConsumer[Math.min(ranges.size(), CpuCachePrefetcher.LIMIT)];
+        QueueConsumer[] consumers = new QueueConsumer[Math.min(ranges.size(), CpuCacheWarmer.LIMIT)];
         for (int i = 0; i < consumers.length; i++) {
             BrokerConsumer consumer = session.consumers().get(ranges.get(i).consumer());
             consumers[i] = consumer == null ? null : consumer.queueConsumer();

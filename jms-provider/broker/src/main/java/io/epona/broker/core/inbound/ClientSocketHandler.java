@@ -27,7 +27,7 @@ import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardPromotion;
-import io.epona.protocol.transport.FrameCpuPrefetcher;
+import io.epona.protocol.transport.FrameCacheWarmer;
 import io.epona.protocol.transport.FrameStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -126,9 +126,9 @@ public final class ClientSocketHandler {
         state = next;
     }
 
-    /** Returns the CPU cache prefetcher for upcoming frames; null for none. */
-    public FrameCpuPrefetcher outlook() {
-        return state == State.OPEN ? acceptor.prefetcher() : null;
+    /** Returns the warmer of the CPU cache for upcoming frames; null for none. */
+    public FrameCacheWarmer cacheWarmer() {
+        return state == State.OPEN ? acceptor.warmer() : null;
     }
 
     /**

@@ -13,7 +13,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.memory.HeapBudget;
 import io.epona.journal.Journal;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.transport.FrameCpuPrefetcher;
+import io.epona.protocol.transport.FrameCacheWarmer;
 import java.security.SecureRandom;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -49,7 +49,7 @@ public final class ConnectionAcceptor {
      */
     private final Set<ClientSocketHandler> halfOpenOfGateways = new LinkedHashSet<>();
 
-    private final DestinationCpuPrefetcher destinationCpuPrefetcher;
+    private final DestinationCacheWarmer destinationCacheWarmer;
     private final long incarnation = new SecureRandom().nextLong();
     private long wrongShardLoggedMs = -WRONG_SHARD_LOG_INTERVAL_MS;
 
@@ -80,7 +80,7 @@ public final class ConnectionAcceptor {
         this.connections = connections;
         this.requests = requests;
         this.largeSends = largeSends;
-        this.destinationCpuPrefetcher = new DestinationCpuPrefetcher(sendDestinations);
+        this.destinationCacheWarmer = new DestinationCacheWarmer(sendDestinations);
     }
 
     ConnectionRegistry connections() {
@@ -96,10 +96,10 @@ public final class ConnectionAcceptor {
     }
 
     /**
-     * Returns the CPU cache prefetcher for incoming frames; null while there are too few destinations for it to help.
+     * Returns the warmer of the CPU cache for incoming frames; null while there are too few destinations for it to help.
      */
-    FrameCpuPrefetcher prefetcher() {
-        return destinationCpuPrefetcher.isUseful() ? destinationCpuPrefetcher : null;
+    FrameCacheWarmer warmer() {
+        return destinationCacheWarmer.isUseful() ? destinationCacheWarmer : null;
     }
 
     boolean isClustered() {

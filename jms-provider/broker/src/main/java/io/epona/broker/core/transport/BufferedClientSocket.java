@@ -6,7 +6,7 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.CutTokenFrames;
 import io.epona.protocol.transport.FrameAssembler;
-import io.epona.protocol.transport.FrameCpuPrefetcher;
+import io.epona.protocol.transport.FrameCacheWarmer;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.FrameSessions;
@@ -321,8 +321,8 @@ final class BufferedClientSocket implements ClientSocket, FrameListener {
     }
 
     @Override
-    public FrameCpuPrefetcher cachePrefetcher() {
-        return transport.isRunning() ? handler.outlook() : null;
+    public FrameCacheWarmer cacheWarmer() {
+        return transport.isRunning() ? handler.cacheWarmer() : null;
     }
 
     @Override

@@ -42,7 +42,9 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     /** Indexes for which the heap budget has no room until consumers have drained enough. */
     private final List<BacklogIndex> postponed = new ArrayList<>();
 
-    private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader reader;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
     private final MessageNumberSequence numbers;
     private final JournalEffectWriter effects;
     private final HeapBudget heap;
@@ -55,14 +57,18 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
 
     public BacklogIndexUpdater(
             BacklogIndexRegistry backlogs,
-            DeliveryScheduler deliveries,
+            QueuedMessageReader reader,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
             MessageNumberSequence numbers,
             JournalEffectWriter effects,
             HeapBudget heap,
             EpochClock clock) {
         this.backlogs = backlogs;
         this.pending = backlogs.toCatchUp();
-        this.deliveries = deliveries;
+        this.reader = reader;
+        this.removal = removal;
+        this.statistics = statistics;
         this.numbers = numbers;
         this.effects = effects;
         this.heap = heap;
@@ -138,7 +144,7 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
             // If the record is lost, the messages are replaced again after the restart. An in-flight one, however,
             // would first be reclaimed by its consumer.
             effects.require(isInFlightRemoved ? effects.defaultLevel() : Durability.OS)
-                    .run(() -> deliveries.removal().record(index.queue(), removed));
+                    .run(() -> removal.record(index.queue(), removed));
         }
         return scanned;
     }
@@ -150,27 +156,27 @@ public final class BacklogIndexUpdater implements BacklogIndex.BacklogMessageSou
     private void replace(QueueEntryChunk chunk, int index) {
         MessageQueue queue = MessageQueue.of(chunk);
         if (chunk.isInFlight(index)) {
-            isInFlightRemoved |= deliveries.removal().removeAtRestart(queue, chunk, index, removed);
+            isInFlightRemoved |= removal.removeAtRestart(queue, chunk, index, removed);
         } else {
-            deliveries.statistics().trace().onLeft(queue, chunk.number(index), "replaced by a newer value");
-            deliveries.remove(queue, chunk, index, removed);
-            deliveries.statistics().onTaken(queue, 1);
+            statistics.trace().onLeft(queue, chunk.number(index), "replaced by a newer value");
+            removal.remove(queue, chunk, index, removed);
+            statistics.onTaken(queue, 1);
         }
     }
 
     @Override
     public boolean fetch(QueueEntryChunk chunk, int index) {
-        return deliveries.reader().fetch(chunk, index);
+        return reader.fetch(chunk, index);
     }
 
     @Override
     public void park(Runnable resume) {
-        deliveries.reader().park(resume);
+        reader.park(resume);
     }
 
     @Override
     public EncodedMessage read(QueueEntryChunk chunk, int index) {
-        StoredMessage message = deliveries.stored(chunk, index);
+        StoredMessage message = reader.stored(chunk, index);
         encoded.wrap(message.buffer(), message.offset(), message.length());
         return encoded;
     }

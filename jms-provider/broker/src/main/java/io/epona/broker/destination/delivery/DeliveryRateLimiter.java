@@ -57,7 +57,8 @@ public final class DeliveryRateLimiter {
     }
 
     /** @param onToken called when a throttled queue may deliver again */
-    DeliveryRateLimiter(DestinationPolicyResolver policies, BrokerEventLoop loop, Consumer<MessageQueue> onToken) {
+    public DeliveryRateLimiter(
+            DestinationPolicyResolver policies, BrokerEventLoop loop, Consumer<MessageQueue> onToken) {
         this.policies = policies;
         this.loop = loop;
         this.onToken = onToken;

@@ -1,31 +1,22 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.message.queue.CpuCachePrefetcher;
+import io.epona.broker.message.queue.CpuCacheWarmer;
 import io.epona.broker.message.queue.DispatchStopReason;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.PrefetchRecall;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueDispatchTurn;
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.message.queue.QueueEntryFilter;
-import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.QueueObserverView;
 import io.epona.broker.message.queue.QueueReadAhead;
 import io.epona.broker.message.queue.SuspectDispatch;
 import io.epona.broker.message.recall.IsolationTurn;
-import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.MessageStageLatencies;
-import io.epona.broker.settings.DestinationLimits;
-import io.epona.broker.settings.Tracking;
-import io.epona.broker.storage.effect.EncodedMessageCopier;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
-import io.epona.broker.storage.index.IndexedJournal;
 import io.epona.journal.Journal;
 import io.epona.protocol.transport.ChunkedQueue;
 import io.epona.protocol.wire.Demand;
-import io.epona.shaded.org.agrona.collections.LongArrayList;
 import io.epona.shaded.org.agrona.collections.LongArrayQueue;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -39,7 +30,7 @@ import java.util.function.Predicate;
 import org.agrona.concurrent.EpochClock;
 
 /**
- * Schedules and dispatches the queues that have work, and reads their messages for delivery and browsing. Event loop
+ * Decides which queues have work, gives each a turn per duty cycle, and runs the tasks that wait for a turn. Event loop
  * only.
  */
 public final class DeliveryScheduler {
@@ -55,7 +46,6 @@ public final class DeliveryScheduler {
     /** With this many scheduled queues, a dispatch takes noticeably long. */
     private static final int MANY_QUEUES = 16;
 
-    private final IndexedJournal indexedJournal;
     private final Journal journal;
     private final EpochClock clock;
     private final DestinationPolicyResolver policies;
@@ -71,14 +61,12 @@ public final class DeliveryScheduler {
 
     private final LongArrayQueue awaitedPositions = new LongArrayQueue();
     private final QueuedMessageReader message;
-    private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final RelocationOrigins origins;
     private final QueueDispatchTurn turn;
-    private final ArrivingKeyHold hold;
-    private final LeavingKeyHold leaving;
+    private final MovingKeyHolds holds;
     private final DeliveryRateLimiter rates;
     private final RecallSweeper recalls;
-    private final CpuCachePrefetcher prefetch = new CpuCachePrefetcher();
+    private final CpuCacheWarmer cpuCache = new CpuCacheWarmer();
     /** See {@link #afterTurn}. */
     private final Map<MessageQueue, Deque<AfterTurnTask>> afterTurnTasks = new HashMap<>();
 
@@ -90,7 +78,7 @@ public final class DeliveryScheduler {
     private long dispatchMs;
 
     public DeliveryScheduler(
-            IndexedJournal indexedJournal,
+            Journal journal,
             BrokerEventLoop loop,
             EpochClock clock,
             DestinationPolicyResolver policies,
@@ -99,10 +87,12 @@ public final class DeliveryScheduler {
             RedeliveryHandler redelivery,
             DeliveryStatistics statistics,
             QueuedMessageReader message,
-            RelocationOrigins origins) {
+            RelocationOrigins origins,
+            MovingKeyHolds holds,
+            DeliveryRateLimiter rates,
+            MessageStageLatencies stages) {
         this.policies = policies;
-        this.indexedJournal = indexedJournal;
-        this.journal = indexedJournal.journal();
+        this.journal = journal;
         this.clock = clock;
         this.removal = removal;
         this.expiry = expiry;
@@ -111,36 +101,10 @@ public final class DeliveryScheduler {
         this.message = message;
         this.origins = origins;
         this.turn = new QueueDispatchTurn(message, origins::originOf);
-        this.hold = expiry.hold();
-        this.leaving = new LeavingKeyHold(policies, message, loop, this::schedule);
-        this.rates = new DeliveryRateLimiter(policies, loop, this::schedule);
+        this.holds = holds;
+        this.rates = rates;
         this.recalls = new RecallSweeper(loop, clock, policies, journal.reads());
-        this.stages = new MessageStageLatencies(journal);
-    }
-
-    public MessageRemover removal() {
-        return removal;
-    }
-
-    public DeliveryStatistics statistics() {
-        return statistics;
-    }
-
-    /** The latencies between the stages of a message. */
-    public MessageStageLatencies stages() {
-        return stages;
-    }
-
-    public DeliveryRateLimiter rates() {
-        return rates;
-    }
-
-    public ArrivingKeyHold hold() {
-        return hold;
-    }
-
-    public RedeliveryHandler redelivery() {
-        return redelivery;
+        this.stages = stages;
     }
 
     /** Whether so many queues are scheduled that other work should not wait for all their turns. */
@@ -290,7 +254,7 @@ public final class DeliveryScheduler {
 
     /** Gives each scheduled queue one turn, and returns whether there is work for another duty cycle. */
     public boolean dispatch() {
-        hold.onDutyCycle();
+        holds.beginDispatch();
         removal.releaseGroups();
         if (!journal.mayDeliver()) {
             return false;
@@ -299,15 +263,15 @@ public final class DeliveryScheduler {
         long nowMs = clock.time();
         dispatchMs = nowMs;
         message.beginDispatch();
-        turn.spare(hold.spared());
+        turn.spare(holds.sparedFromExpiry());
         int sharers = scheduled.size();
         int parkedCount = 0;
         for (int turns = sharers; turns > 0; turns--) {
-            if (turns > 1 && (sharers - turns) % CpuCachePrefetcher.LIMIT == 0) {
-                prefetch.beforeTurns(scheduled, Math.min(turns, CpuCachePrefetcher.LIMIT));
+            if (turns > 1 && (sharers - turns) % CpuCacheWarmer.LIMIT == 0) {
+                cpuCache.beforeTurns(scheduled, Math.min(turns, CpuCacheWarmer.LIMIT));
             }
             MessageQueue queue = scheduled.poll();
-            if (policies.isDeliveryPaused(queue.fullName()) || hold.skipsTurn(queue)) {
+            if (policies.isDeliveryPaused(queue.fullName()) || holds.skipsTurn(queue)) {
                 queue.setScheduled(false);
                 rates.endTurn(queue, 0, false);
                 endTurn(queue, Long.MAX_VALUE);
@@ -349,43 +313,8 @@ public final class DeliveryScheduler {
         return redelivery.flags().reviewHorizons() || scheduled.size() > parkedCount;
     }
 
-    /** Gives the handover a moment to take the messages that a move has recalled from a consumer of this queue. */
-    public void withholdLeavingKeys(MessageQueue queue) {
-        leaving.begin(queue);
-    }
-
-    /** Asks a consumer for its prefetched messages, unless its application has received those up to this delivery. */
-    public void recallForMove(QueueConsumer consumer, long deliveryId) {
-        if (mayRecall(consumer.queue())) {
-            consumer.prefetched().recall(deliveryId, clock.time());
-        }
-    }
-
-    /** Like {@link #recallForMove} on a target, which evicts nothing while its consumers lag. */
-    public void recallHeld(QueueConsumer consumer, long deliveryId) {
-        if (hold.lagMs(consumer.queue()) > 0 || mayRecall(consumer.queue())) {
-            consumer.prefetched().recall(deliveryId, clock.time());
-        }
-    }
-
-    /** Recalled messages count against a limit again, which must not evict them. */
-    private boolean mayRecall(MessageQueue queue) {
-        QueueName name = queue.fullName();
-        if (!queue.mayEvict() || hold.isLeaving(queue)) {
-            return true;
-        } else if (name.isWildcard()) {
-            return false;
-        }
-        DestinationLimits limits = policies.limits(name.destination(), name.isTopic());
-        return !limits.isForOldest()
-                || limits.maxAgeMs() == 0
-                        && (limits.maxMessages() == 0 || queue.messageCount() <= limits.maxMessages())
-                        && (limits.maxBytes() == 0 || queue.byteCount() <= limits.maxBytes());
-    }
-
     private DispatchStopReason runTurn(MessageQueue queue, long durablePosition, long nowMs, int sharers) {
-        QueueEntryFilter arriving = hold.filterFor(queue);
-        queue.restrict(arriving == null ? leaving.filterFor(queue) : arriving);
+        queue.restrict(holds.filterFor(queue));
         expiry.begin(nowMs);
         statistics.trace().begin(queue, nowMs);
         int limit = !historyQueues.isEmpty() && historyQueues.contains(queue) ? HISTORY_TURN_LIMIT : TURN_LIMIT;
@@ -400,55 +329,12 @@ public final class DeliveryScheduler {
         return result;
     }
 
-    /** Settles an in-flight message that expired before the client delivered it to the application. */
-    public void expire(QueueConsumer consumer, long deliveryId) {
-        MessageQueue queue = consumer.queue();
-        expiry.begin(clock.time());
-        consumer.takeInFlight(deliveryId, deliveryId, (chunk, index) -> {
-            if (chunk.expirationMs(index) == 0) {
-                queue.requeue(chunk, index);
-            } else {
-                expiry.onEntry(chunk, index);
-            }
-        });
-        expiry.end(queue);
-    }
-
-    /** Removes a message permanently, and adds its number to {@code numbers} if the removal must be journaled. */
-    public void remove(MessageQueue queue, QueueEntryChunk chunk, int index, LongArrayList numbers) {
-        removal.remove(queue, chunk, index, numbers);
-    }
-
     /** Drops all messages of a deleted queue. None may still be in flight. */
     public void discard(MessageQueue queue) {
         statistics.onDiscarded(queue);
         removal.discard(queue);
         rates.forget(queue);
         historyQueues.remove(queue);
-    }
-
-    /** Creates the filter for a selector; null if the selector is null. */
-    public QueueEntryFilter filter(MessageSelector selector) {
-        return selector == null ? null : new SelectorFilter(selector, indexedJournal.prefilterFor(selector), message);
-    }
-
-    /** Whether all deliveries of a queue are traced. */
-    public boolean isTraced(MessageQueue queue) {
-        return policies.trace(queue.fullName()) == Tracking.Trace.ON;
-    }
-
-    /** Whether a message has expired and must not be delivered. */
-    public boolean isExpired(QueueEntryChunk chunk, int index) {
-        return chunk.isExpired(index, clock.time()) && !hold.sparesFromExpiry(chunk, index);
-    }
-
-    public QueuedMessageReader reader() {
-        return message;
-    }
-
-    /** See {@link QueuedMessageReader#stored}. Valid until the next message is read. */
-    public StoredMessage stored(QueueEntryChunk chunk, int index) {
-        return message.stored(chunk, index);
     }
 
     /**
@@ -463,50 +349,5 @@ public final class DeliveryScheduler {
         } else if (!isHistory) {
             stages.onDelivered(dispatchMs, chunk.number(from), count);
         }
-    }
-
-    /**
-     * Reads a message of the run that is being delivered. The result is valid until the next message is read.
-     *
-     * @param isHistory whether the message is from history, and must be marked as such
-     */
-    public QueuedMessageReader readForDelivery(QueueEntryChunk chunk, int index, boolean isHistory) {
-        message.readAgain(chunk, index);
-        if (isHistory) {
-            message.pointAt(copier.replayToOriginal(message.current(), 0));
-        }
-        return message;
-    }
-
-    /**
-     * Postpones the expiration of the message that was just read for delivery, if a move has delayed it, and returns
-     * whether it has.
-     */
-    public boolean extendExpiration(QueueEntryChunk chunk, int index) {
-        long extensionMs = hold.extensionMs(chunk, index);
-        if (extensionMs > 0) {
-            message.pointAt(copier.withExpiration(message.current(), chunk.expirationMs(index) + extensionMs));
-        }
-        return extensionMs > 0;
-    }
-
-    /** False if a message has expired, or its delivery time has not come. One that awaits redelivery is browsable. */
-    public boolean isBrowsable(QueueEntryChunk chunk, int index) {
-        boolean isEarly = chunk.dueMs(index) > clock.time() && chunk.deliveryCount(index) == 0;
-        return !isEarly && !isExpired(chunk, index);
-    }
-
-    /**
-     * Reads a message for browsing, without delivering it. The result is valid until the next message is read.
-     *
-     * @return null if the message does not match, or is corrupt
-     */
-    public QueuedMessageReader readForBrowsing(QueueEntryChunk chunk, int index, MessageSelector selector) {
-        if (!message.read(chunk, index)) {
-            return null;
-        }
-        return selector == null || selector.matches(message.buffer(), message.offset(), message.length())
-                ? message
-                : null;
     }
 }

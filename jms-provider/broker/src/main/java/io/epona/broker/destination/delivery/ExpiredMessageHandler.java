@@ -1,6 +1,7 @@
 package io.epona.broker.destination.delivery;
 
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryDeadlines;
 import io.epona.broker.message.queue.QueueEntryVisitor;
@@ -65,5 +66,19 @@ public final class ExpiredMessageHandler implements QueueEntryVisitor {
         if (!dropped.isEmpty()) {
             effects.require(Durability.OS).run(() -> removal.record(queue, dropped));
         }
+    }
+
+    /** Settles an in-flight message that expired before the client delivered it to the application. */
+    public void expire(QueueConsumer consumer, long deliveryId, long timeMs) {
+        MessageQueue queue = consumer.queue();
+        begin(timeMs);
+        consumer.takeInFlight(deliveryId, deliveryId, (chunk, index) -> {
+            if (chunk.expirationMs(index) == 0) {
+                queue.requeue(chunk, index);
+            } else {
+                onEntry(chunk, index);
+            }
+        });
+        end(queue);
     }
 }

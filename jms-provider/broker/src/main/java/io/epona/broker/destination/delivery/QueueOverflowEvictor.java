@@ -39,7 +39,9 @@ public final class QueueOverflowEvictor {
 
     private final BacklogIndexRegistry backlogs;
     private final DeadLetterMover deadLetters;
-    private final DeliveryScheduler deliveries;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
+    private final MovingKeyHolds holds;
     private final JournalEffectWriter effects;
     private final Journal journal;
     private final BrokerEventLoop loop;
@@ -68,14 +70,18 @@ public final class QueueOverflowEvictor {
     public QueueOverflowEvictor(
             BacklogIndexRegistry backlogs,
             DeadLetterMover deadLetters,
-            DeliveryScheduler deliveries,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
+            MovingKeyHolds holds,
             JournalEffectWriter effects,
             Journal journal,
             BrokerEventLoop loop,
             EpochClock clock) {
         this.backlogs = backlogs;
         this.deadLetters = deadLetters;
-        this.deliveries = deliveries;
+        this.removal = removal;
+        this.statistics = statistics;
+        this.holds = holds;
         this.effects = effects;
         this.journal = journal;
         this.loop = loop;
@@ -121,7 +127,7 @@ public final class QueueOverflowEvictor {
         boolean isKnown = isIndexed && owner.queue().awaitedHolders().isEmpty();
         Result result = isKnown && left > 0 ? trim(backlog, clock.time()) : Result.DEFERRED;
         if (!dropped.isEmpty()) {
-            effects.require(Durability.OS).run(() -> deliveries.removal().record(owner.queue(), dropped));
+            effects.require(Durability.OS).run(() -> removal.record(owner.queue(), dropped));
         }
         backlog.compact();
         backlog.endTrim();
@@ -167,7 +173,7 @@ public final class QueueOverflowEvictor {
         while (backlog.findOldest() && (backlog.isOverfull() || backlog.isOldestTooOld(nowMs))) {
             QueueEntryChunk chunk = owner.view().chunk();
             int index = owner.view().index();
-            if (backlog.limits().isForOldest() && deliveries.hold().sparesFromEviction(chunk, index)) {
+            if (backlog.limits().isForOldest() && holds.arriving().sparesFromEviction(chunk, index)) {
                 return Result.SPARED;
             } else if (left <= 0
                     || backlog.limits().isForOldest() && isForConsumers(backlog, chunk.position(index), nowMs)) {
@@ -214,11 +220,8 @@ public final class QueueOverflowEvictor {
     }
 
     private void drop(MessageQueue queue, QueueEntryChunk chunk, int index) {
-        deliveries
-                .statistics()
-                .trace()
-                .onLeft(queue, chunk.number(index), DeadLetterMover.DeadLetterCause.LIMIT.label());
-        deliveries.statistics().onDeadLettered(queue, DeadLetterMover.DeadLetterCause.LIMIT);
-        deliveries.remove(queue, chunk, index, dropped);
+        statistics.trace().onLeft(queue, chunk.number(index), DeadLetterMover.DeadLetterCause.LIMIT.label());
+        statistics.onDeadLettered(queue, DeadLetterMover.DeadLetterCause.LIMIT);
+        removal.remove(queue, chunk, index, dropped);
     }
 }

@@ -8,7 +8,10 @@ import io.epona.broker.destination.SubscriptionDefinition;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.Topic;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
+import io.epona.broker.destination.delivery.MessageRemover;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.MessageAges;
@@ -51,6 +54,9 @@ public final class SubscriptionCatchUpCoordinator {
     private final ProducerThrottle throttle;
     private final IndexedJournal journal;
     private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader queued;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
     private final EpochClock clock;
     private final boolean isDurable;
     private final Map<MessageQueue, CatchUpSubscription> catchUps = new LinkedHashMap<>();
@@ -66,6 +72,9 @@ public final class SubscriptionCatchUpCoordinator {
             JournalEffectWriter effects,
             DuplicateSendDetector duplicateDetector,
             DeliveryScheduler deliveries,
+            QueuedMessageReader queued,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
             ProducerThrottle throttle,
             IndexedJournal journal,
             EpochClock clock,
@@ -83,6 +92,9 @@ public final class SubscriptionCatchUpCoordinator {
         this.throttle = throttle;
         this.journal = journal;
         this.deliveries = deliveries;
+        this.queued = queued;
+        this.removal = removal;
+        this.statistics = statistics;
         this.clock = clock;
     }
 
@@ -240,7 +252,9 @@ public final class SubscriptionCatchUpCoordinator {
                 effects,
                 progress,
                 clock,
-                deliveries,
+                queued,
+                removal,
+                statistics,
                 sendDestinations.backlogs(),
                 journal.journal().jobs().newRetry("subscription seek"),
                 () -> seeks.remove(queue));

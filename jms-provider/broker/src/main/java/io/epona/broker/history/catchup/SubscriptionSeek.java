@@ -1,7 +1,9 @@
 package io.epona.broker.history.catchup;
 
 import io.epona.broker.destination.backlog.BacklogIndexRegistry;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.MessageRemover;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
@@ -46,7 +48,9 @@ final class SubscriptionSeek {
     private final JournalEffectWriter effects;
     private final SubscriptionProgressStore progress;
     private final EpochClock clock;
-    private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader queued;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
     private final BacklogIndexRegistry backlogs;
     private final JobRetry retry;
     private final Runnable onEnd;
@@ -75,7 +79,9 @@ final class SubscriptionSeek {
             JournalEffectWriter effects,
             SubscriptionProgressStore progress,
             EpochClock clock,
-            DeliveryScheduler deliveries,
+            QueuedMessageReader queued,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
             BacklogIndexRegistry backlogs,
             JobRetry retry,
             Runnable onEnd) {
@@ -85,7 +91,9 @@ final class SubscriptionSeek {
         this.effects = effects;
         this.progress = progress;
         this.clock = clock;
-        this.deliveries = deliveries;
+        this.queued = queued;
+        this.removal = removal;
+        this.statistics = statistics;
         this.backlogs = backlogs;
         this.retry = retry;
         this.onEnd = onEnd;
@@ -125,7 +133,7 @@ final class SubscriptionSeek {
             end();
             return;
         } else if (budget.isAwaitingRead()) {
-            deliveries.reader().park(this::run);
+            queued.park(this::run);
             return;
         }
         if (retryDelayMs > 0) {
@@ -214,10 +222,10 @@ final class SubscriptionSeek {
         skipNumber = iterator.number();
         LongArrayList removed = new LongArrayList();
         for (int i = 0; i < chunks.size(); i++) {
-            deliveries.statistics().trace().onLeft(queue, chunks.get(i).number(indexes.getInt(i)), "removed");
-            deliveries.remove(queue, chunks.get(i), indexes.getInt(i), removed);
+            statistics.trace().onLeft(queue, chunks.get(i).number(indexes.getInt(i)), "removed");
+            removal.remove(queue, chunks.get(i), indexes.getInt(i), removed);
         }
-        deliveries.statistics().onTaken(queue, chunks.size());
+        statistics.onTaken(queue, chunks.size());
         effects.messagesRemoved(queue.number(), removed);
         return iterator.isAtEnd();
     }

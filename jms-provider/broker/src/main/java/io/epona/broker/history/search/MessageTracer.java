@@ -1,7 +1,7 @@
 package io.epona.broker.history.search;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.DeliveryTrace;
 import io.epona.broker.destination.delivery.DeliveryTrace.DeliveryTraceEntry;
 import io.epona.broker.effects.MessageHeaderDecoder;
@@ -12,6 +12,7 @@ import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.report.ReportPageBuilder;
+import io.epona.broker.settings.Tracking;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.effect.EffectType;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
@@ -44,7 +45,7 @@ import java.util.TreeMap;
  */
 public final class MessageTracer {
     private final DestinationRegistry destinations;
-    private final DeliveryScheduler deliveries;
+    private final DeliveryStatistics statistics;
     private final byte[] id;
     private final IndexedJournal journal;
     private final JournalReaderPins.Pin pin;
@@ -92,12 +93,12 @@ public final class MessageTracer {
             IndexedJournal journal,
             MessageHistoryMetadata history,
             DestinationRegistry destinations,
-            DeliveryScheduler deliveries,
+            DeliveryStatistics statistics,
             String messageId) {
         this.journal = journal;
         this.classifier = new TracedCopyClassifier(journal.journal());
         this.destinations = destinations;
-        this.deliveries = deliveries;
+        this.statistics = statistics;
         this.id = messageId.getBytes(StandardCharsets.UTF_8);
         this.end = journal.journal().durablePosition();
         this.query = MessageIndexQuery.messageId(messageId);
@@ -172,7 +173,7 @@ public final class MessageTracer {
         boolean isNew = numbers.add(number);
         if (isNew) {
             List<DeliveryTraceEntry> all = new ArrayList<>(deliveryEvents);
-            all.addAll(deliveries.statistics().trace().of(number));
+            all.addAll(statistics.trace().of(number));
             all.sort(Comparator.comparingLong(DeliveryTraceEntry::position));
             deliveryEvents.clear();
             deliveryEvents.addAll(all);
@@ -288,7 +289,7 @@ public final class MessageTracer {
             return wasDelivered ? "acknowledged" : memory.deliveryTraceDetail().name();
         }
         String reasons = "acknowledged, expired, moved or removed";
-        boolean isRemembered = queue == null || deliveries.isTraced(queue);
+        boolean isRemembered = queue == null || destinations.policies().trace(queue.fullName()) == Tracking.Trace.ON;
         return isRemembered
                 ? reasons + "; the delivery trace is no longer available"
                 : reasons + "; for more: epona destinations set "

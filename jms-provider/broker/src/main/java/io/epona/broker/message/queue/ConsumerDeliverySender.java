@@ -29,8 +29,8 @@ public interface ConsumerDeliverySender {
         return new IsolationTurn(hasEnded -> {});
     }
 
-    /** See {@link CpuCachePrefetcher}. */
-    default int prefetch() {
+    /** See {@link CpuCacheWarmer}. */
+    default int touchForCpuCache() {
         return 0;
     }
 

@@ -38,8 +38,8 @@ final class InFlightDeliveries {
         return count;
     }
 
-    /** See {@link CpuCachePrefetcher}. */
-    int prefetch() {
+    /** See {@link CpuCacheWarmer}. */
+    int touchForCpuCache() {
         int next = at(tail);
         return (int) deliveryIds[next] + handles[next] + (chunks[next] == null ? 0 : 1);
     }

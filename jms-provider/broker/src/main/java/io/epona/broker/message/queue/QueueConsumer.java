@@ -381,9 +381,9 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         }
     }
 
-    /** See {@link CpuCachePrefetcher}. */
-    int prefetch() {
-        return inFlight.prefetch() + sender.prefetch();
+    /** See {@link CpuCacheWarmer}. */
+    int touchForCpuCache() {
+        return inFlight.touchForCpuCache() + sender.touchForCpuCache();
     }
 
     boolean isSelective() {

@@ -2,8 +2,9 @@ package io.epona.broker.recovery.integrity;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.MessageRelocator;
+import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
@@ -51,9 +52,10 @@ public final class DamagedMessageQuarantine {
     private final SentMessageRouter router;
     private final DestinationRegistry destinations;
     private final JournalEffectWriter effects;
-    private final QueuedMessageReader reader;
     private final Journal journal;
-    private final DeliveryScheduler deliveries;
+    private final QueuedMessageReader reader;
+    private final MessageRemover removal;
+    private final DeliveryStatistics statistics;
     private final BrokerEventLoop loop;
     private final EpochClock clock;
     private final PendingCorruptionReports reports;
@@ -66,16 +68,19 @@ public final class DamagedMessageQuarantine {
     public DamagedMessageQuarantine(
             BrokerState state,
             IndexedJournal indexedJournal,
-            DeliveryScheduler deliveries,
+            QueuedMessageReader reader,
+            MessageRemover removal,
+            DeliveryStatistics statistics,
             BrokerEventLoop loop,
             EpochClock clock,
             Runnable requestCheckpoint) {
         this.router = state.router();
         this.destinations = state.destinations();
         this.effects = state.effects();
-        this.reader = deliveries.reader();
         this.journal = indexedJournal.journal();
-        this.deliveries = deliveries;
+        this.reader = reader;
+        this.removal = removal;
+        this.statistics = statistics;
         this.loop = loop;
         this.clock = clock;
         this.reports = state.corruption();
@@ -214,9 +219,9 @@ public final class DamagedMessageQuarantine {
                 store(target, new QuarantinedMessageRecord(queue.fullName(), position, bytes, body));
             }
             LongArrayList removed = new LongArrayList();
-            deliveries.statistics().trace().onLeft(queue, chunk.number(index), "quarantined");
-            deliveries.remove(queue, chunk, index, removed);
-            deliveries.statistics().onTaken(queue, 1);
+            statistics.trace().onLeft(queue, chunk.number(index), "quarantined");
+            removal.remove(queue, chunk, index, removed);
+            statistics.onTaken(queue, 1);
             effects.messagesRemoved(queue.number(), removed);
             group.end();
         }

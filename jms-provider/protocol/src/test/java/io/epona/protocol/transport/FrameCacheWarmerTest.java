@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** Frames that arrive together are previewed before they are dispatched, each once and in order. */
-class FrameCpuPrefetcherTest implements FrameListener, FrameCpuPrefetcher {
+class FrameCacheWarmerTest implements FrameListener, FrameCacheWarmer {
     private static final int TIMEOUT_S = 10;
     private static final int FRAME_COUNT = 500;
 
@@ -42,7 +42,7 @@ class FrameCpuPrefetcherTest implements FrameListener, FrameCpuPrefetcher {
     }
 
     @Override
-    public FrameCpuPrefetcher cachePrefetcher() {
+    public FrameCacheWarmer cacheWarmer() {
         return this;
     }
 

@@ -7,7 +7,7 @@ import java.util.Iterator;
  * time would stall on each pointer in turn. Here each loop follows one pointer for the whole batch, so that the cache
  * misses overlap.
  */
-public final class CpuCachePrefetcher {
+public final class CpuCacheWarmer {
     /** The maximum number of queues or consumers in a batch. */
     public static final int LIMIT = 32;
 
@@ -17,7 +17,7 @@ public final class CpuCachePrefetcher {
     /** Keeps the JIT compiler from eliminating the reads. */
     private int fetched;
 
-    /** Prefetches queues that are about to receive a message each. Elements may be null. */
+    /** Warms the cache for queues that are about to receive a message each. Elements may be null. */
     public void beforeAdding(MessageQueue[] queues) {
         int sum = readQueues(queues);
         for (MessageQueue queue : queues) {
@@ -51,7 +51,7 @@ public final class CpuCachePrefetcher {
         return sum;
     }
 
-    /** Prefetches the queues that are dispatched next. There must be at least {@code count} of them. */
+    /** Warms the cache for the queues that are dispatched next. There must be at least {@code count} of them. */
     public void beforeTurns(Iterable<MessageQueue> next, int count) {
         Iterator<MessageQueue> iterator = next.iterator();
         MessageQueue[] queues = new MessageQueue[count];
@@ -66,7 +66,7 @@ public final class CpuCachePrefetcher {
         fetched += readConsumers(consumers);
     }
 
-    /** Prefetches consumers that are about to settle messages. Elements may be null. */
+    /** Warms the cache for consumers that are about to settle messages. Elements may be null. */
     public void beforeSettling(QueueConsumer[] consumers) {
         int sum = readConsumers(consumers);
         MessageQueue[] queues = new MessageQueue[consumers.length];
@@ -86,7 +86,7 @@ public final class CpuCachePrefetcher {
             sum += consumer == null ? 0 : consumer.inFlightCount();
         }
         for (QueueConsumer consumer : consumers) {
-            sum += consumer == null ? 0 : consumer.prefetch();
+            sum += consumer == null ? 0 : consumer.touchForCpuCache();
         }
         return sum;
     }

@@ -6,7 +6,7 @@ import org.agrona.DirectBuffer;
  * Previews frames before they are dispatched, to warm the CPU cache. The state that they need may be spread over
  * thousands of objects; loading it for many frames at once overlaps the cache misses. Event loop only.
  */
-public interface FrameCpuPrefetcher {
+public interface FrameCacheWarmer {
     /**
      * Previews a complete frame that is about to be dispatched, unless an earlier one closes the link.
      *

@@ -1,0 +1,130 @@
+package io.epona.broker.session;
+
+import io.epona.broker.destination.SelectorTextParser;
+import io.epona.broker.destination.TemporaryDestinations;
+import io.epona.broker.destination.delivery.ConsumerProgress;
+import io.epona.broker.destination.delivery.DeliveryRateLimiter;
+import io.epona.broker.destination.delivery.DeliveryReader;
+import io.epona.broker.destination.delivery.DeliveryScheduler;
+import io.epona.broker.destination.delivery.DeliveryStatistics;
+import io.epona.broker.destination.delivery.DeliveryTrace;
+import io.epona.broker.destination.delivery.ExpiredMessageHandler;
+import io.epona.broker.destination.delivery.QueuedMessageReader;
+import io.epona.broker.destination.delivery.RedeliveryCause;
+import io.epona.broker.destination.delivery.RedeliveryHandler;
+import io.epona.broker.destination.flow.ConsumerBackpressure;
+import io.epona.broker.message.queue.ConsumerDeliverySender;
+import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.PrefetchRecall;
+import io.epona.broker.message.queue.QueueConsumer;
+import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueEntryVisitor;
+import io.epona.broker.message.recall.IsolationTurn;
+import io.epona.broker.runtime.MessageStageLatencies;
+import io.epona.broker.session.outbound.BrokerFrameEncoder;
+import io.epona.broker.session.outbound.ClientSocket;
+import io.epona.broker.session.outbound.DeliveryEncoding;
+import io.epona.broker.storage.memory.ReferenceCountCheck;
+import io.epona.broker.transaction.DeliveryIdRange;
+import io.epona.logging.AsyncLogger;
+import io.epona.protocol.Protocol;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
+import io.epona.broker.message.queue.CpuCacheWarmer;
+
+/** Writes the frames of one consumer to its client's socket, and traces its deliveries. Event loop only. */
+final class DeliveryWriter {
+    private final BrokerConnection connection;
+    private final int number;
+    private final DeliveryScheduler scheduler;
+    private final DeliveryReader reader;
+    private final DeliveryTrace trace;
+    private final BrokerFrameEncoder frames;
+
+    /** Replaced whenever the consumer is opened on a socket. */
+    private DeliveryEncoding encoding = new DeliveryEncoding(false);
+
+    /** The trace event shared by all deliveries on a socket; null before the first. */
+    private DeliveryTrace.DeliveryTraceDetail traceEvent;
+
+    private int traceSlot = DeliveryTrace.NOWHERE;
+
+    DeliveryWriter(
+            BrokerConnection connection,
+            int number,
+            DeliveryScheduler scheduler,
+            DeliveryReader reader,
+            DeliveryTrace trace,
+            BrokerFrameEncoder frames) {
+        this.connection = connection;
+        this.number = number;
+        this.scheduler = scheduler;
+        this.reader = reader;
+        this.trace = trace;
+        this.frames = frames;
+    }
+
+    /** Creates the writer of another consumer of this connection. */
+    DeliveryWriter forConsumer(int otherNumber) {
+        return new DeliveryWriter(connection, otherNumber, scheduler, reader, trace, frames);
+    }
+
+    /** Called whenever the consumer is opened on a socket. */
+    void onOpened(boolean acceptsBatches) {
+        encoding = new DeliveryEncoding(acceptsBatches);
+        // The client's address may have changed.
+        traceEvent = null;
+    }
+
+    /** Names the messages that the client still has, so that their deliveries can omit them. */
+    void setCached(long[] messageNumbers) {
+        encoding.setCached(messageNumbers);
+    }
+
+    void writePrefetchLimit(ClientSocket socket, int limit) {
+        frames.prefetchLimit(socket, number, limit);
+    }
+
+    void writeRecall(long deliveryId) {
+        frames.recall(connection.clientSocket(), number, deliveryId);
+    }
+
+    /**
+     * Writes a run of messages.
+     *
+     * @param subscription null unless the consumer reads a non-durable one
+     */
+    void write(
+            QueueConsumer consumer,
+            NonDurableSubscription subscription,
+            long firstId,
+            QueueEntryChunk chunk,
+            int from,
+            int count) {
+        if (traceEvent == null) {
+            traceEvent = new DeliveryTrace.DeliveryTraceDetail(
+                    consumer.queue().fullName(), DeliveryTrace.DELIVERED, connection.describeClient());
+        }
+        traceSlot = trace.onDelivered(chunk.number(from), count, traceEvent, traceSlot);
+        scheduler.onDelivered(chunk, from, count, isHistory(subscription, chunk, from));
+        ClientSocket socket = connection.clientSocket();
+        for (int i = 0; i < count; i++) {
+            QueuedMessageReader message = reader.read(chunk, from + i, isHistory(subscription, chunk, from + i));
+            if (reader.extendExpiration(chunk, from + i)) {
+                encoding.disableCache();
+            }
+            if (!connection.supportsCompression()) {
+                consumer.chargeBytes(message.decompress());
+            }
+            frames.delivery(socket, number, firstId + i, chunk, from + i, message, encoding);
+        }
+    }
+
+    private static boolean isHistory(NonDurableSubscription subscription, QueueEntryChunk chunk, int index) {
+        return subscription != null && subscription.isHistorical(chunk.number(index));
+    }
+
+    /** See {@link CpuCacheWarmer}. */
+    int touchForCpuCache() {
+        return traceSlot + (traceEvent == null ? 1 : 0);
+    }
+}
