@@ -279,8 +279,8 @@ final class SimulatedNode {
         disk.onSynced(directory);
     }
 
-    SimulatedBroker openJournal(ClusterNode node) throws IOException, JournalOpenException {
-        return new SimulatedBroker(cluster, id, node, load);
+    BatchProposer openJournal(ClusterNode node) throws IOException, JournalOpenException {
+        return new BatchProposer(cluster, id, node, load);
     }
 
     /** The node is about to vote. Until now, the checks have counted a lost log among the minority that may be lost. */

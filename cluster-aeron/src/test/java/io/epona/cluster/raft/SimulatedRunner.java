@@ -58,7 +58,7 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
     private boolean hasLaunched;
 
     /** Null while the journal is closed. */
-    private SimulatedBroker broker;
+    private BatchProposer broker;
 
     /** Null while Aeron is not launched. */
     private SimulatedProcess aeron;
@@ -102,7 +102,7 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
                 server.node);
     }
 
-    SimulatedBroker broker() {
+    BatchProposer broker() {
         return broker;
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ConsumerPollTest {
     private static final int BACKLOG = 2_000;
 
-    private final SimulatedBroker broker = new SimulatedBroker(new SyncOnRequest());
+    private final SimulatedCore broker = new SimulatedCore(new SyncOnRequest());
     private SimulatedSocket socket;
     private WireClient wire;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The messages that a rollback or a commit releases are delivered only once it is durable. */
 class DurableOutcomeTest {
-    private final SimulatedBroker broker = new SimulatedBroker(new SyncOnRequest());
+    private final SimulatedCore broker = new SimulatedCore(new SyncOnRequest());
     private final SimulatedSocket socket = new SimulatedSocket(broker);
     private final WireClient wire = socket.client();
     private long confirmedSequence;

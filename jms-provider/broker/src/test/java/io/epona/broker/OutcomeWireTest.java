@@ -22,7 +22,7 @@ class OutcomeWireTest {
     private static final String NO_DESTINATION = "";
     private static final int FSYNC_ROUNDS = 20;
 
-    private final SimulatedBroker broker = new SimulatedBroker(new Random(1));
+    private final SimulatedCore broker = new SimulatedCore(new Random(1));
 
     @BeforeEach
     void start() throws Exception {

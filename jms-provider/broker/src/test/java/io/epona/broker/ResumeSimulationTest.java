@@ -38,13 +38,13 @@ class ResumeSimulationTest {
     private static final class Trial {
         private final Random random;
         private final MessageLedger ledger = new MessageLedger();
-        private final SimulatedBroker broker;
+        private final SimulatedCore broker;
         private final List<SimulatedClient> clients = new ArrayList<>();
         private long clientCount;
 
         Trial(long seed) {
             random = new Random(seed);
-            broker = new SimulatedBroker(random);
+            broker = new SimulatedCore(random);
         }
 
         void run() throws Exception {
@@ -58,7 +58,7 @@ class ResumeSimulationTest {
             }
             clients.forEach(SimulatedClient::vanish);
             restart();
-            broker.pass(2 * SimulatedBroker.GRACE_MS);
+            broker.pass(2 * SimulatedCore.GRACE_MS);
             for (SimulatedBranch branch : ledger.undecided()) {
                 decide(branch);
             }
@@ -84,7 +84,7 @@ class ResumeSimulationTest {
             } else if (chance < 10) {
                 client.lose();
             } else if (chance < 20) {
-                broker.pass(random.nextInt(SimulatedBroker.GRACE_MS));
+                broker.pass(random.nextInt(SimulatedCore.GRACE_MS));
             } else if (chance < 100) {
                 broker.sync();
             } else if (!client.isConnected()) {
@@ -171,7 +171,7 @@ class ResumeSimulationTest {
                 }
             }
             socket.breakOff();
-            broker.pass(2 * SimulatedBroker.GRACE_MS);
+            broker.pass(2 * SimulatedCore.GRACE_MS);
             return frames;
         }
     }

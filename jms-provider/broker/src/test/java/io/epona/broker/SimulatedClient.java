@@ -24,7 +24,7 @@ final class SimulatedClient {
     /** The longest heartbeat interval that the broker allows. */
     private static final int HEARTBEAT_MS = 600_000;
 
-    private final SimulatedBroker broker;
+    private final SimulatedCore broker;
     private final MessageLedger ledger;
     private final Random random;
     private final long id;
@@ -40,7 +40,7 @@ final class SimulatedClient {
     private long keptUntilMs;
     private boolean isLate;
 
-    SimulatedClient(SimulatedBroker broker, MessageLedger ledger, Random random, long id) {
+    SimulatedClient(SimulatedCore broker, MessageLedger ledger, Random random, long id) {
         this.broker = broker;
         this.ledger = ledger;
         this.random = random;
@@ -144,7 +144,7 @@ final class SimulatedClient {
             socket = null;
             isResumed = true;
             if (isOpen) {
-                keptUntilMs = broker.nowMs() + SimulatedBroker.GRACE_MS;
+                keptUntilMs = broker.nowMs() + SimulatedCore.GRACE_MS;
             }
             isOpen = false;
         }

@@ -16,7 +16,7 @@ import org.agrona.MutableDirectBuffer;
 final class SimulatedSocket implements ClientSocket {
     private static final int USUAL_MAX_UNREAD = 20;
 
-    private final SimulatedBroker broker;
+    private final SimulatedCore broker;
     private final int maxUnread;
     private final NioBuffer buffer = NioBuffer.growable(1024);
     private final Queue<byte[]> toBroker = new ArrayDeque<>();
@@ -25,12 +25,12 @@ final class SimulatedSocket implements ClientSocket {
     private boolean isClosed;
     private long receivedCount;
 
-    SimulatedSocket(SimulatedBroker broker) {
+    SimulatedSocket(SimulatedCore broker) {
         this(broker, USUAL_MAX_UNREAD);
     }
 
     /** @param maxUnread the number of unread frames at which the broker stops sending to the client */
-    SimulatedSocket(SimulatedBroker broker, int maxUnread) {
+    SimulatedSocket(SimulatedCore broker, int maxUnread) {
         this.broker = broker;
         this.maxUnread = maxUnread;
     }

@@ -21,7 +21,7 @@ class SlowConsumerTest {
 
     @Test
     void shouldReportSlowConsumersToTheFlightRecorder() throws Exception {
-        SimulatedBroker broker = new SimulatedBroker(new Random(1));
+        SimulatedCore broker = new SimulatedCore(new Random(1));
         broker.start();
         SimulatedSocket socket = new SimulatedSocket(broker);
         socket.connect();

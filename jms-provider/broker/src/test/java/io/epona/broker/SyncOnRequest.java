@@ -2,7 +2,7 @@ package io.epona.broker;
 
 import java.util.Random;
 
-/** With this source of randomness, the disk of a {@link SimulatedBroker} syncs only on the test's request. */
+/** With this source of randomness, the disk of a {@link SimulatedCore} syncs only on the test's request. */
 final class SyncOnRequest extends Random {
     private static final long serialVersionUID = 1;
 

@@ -1,35 +1,14 @@
 package io.epona.broker.core;
 
-import io.epona.broker.session.ConsumerSources;
-import io.epona.broker.session.BrokerConsumerFactory;
-import io.epona.broker.destination.flow.ConsumerBackpressure;
-
-import io.epona.broker.admin.BrokerControlHandler;
-import io.epona.broker.admin.BulkMessageOperations;
 import io.epona.broker.admin.ClusterLeaderControl;
-import io.epona.broker.admin.DestinationAdminHandler;
 import io.epona.broker.admin.DestinationDeleter;
 import io.epona.broker.admin.DestinationDependents;
 import io.epona.broker.admin.IdleDestinationSweeper;
-import io.epona.broker.admin.ReplayRequestHandler;
-import io.epona.broker.admin.ScheduleRequestHandler;
-import io.epona.broker.admin.ShardMapHandler;
-import io.epona.broker.admin.SharedUseHandler;
-import io.epona.broker.admin.SubscriptionAdminHandler;
-import io.epona.broker.admin.SubscriptionSeekHandler;
-import io.epona.broker.admin.backup.BackupRequestHandler;
-import io.epona.broker.admin.handover.MoveCheckReport;
-import io.epona.broker.admin.metrics.MetricsHistoryReport;
 import io.epona.broker.admin.metrics.MetricsHistorySampler;
-import io.epona.broker.admin.report.ReportComponents;
-import io.epona.broker.admin.report.ReportRequestHandler;
-import io.epona.broker.admin.report.SiteReport;
 import io.epona.broker.core.inbound.AckTimeoutRequestDecoder;
-import io.epona.broker.core.inbound.AdminRequestDecoder;
 import io.epona.broker.core.inbound.ClientRequestDecoder;
 import io.epona.broker.core.inbound.ConnectionAcceptor;
 import io.epona.broker.core.inbound.GatewayRequestDecoder;
-import io.epona.broker.core.inbound.HandoverRequestDecoder;
 import io.epona.broker.core.inbound.LargeSendReceiver;
 import io.epona.broker.core.inbound.XaRequestDecoder;
 import io.epona.broker.destination.DestinationRegistry;
@@ -54,6 +33,7 @@ import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.delivery.SelectorFilterFactory;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.StorageReleaser;
+import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.destination.flow.FlowControl;
 import io.epona.broker.destination.flow.ProducerThrottle;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
@@ -80,9 +60,11 @@ import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.security.access.LoginFailureBackoff;
 import io.epona.broker.session.AckTimeoutHandler;
 import io.epona.broker.session.AckTimeoutSweeper;
+import io.epona.broker.session.BrokerConsumerFactory;
 import io.epona.broker.session.BrokerSessionFactory;
 import io.epona.broker.session.ConnectionRegistry;
 import io.epona.broker.session.ConsumerRequestHandler;
+import io.epona.broker.session.ConsumerSources;
 import io.epona.broker.session.DeliveryRecall;
 import io.epona.broker.session.DestinationCheckHandler;
 import io.epona.broker.session.PromotionGuard;
@@ -93,7 +75,6 @@ import io.epona.broker.session.TemporaryDestinationHandler;
 import io.epona.broker.session.XaRequestExecutor;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ResponsesAwaitingDurability;
-import io.epona.broker.site.PrimaryCuts;
 import io.epona.broker.site.SiteAgent;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournaledState;
@@ -114,7 +95,6 @@ import io.epona.broker.transaction.xa.XaReplayWindows;
 import io.epona.broker.transaction.xa.XaVerbDispatcher;
 import io.epona.journal.Journal;
 import io.epona.journal.JournalOpenException;
-import io.epona.protocol.report.ReportType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -408,7 +388,17 @@ final class CoreComponents {
                 connections,
                 destinations,
                 new ConsumerSources(destinations, deliveries, redelivery, filters, catchUp, backpressure, responses),
-                new BrokerConsumerFactory(deliveries, new DeliveryReader(reader, holds), statistics.trace(), stages, rates, redelivery, expiry, backpressure, frames, clock),
+                new BrokerConsumerFactory(
+                        deliveries,
+                        new DeliveryReader(reader, holds),
+                        statistics.trace(),
+                        stages,
+                        rates,
+                        redelivery,
+                        expiry,
+                        backpressure,
+                        frames,
+                        clock),
                 catchUp,
                 branches,
                 responses);

@@ -106,14 +106,34 @@ final class DutyCycle {
     }
 
     void run() {
-        effects.requireNoGroup();
-        numbers.endCycle();
-        ages.sample(numbers.last(), nanoTime);
+        beginCycle();
         if (pause.isPaused()) {
             runPaused();
             return;
         }
         pause.beginTurn();
+        updateQueues();
+        boolean isBusy = confirmAndDispatch();
+        boolean isFlushDelayed = flushUnlessDelayed(isBusy);
+        respondToFlush();
+        forgetProducers();
+        pause.endTurn();
+        maintain();
+        if (!isFlushDelayed) {
+            // Dispatch may have removed expired messages, and compaction may have copied some.
+            flush();
+        }
+        dueMessages.arm();
+    }
+
+    private void beginCycle() {
+        effects.requireNoGroup();
+        numbers.endCycle();
+        ages.sample(numbers.last(), nanoTime);
+    }
+
+    /** Takes account of the messages that have arrived, and of those that are due or have expired. */
+    private void updateQueues() {
         if (!journal.isFull()) {
             numbers.advanceWatermark();
         }
@@ -121,6 +141,10 @@ final class DutyCycle {
         // queue at once.
         backlogIndexer.run();
         dueMessages.release();
+    }
+
+    /** Serves what is already durable. Returns whether the event loop is too busy to wait for the disk itself. */
+    private boolean confirmAndDispatch() {
         long waitingCount = awaitingDurability.count();
         // Confirm before dispatching: deliveries keep the event loop busy, and often the sender's socket too.
         confirm();
@@ -134,36 +158,41 @@ final class DutyCycle {
         long deliveredBefore = deliveries.deliveredCount();
         boolean hasEarlyResponse = awaitingDurability.takeEarlyResponse();
         backlogIndexer.run();
-        boolean isBusy = deliveries.dispatch()
+        return deliveries.dispatch()
                 || hasEarlyResponse
                 || deliveries.deliveredCount() != deliveredBefore
                 || waitingCount > FEW_WAITING;
-        boolean mayWait = mayDelayFlush(isBusy);
-        if (isBusy && !mayWait) {
+    }
+
+    /** Has the new effects written, on this thread if it is not busy. Returns true if they wait for later ones. */
+    private boolean flushUnlessDelayed(boolean isBusy) {
+        if (mayDelayFlush(isBusy)) {
+            return true;
+        } else if (isBusy) {
             flush();
-        } else if (!mayWait && journal.flushInline(beginFlush())) {
+        } else if (journal.flushInline(beginFlush())) {
             deliveries.onDurable();
         }
+        return false;
+    }
+
+    /** Serves what has become durable meanwhile, and then evicts messages and releases backpressure. */
+    private void respondToFlush() {
         confirm();
         if (backlogIndexer.run() | deliveries.dispatch() | overflow.run() | flow.release()) {
             loop.requestCycle();
         }
-        forgetProducers();
-        pause.endTurn();
+    }
+
+    private void maintain() {
         queueMemory.run();
         maintenance.step();
-        if (!mayWait) {
-            // Dispatch may have removed expired messages, and compaction may have copied some.
-            flush();
-        }
-        dueMessages.arm();
     }
 
     /** Leaves the queues alone until compaction has made room on a full disk. */
     private void runPaused() {
         confirm();
-        queueMemory.run();
-        maintenance.step();
+        maintain();
         flush();
     }
 

@@ -36,7 +36,7 @@ final class MissingOldSegmentsCheck {
 
     /** Checks a log that was recovered from a checkpoint, which holds everything except the messages themselves. */
     void requireMessages(Iterable<MessageQueue> queues) throws JournalCorruptException {
-        queues.forEach(queue -> queue.forEachChunk(this::countMissing));
+        queues.forEach(queue -> queue.entries().forEachChunk(this::countMissing));
         if (missingCount > 0) {
             throw missing("missingMessages=" + missingCount);
         }

@@ -4,26 +4,19 @@ import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.delivery.ConsumerProgress;
 import io.epona.broker.destination.delivery.DeliveryRateLimiter;
-import io.epona.broker.destination.delivery.DeliveryReader;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.DeliveryStatistics;
-import io.epona.broker.destination.delivery.DeliveryTrace;
 import io.epona.broker.destination.delivery.ExpiredMessageHandler;
-import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.message.queue.ConsumerDeliverySender;
 import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.PrefetchRecall;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryVisitor;
 import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.runtime.MessageStageLatencies;
-import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.session.outbound.DeliveryEncoding;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.logging.AsyncLogger;
@@ -287,7 +280,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         consumer.setPriority(options.priority());
         consumer.configureGroups(options.loads(), options.reportsStarvation());
         consumer.onOpened(options.isRecallable());
-        new PrefetchRecall(queue()).onOpened(consumer);
+        queue().recall().onOpened(consumer);
         writer.onOpened(options.acceptsBatches());
     }
 
@@ -296,7 +289,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * restart.
      */
     public void startFetch(int firstRation, long nextDeliveryId, long[] cachedNumbers) {
-        new PrefetchRecall(queue()).beginSlowStart(consumer, subscription == null ? firstRation : 0);
+        queue().recall().beginSlowStart(consumer, subscription == null ? firstRation : 0);
         writer.setCached(nextDeliveryId > consumer.lastDeliveryId() ? cachedNumbers : new long[0]);
     }
 
@@ -452,8 +445,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     }
 
     /**
-     * Requeues the last load if it has a delivery that the resuming client claims for this consumer. The client has then
-     * missed the response, and its claim locks the message again in its former place.
+     * Requeues the last load if it has a delivery that the resuming client claims for this consumer. The client has
+     * then missed the response, and its claim locks the message again in its former place.
      */
     void undoLoadOf(long claimedId) {
         if (lastLoad != null && lastLoad.fromId() <= claimedId && claimedId <= lastLoad.toId()) {

@@ -1,47 +1,23 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.DestinationRegistry;
-import io.epona.broker.destination.DurableSubscription;
-import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.SubscriptionDefinition;
-import io.epona.broker.destination.SubscriptionKey;
-import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.destination.Topic;
-import io.epona.broker.destination.delivery.DeliveryRateLimiter;
-import io.epona.broker.destination.delivery.DeliveryReader;
-import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.DeliveryStatistics;
-import io.epona.broker.destination.delivery.ExpiredMessageHandler;
-import io.epona.broker.destination.delivery.RedeliveryHandler;
-import io.epona.broker.destination.delivery.SelectorFilterFactory;
-import io.epona.broker.destination.flow.ConsumerBackpressure;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
-import io.epona.broker.history.search.MessageHistoryReader;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.PendingGroupReleases;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.ReclaimedMessageLocks;
-import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.CoreSettings;
-import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.outbound.ClientSocket;
-import io.epona.broker.settings.NamePattern;
-import io.epona.broker.storage.effect.DestinationOrigin;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
-import io.epona.broker.users.Permission;
-import io.epona.broker.users.PermissionScope;
 import io.epona.broker.users.Quota;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.shard.DefinitionChange;
 import io.epona.protocol.text.StartPosition;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.List;
-import org.agrona.concurrent.EpochClock;
 
 /** Opens and resumes consumers, and deletes durable subscriptions. Event loop only. */
 public final class ConsumerRequestHandler {
@@ -55,7 +31,14 @@ public final class ConsumerRequestHandler {
     private final XaBranchAssociations branches;
     private final ResponseSender responses;
 
-    public ConsumerRequestHandler(ConnectionRegistry connections, DestinationRegistry destinations, ConsumerSources sources, BrokerConsumerFactory factory, SubscriptionCatchUpCoordinator catchUp, XaBranchAssociations branches, ResponseSender responses) {
+    public ConsumerRequestHandler(
+            ConnectionRegistry connections,
+            DestinationRegistry destinations,
+            ConsumerSources sources,
+            BrokerConsumerFactory factory,
+            SubscriptionCatchUpCoordinator catchUp,
+            XaBranchAssociations branches,
+            ResponseSender responses) {
         this.connections = connections;
         this.destinations = destinations;
         this.sources = sources;

@@ -1,35 +1,15 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.TemporaryDestinations;
-import io.epona.broker.destination.delivery.ConsumerProgress;
-import io.epona.broker.destination.delivery.DeliveryRateLimiter;
 import io.epona.broker.destination.delivery.DeliveryReader;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.DeliveryTrace;
-import io.epona.broker.destination.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
-import io.epona.broker.destination.delivery.RedeliveryCause;
-import io.epona.broker.destination.delivery.RedeliveryHandler;
-import io.epona.broker.destination.flow.ConsumerBackpressure;
-import io.epona.broker.message.queue.ConsumerDeliverySender;
-import io.epona.broker.message.queue.MessageQueue;
-import io.epona.broker.message.queue.PrefetchRecall;
+import io.epona.broker.message.queue.CpuCacheWarmer;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
-import io.epona.broker.message.queue.QueueEntryVisitor;
-import io.epona.broker.message.recall.IsolationTurn;
-import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.session.outbound.DeliveryEncoding;
-import io.epona.broker.storage.memory.ReferenceCountCheck;
-import io.epona.broker.transaction.DeliveryIdRange;
-import io.epona.logging.AsyncLogger;
-import io.epona.protocol.Protocol;
-import io.epona.shaded.org.agrona.collections.LongArrayList;
-import io.epona.broker.message.queue.CpuCacheWarmer;
 
 /** Writes the frames of one consumer to its client's socket, and traces its deliveries. Event loop only. */
 final class DeliveryWriter {

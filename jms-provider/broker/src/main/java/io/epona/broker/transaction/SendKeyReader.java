@@ -66,7 +66,7 @@ public final class SendKeyReader {
         if (messages.messageCount() > MAX_SPILLED) {
             keys.addAll(destination, isQueue);
         } else {
-            messages.forEach((chunk, index) -> keys.add(destination, isQueue, chunk.group(index)));
+            messages.entries().forEach((chunk, index) -> keys.add(destination, isQueue, chunk.group(index)));
         }
     }
 }

@@ -66,7 +66,7 @@ class ConsistencyCheckTest {
         queue.add(1, position, LENGTH, 0, 0, 0, TRAITS);
         slot = memory.store(new StoredMessage(body, 0, LENGTH));
         queue.add(2, ~slot, LENGTH, 0, 0, 0, TRAITS);
-        chunk = queue.chunkAfter(0, 0);
+        chunk = queue.entries().chunkAfter(0, 0);
         assertEquals(List.of(), audit(none -> {}));
     }
 

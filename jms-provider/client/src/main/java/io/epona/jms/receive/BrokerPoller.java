@@ -70,8 +70,8 @@ public final class BrokerPoller {
     }
 
     /**
-     * Like {@link #poll}, for a receive that must not return much later than its timeout. It waits for a second at most,
-     * since the response may wait for the broker's disk, and is not repeated after it has found nothing.
+     * Like {@link #poll}, for a receive that must not return much later than its timeout. It waits for a second at
+     * most, since the response may wait for the broker's disk, and is not repeated after it has found nothing.
      *
      * @param startNs when that second has begun. A receive that one shard has delayed polls no other
      * @param isCancelled whether a close has ended the receive

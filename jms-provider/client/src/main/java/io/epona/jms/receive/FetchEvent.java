@@ -15,10 +15,13 @@ import static io.epona.jms.receive.FetchState.WITHHOLDING;
 enum FetchEvent {
     /** A consumer without credit grants some. */
     GRANT,
+    /** A delivery has arrived from the broker. */
     DELIVERY,
     /** The broker is told that the application waits, and may recall messages for it. */
     WAIT,
+    /** A receive has found the buffer empty, and asks the broker before it returns null. */
     POLL,
+    /** The application wants a message, and this shard is asked first because it has had one returned. */
     REFETCH,
     /** The broker has responded to a poll or a refetch without a delivery. */
     NOTHING_FOUND,
@@ -26,9 +29,13 @@ enum FetchEvent {
     CREDIT_ENDED,
     /** A rollback, a close or the loss of the link ends the credit. */
     STOP,
+    /** The broker has recalled the prefetched messages, or the application has withdrawn its demand. */
     RECALL,
+    /** The application has stalled for the acknowledgement timeout, so its prefetched messages are returned. */
     TIME_OUT,
+    /** A message was requested on demand, and another shard has delivered one first. */
     RETURN,
+    /** The prefetched messages could overtake those of their groups in an XA branch, so they are returned. */
     WITHHOLD,
     /** A return has ended with an empty buffer. */
     NOTHING_RELEASED,

@@ -13,8 +13,8 @@ import java.lang.ref.WeakReference;
  */
 final class UnloggedSends {
     /**
-     * The last batch, whose array the next one reuses; null before the first. Only the writer holds it strongly, while it
-     * is open, so an idle session keeps no array.
+     * The last batch, whose array the next one reuses; null before the first. Only the writer holds it strongly, while
+     * it is open, so an idle session keeps no array.
      */
     private Reference<SendBatch> lastBatch;
 

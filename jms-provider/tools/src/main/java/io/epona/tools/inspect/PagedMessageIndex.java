@@ -66,7 +66,7 @@ public final class PagedMessageIndex {
 
     private long read(long number, ToLongBiFunction<QueueEntryChunk, Integer> field, long ifAbsent) {
         long[] value = {ifAbsent};
-        entries.visit(number, PRIORITY, (chunk, index) -> value[0] = field.applyAsLong(chunk, index));
+        entries.entries().visit(number, PRIORITY, (chunk, index) -> value[0] = field.applyAsLong(chunk, index));
         return value[0];
     }
 

@@ -75,7 +75,7 @@ public final class ImportCursorStore {
 
     private Optional<ImportCursor> read(MessageQueue queue) {
         JournalRecordView view = new JournalRecordView();
-        queue.forEach((chunk, index) -> {
+        queue.entries().forEach((chunk, index) -> {
             numbers.addLong(chunk.number(index));
             journal.read(chunk.position(index), view);
         });

@@ -166,7 +166,7 @@ final class MessageHistoryReport implements Report<HistoryMessageRow> {
         String[] state = {"gone"};
         boolean[] comesAgain = {false};
         for (MessageQueue queue : lookup.queuesOf(message)) {
-            queue.visit(storedMessageSearch.found(), encoded.priority(), (chunk, index) -> {
+            queue.entries().visit(storedMessageSearch.found(), encoded.priority(), (chunk, index) -> {
                 comesAgain[0] |= storedMessageSearch.isRepeatedAt(chunk.position(index));
                 if (chunk.dueMs(index) != 0) {
                     state[0] = "delayed";

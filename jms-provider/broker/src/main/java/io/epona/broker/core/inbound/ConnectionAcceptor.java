@@ -96,7 +96,8 @@ public final class ConnectionAcceptor {
     }
 
     /**
-     * Returns the warmer of the CPU cache for incoming frames; null while there are too few destinations for it to help.
+     * Returns the warmer of the CPU cache for incoming frames; null while there are too few destinations for it to
+     * help.
      */
     FrameCacheWarmer warmer() {
         return destinationCacheWarmer.isUseful() ? destinationCacheWarmer : null;

@@ -87,7 +87,7 @@ public final class MessageRelocator {
         int left = MAX_FETCHED_QUEUES;
         boolean isFetched = true;
         for (MessageQueue queue : lookup.holdersOf(record)) {
-            QueueEntryChunk chunk = queue.chunkBeyond(priority, number - 1);
+            QueueEntryChunk chunk = queue.entries().chunkBeyond(priority, number - 1);
             if (chunk != null && chunk.isPagedOut() && left-- > 0) {
                 isFetched &= chunk.fetch(1);
             }
@@ -120,7 +120,7 @@ public final class MessageRelocator {
         foundNumber = number;
         int priority = lookup.priorityOf(message);
         for (MessageQueue queue : queues) {
-            queue.visit(number, priority, (chunk, index) -> {
+            queue.entries().visit(number, priority, (chunk, index) -> {
                 if (chunk.position(index) == position) {
                     addFound(queue, chunk, index);
                 }

@@ -38,9 +38,9 @@ final class LimitOverrun implements BackpressureSource {
         MessageQueue former = full;
         full = gate.isPaused() ? null : gate.fullQueue();
         if (full != null) {
-            long count = full == former ? full.removedCount() - removedCount : 0;
-            bottleneck.onConsumed(count, count * full.averageLength());
-            removedCount = full.removedCount();
+            long count = full == former ? full.entries().removedCount() - removedCount : 0;
+            bottleneck.onConsumed(count, count * full.entries().averageLength());
+            removedCount = full.entries().removedCount();
         }
         return !gate.hasRoom();
     }

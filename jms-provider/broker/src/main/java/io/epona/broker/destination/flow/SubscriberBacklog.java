@@ -39,7 +39,7 @@ final class SubscriberBacklog implements BackpressureSource {
             // A publisher that is not slowed down for a whole interval builds a backlog of many seconds.
             rate = rateOver(Math.max(nowNs - intervalStartNs, INTERVAL_NS / ALLOWED_PER_INTERVAL));
         }
-        bottleneck.onConsumed(count, count * queue.averageLength());
+        bottleneck.onConsumed(count, count * queue.entries().averageLength());
     }
 
     private void measure(long nowNs) {

@@ -102,7 +102,7 @@ final class CatchUpSubscription implements ProducerThrottle.Waiter {
      */
     private static boolean hasLaterMessage(MessageQueue queue, long number) {
         boolean[] isAny = {false};
-        queue.forEachChunk(chunk -> isAny[0] |= chunk.size() > 0 && chunk.lastNumber() > number);
+        queue.entries().forEachChunk(chunk -> isAny[0] |= chunk.size() > 0 && chunk.lastNumber() > number);
         return isAny[0];
     }
 

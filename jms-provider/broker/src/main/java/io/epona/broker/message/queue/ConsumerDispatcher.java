@@ -357,7 +357,8 @@ final class ConsumerDispatcher {
             groups.beginTurn();
         }
         if (cursors != null && !isEmpty()) {
-            cursors.purge(first().queue().messageCount(), first().queue().removedCount());
+            cursors.purge(
+                    first().queue().messageCount(), first().queue().entries().removedCount());
             cursors.beginTurn(turn);
         }
         DispatchStopReason result = dispatchAll(turn);
@@ -495,7 +496,7 @@ final class ConsumerDispatcher {
             MessageQueue.of(chunk).delay(chunk, index, turn.nowMs() + DAMAGED_DELAY_MS);
             return true;
         }
-        CrashSuspects suspects = consumer.queue().suspects;
+        CrashSuspects suspects = consumer.queue().knownSuspects();
         boolean isSingle = suspects != null && suspects.beforeDelivery(consumer, chunk.number(index), turn.nowMs());
         int limit = isSingle ? 1 : turn.left();
         // The owner of a group may receive its messages out of turn.
@@ -545,7 +546,7 @@ final class ConsumerDispatcher {
 
     /** Whether an entry is the next message of a consumer that has just received one of the same lane. */
     private boolean isNextFor(QueueDispatchTurn turn, QueueConsumer consumer, QueueEntryChunk chunk, int index) {
-        CrashSuspects suspects = consumer.queue().suspects;
+        CrashSuspects suspects = consumer.queue().knownSuspects();
         // A selector's cursor finds one message at a time. Once the lanes are exhausted, only skipped messages are
         // left.
         if (consumer.isSelective()

@@ -21,7 +21,7 @@ public final class CpuCacheWarmer {
     public void beforeAdding(MessageQueue[] queues) {
         int sum = readQueues(queues);
         for (MessageQueue queue : queues) {
-            QueuePriorityLane lane = queue == null ? null : queue.lanes[DEFAULT_PRIORITY];
+            QueuePriorityLane lane = queue == null ? null : queue.entries().lanes[DEFAULT_PRIORITY];
             sum += lane == null ? 0 : lane.foundIndex();
         }
         for (MessageQueue queue : queues) {
@@ -36,7 +36,7 @@ public final class CpuCacheWarmer {
     }
 
     private static QueueEntryChunk last(MessageQueue queue) {
-        QueuePriorityLane lane = queue == null ? null : queue.lanes[DEFAULT_PRIORITY];
+        QueuePriorityLane lane = queue == null ? null : queue.entries().lanes[DEFAULT_PRIORITY];
         return lane == null ? null : lane.last();
     }
 
@@ -46,7 +46,7 @@ public final class CpuCacheWarmer {
             sum += queue == null ? 0 : queue.number() + (queue.dispatcher() == null ? 1 : 0);
         }
         for (MessageQueue queue : queues) {
-            sum += queue == null ? 0 : queue.lanes.length + queue.lockedCount();
+            sum += queue == null ? 0 : queue.entries().lanes.length + queue.lockedCount();
         }
         return sum;
     }

@@ -4,9 +4,7 @@ import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.PriorityRanges;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.recall.CrashSuspects;
-import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -14,7 +12,9 @@ import java.util.stream.Stream;
 
 /**
  * The messages of a JMS queue or of one topic subscription, ordered by priority and arrival, and the consumers that
- * receive them in turn. The queue stores references to messages, not their content. Event loop only.
+ * receive them in turn. It moves messages between their states, and keeps its two halves in step: the
+ * {@link QueueEntries}, which are references to messages and not their content, and the {@link ConsumerDispatcher}.
+ * Event loop only.
  */
 public final class MessageQueue implements DeliveryBudget.Waiter {
     /** The number of JMS priorities, 0 to 9. */
@@ -26,8 +26,8 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     private final Consumer<MessageQueue> onWork;
     final DeadlineHeap<QueueEntryChunk> deadlines;
     final QueueMemory memory;
-    final QueuePriorityLane[] lanes = new QueuePriorityLane[PRIORITIES];
-    private final ConsumerDispatcher dispatcher = new ConsumerDispatcher(lanes, this::wake);
+    private final QueueEntries entries = new QueueEntries();
+    private final ConsumerDispatcher dispatcher = new ConsumerDispatcher(entries.lanes, this::wake);
     private final ConsumersAwaitingResume awaitedHolders = new ConsumersAwaitingResume(this::wake);
     private final QueueRecovery recovery = new QueueRecovery(this);
 
@@ -39,25 +39,17 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     private boolean isDiscarded;
     private PriorityRanges flagged = PriorityRanges.NONE;
     private DeliveryHorizon horizon;
-    long messageCount;
-    long byteCount;
     private int consumerCount;
     private long attachedCount;
-    long delayedCount;
-    long addedCount;
-    QueueEntryObserver observer;
+    private QueueEntryObserver observer;
 
     /** Null unless a message has lost its consumer. */
-    CrashSuspects suspects;
+    private CrashSuspects suspects;
 
-    /** Whether its consumers get rations, after a recall. */
-    boolean isRationing;
-
-    /** The index of the consumer that the next sweep begins with, since its budget may not last for all. */
-    int nextHolder;
+    /** Null until the queue has had a consumer. */
+    private PrefetchRecall recall;
 
     private int pauseCount;
-    private boolean isListedForSweep;
     private Set<Long> lockedEarly = Set.of();
 
     /** Creates a JMS queue that is not paged, and whose deadlines and compaction no duty cycle runs. */
@@ -133,12 +125,17 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     /** The number of messages, including those in flight. */
     public long messageCount() {
-        return messageCount;
+        return entries.messageCount();
     }
 
     /** The total encoded size of the messages. */
     public long byteCount() {
-        return byteCount;
+        return entries.byteCount();
+    }
+
+    /** For looking entries up, and for visiting them. */
+    public QueueEntries entries() {
+        return entries;
     }
 
     /** Rebuilds this queue from the journal. */
@@ -156,15 +153,12 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         // An XA branch may still hold messages, and never settles those of a deleted queue.
         memory.deliveryBudget().onReleased(isDiscarded ? 0 : lockedCount());
         isDiscarded = true;
-        forEachChunk(chunk -> {
+        entries.forEachChunk(chunk -> {
             deadlines.remove(chunk);
             memory.compactor().remove(chunk);
             remains.accept(chunk);
         });
-        Arrays.fill(lanes, null);
-        messageCount = 0;
-        byteCount = 0;
-        delayedCount = 0;
+        entries.clear();
         awaitedHolders.clear();
         dispatcher.onLanesDropped();
     }
@@ -198,7 +192,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     }
 
     public void openHorizon(PriorityRanges recovered, Supplier<PriorityRanges> unreported, Runnable onReviewDue) {
-        horizon = new DeliveryHorizon(lanes, recovered, unreported, onReviewDue);
+        horizon = new DeliveryHorizon(entries.lanes, recovered, unreported, onReviewDue);
     }
 
     /**
@@ -215,7 +209,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     /** The number of delayed messages. */
     public long delayedCount() {
-        return delayedCount;
+        return entries.delayedCount();
     }
 
     @Override
@@ -225,7 +219,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     /** The number of messages that are neither in flight nor delayed. */
     long readyCount() {
-        return messageCount - lockedCount() - delayedCount;
+        return entries.messageCount() - lockedCount() - entries.delayedCount();
     }
 
     /** Whether a limit or a last-value key may remove ready messages. */
@@ -233,23 +227,32 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         return observer != null;
     }
 
-    public CrashSuspects suspects() {
-        suspects = suspects == null ? new CrashSuspects() : suspects;
+    /** Null unless a limit or a last-value key applies. */
+    QueueEntryObserver observer() {
+        return observer;
+    }
+
+    void setObserver(QueueEntryObserver newObserver) {
+        observer = newObserver;
+    }
+
+    public PrefetchRecall recall() {
+        recall = recall == null ? new PrefetchRecall(this) : recall;
+        return recall;
+    }
+
+    /** Null unless a message has lost its consumer. */
+    CrashSuspects knownSuspects() {
         return suspects;
     }
 
-    /** Whether a sweep of {@link PrefetchRecall} could have anything to do. */
-    public boolean needsSweep() {
-        return isRationing
-                || hasCompetingConsumers() && lockedCount() > 0
-                || suspects != null && suspects.hasDeferred();
+    void forgetSuspects() {
+        suspects = null;
     }
 
-    /** Sets the flag that prevents listing the queue twice, and returns whether that has changed. */
-    public boolean setListedForSweep(boolean isListed) {
-        boolean isChanged = isListed != isListedForSweep;
-        isListedForSweep = isListed;
-        return isChanged;
+    public CrashSuspects suspects() {
+        suspects = suspects == null ? new CrashSuspects() : suspects;
+        return suspects;
     }
 
     /** Stops dispatch until the returned task has run. */
@@ -307,11 +310,11 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     }
 
     /** Like {@link #add}, for the entries in {@code [from, to)}. They have consecutive numbers and share a record. */
-    public void addAll(List<NewQueueEntry> entries, int from, int to, long firstNumber, long position, int traits) {
+    public void addAll(List<NewQueueEntry> added, int from, int to, long firstNumber, long position, int traits) {
         requireLive();
         long length = 0;
         for (int i = from; i < to; i++) {
-            NewQueueEntry entry = entries.get(i);
+            NewQueueEntry entry = added.get(i);
             long messageNumber = firstNumber + i - from;
             append(messageNumber, position, entry.length, entry.priority, entry.expirationMs, entry.dueMs, traits);
             if (entry.group != MessageGroupKey.NONE) {
@@ -334,7 +337,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         QueueEntryChunk chunk = lane.append(messageNumber, position, length, expirationMs, dueMs, traits);
         dispatcher.onAdded(priority, messageNumber);
         if ((expirationMs | dueMs) != 0) {
-            delayedCount += dueMs == 0 ? 0 : 1;
+            entries.onDelayed(dueMs == 0 ? 0 : 1);
             lane.scheduleDeadline(chunk, chunk.size() - 1);
         }
         if (observer != null) {
@@ -343,10 +346,8 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     }
 
     private void onAdded(int count, long length, long position) {
-        addedCount += count;
-        messageCount += count;
-        byteCount += length;
-        if (addedCount % DeliveryHorizon.REVIEW_INTERVAL < count && position >= 0 && horizon != null) {
+        entries.onAdded(count, length);
+        if (entries.addedCount() % DeliveryHorizon.REVIEW_INTERVAL < count && position >= 0 && horizon != null) {
             horizon.requestReview();
         }
         if (!dispatcher.isEmpty()) {
@@ -357,12 +358,12 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     }
 
     QueuePriorityLane lane(int priority) {
-        QueuePriorityLane lane = lanes[priority];
+        QueuePriorityLane lane = entries.lanes[priority];
         if (lane == null) {
             lane = new QueuePriorityLane(
                     this, priority, deadlines, memory.compactor(), memory.pager(), memory.deliveryBudget());
             lane.setGroups(dispatcher.groups());
-            lanes[priority] = lane;
+            entries.lanes[priority] = lane;
         }
         return lane;
     }
@@ -370,31 +371,13 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     /** Sets the group of the message that was last added with this priority: see {@link MessageGroupKey}. */
     public void setLastGroup(int priority, long group) {
         requireGroups();
-        lanes[priority].setLastGroup(group);
+        entries.lanes[priority].setLastGroup(group);
     }
 
     void requireGroups() {
         if (dispatcher.groups() == null) {
-            MessageGroupAssignments.enable(lanes, dispatcher, memory, this::wake);
+            MessageGroupAssignments.enable(entries.lanes, dispatcher, memory, this::wake);
         }
-    }
-
-    /** Visits the message with this number and priority, if it is in the queue. */
-    public void visit(long messageNumber, int priority, QueueEntryVisitor visitor) {
-        QueuePriorityLane lane = lanes[priority];
-        if (lane != null && lane.find(messageNumber)) {
-            visitor.onEntry(lane.foundChunk(), lane.foundIndex());
-        }
-    }
-
-    /** The first chunk of a priority that starts after a number, or null. */
-    public QueueEntryChunk chunkAfter(int priority, long messageNumber) {
-        return lanes[priority] == null ? null : lanes[priority].chunks().chunkAfter(messageNumber);
-    }
-
-    /** The first chunk of a priority that has an entry with a greater number, or null. */
-    public QueueEntryChunk chunkBeyond(int priority, long messageNumber) {
-        return lanes[priority] == null ? null : lanes[priority].chunks().chunkBeyond(messageNumber);
     }
 
     /** Attaches a consumer. It takes part in dispatch once it is active and has credit. */
@@ -416,8 +399,8 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     /** Frees the lanes of a queue without messages or consumers. The next message recreates them. */
     void shrinkIfIdle() {
-        if (messageCount == 0 && consumerCount == 0) {
-            Arrays.fill(lanes, null);
+        if (entries.messageCount() == 0 && consumerCount == 0) {
+            entries.clear();
             dispatcher.onLanesDropped();
             suspects = null;
         }
@@ -477,22 +460,12 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     /** A counter that advances with each new message and each new consumer. */
     public long activity() {
-        return addedCount + attachedCount;
+        return entries.addedCount() + attachedCount;
     }
 
     /** How many consumers have attached since the broker started. */
     public long attachedCount() {
         return attachedCount;
-    }
-
-    /** A counter that advances as messages are removed. */
-    public long removedCount() {
-        return addedCount - messageCount;
-    }
-
-    /** The average encoded size of the messages; 0 if there are none. */
-    public long averageLength() {
-        return messageCount == 0 ? 0 : byteCount / messageCount;
     }
 
     /**
@@ -548,7 +521,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         if (chunk.state(index) == QueueEntryState.LOCKED) {
             onReleased();
         }
-        delayedCount++;
+        entries.onDelayed(1);
         chunk.lane().delay(chunk, index, dueMs);
     }
 
@@ -562,39 +535,18 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         if (chunk.state(index) == QueueEntryState.LOCKED) {
             onReleased();
         } else if (chunk.state(index) == QueueEntryState.DELAYED) {
-            delayedCount--;
+            entries.onDelayEnded();
         }
         if (suspects != null) {
             suspects.counts().remove(chunk.number(index));
         }
-        byteCount -= chunk.length(index);
+        int length = chunk.length(index);
         chunk.lane().remove(chunk, index);
-        messageCount--;
+        entries.onRemoved(length);
     }
 
     /** Whether the queue has been deleted. */
     public boolean isDiscarded() {
         return isDiscarded;
-    }
-
-    QueuePriorityLane laneOf(long messageNumber) {
-        for (QueuePriorityLane lane : lanes) {
-            if (lane != null && lane.find(messageNumber)) {
-                return lane;
-            }
-        }
-        return null;
-    }
-
-    /** Visits all chunks. The visitor must not change the queue. */
-    public void forEachChunk(Consumer<QueueEntryChunk> visitor) {
-        Arrays.stream(lanes)
-                .filter(Objects::nonNull)
-                .forEach(lane -> lane.chunks().forEach(visitor));
-    }
-
-    /** Visits all messages, including those in flight, and pages them in. The visitor must not change the queue. */
-    public void forEach(QueueEntryVisitor visitor) {
-        forEachChunk(chunk -> chunk.forEachLive(index -> visitor.onEntry(chunk, index)));
     }
 }

@@ -11,7 +11,7 @@ public final class OrderedQueueInserter {
 
     /** Adds a message that is not in the queue. Inserting before other messages requires a suspended queue. */
     public static void add(MessageQueue queue, Entry entry) {
-        QueuePriorityLane lane = queue.lanes[entry.priority()];
+        QueuePriorityLane lane = queue.entries().lanes[entry.priority()];
         if (lane == null || lane.last() == null || lane.last().lastNumber() < entry.number()) {
             queue.add(
                     entry.number(),
@@ -37,9 +37,9 @@ public final class OrderedQueueInserter {
                         0,
                         entry.dueMs(),
                         entry.traits());
-        queue.addedCount++;
+        queue.entries().onInserted();
         queue.dispatcher().onAdded(entry.priority(), entry.number());
-        queue.delayedCount += entry.dueMs() == 0 ? 0 : 1;
+        queue.entries().onDelayed(entry.dueMs() == 0 ? 0 : 1);
         if (entry.group() != MessageGroupKey.NONE) {
             queue.requireGroups();
         }

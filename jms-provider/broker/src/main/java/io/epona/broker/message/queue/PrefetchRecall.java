@@ -22,9 +22,31 @@ public final class PrefetchRecall {
     private final MessageQueue queue;
     private final List<QueueConsumer> consumers;
 
-    public PrefetchRecall(MessageQueue queue) {
+    /** Whether the consumers get rations, after a recall. */
+    private boolean isRationing;
+
+    /** The index of the consumer that the next sweep begins with, since its budget may not last for all. */
+    private int nextHolder;
+
+    private boolean isListedForSweep;
+
+    PrefetchRecall(MessageQueue queue) {
         this.queue = queue;
         this.consumers = queue.dispatcher().attached();
+    }
+
+    /** Whether a sweep could have anything to do. */
+    public boolean needsSweep() {
+        return isRationing
+                || queue.hasCompetingConsumers() && queue.lockedCount() > 0
+                || queue.knownSuspects() != null && queue.knownSuspects().hasDeferred();
+    }
+
+    /** Sets the flag that prevents listing the queue twice, and returns whether that has changed. */
+    public boolean setListedForSweep(boolean isListed) {
+        boolean isChanged = isListed != isListedForSweep;
+        isListedForSweep = isListed;
+        return isChanged;
     }
 
     /**
@@ -33,17 +55,16 @@ public final class PrefetchRecall {
      */
     public boolean sweep(long nowMs, QueueScanBudget budget) {
         boolean isUnfinished = recall(nowMs, budget);
-        if (queue.suspects != null) {
-            queue.suspects.retryDeferred();
+        if (queue.knownSuspects() != null) {
+            queue.knownSuspects().retryDeferred();
         }
         return isUnfinished;
     }
 
     private boolean recall(long nowMs, QueueScanBudget budget) {
         // A client returns its messages in a later frame than the one that begins the rationing.
-        if (queue.isRationing
-                && (queue.readyCount() == 0 && beingRecalled(nowMs).isEmpty() || !mayRation())) {
-            queue.isRationing = false;
+        if (isRationing && (queue.readyCount() == 0 && beingRecalled(nowMs).isEmpty() || !mayRation())) {
+            isRationing = false;
             queue.dispatcher().endRations();
         }
         if (!queue.hasCompetingConsumers()) {
@@ -73,7 +94,7 @@ public final class PrefetchRecall {
         }
         for (QueueConsumer consumer : consumers) {
             long othersNumber = consumer.prefetched().latestNumber() == highest ? second : highest;
-            consumer.prefetched().sample(nowMs, othersNumber, queue.removedCount());
+            consumer.prefetched().sample(nowMs, othersNumber, queue.entries().removedCount());
         }
     }
 
@@ -109,8 +130,8 @@ public final class PrefetchRecall {
         }
         int minInFlight = minInFlightToRecall(waiting, nowMs);
         for (int left = consumers.size(); left > 0; left--) {
-            queue.nextHolder = (queue.nextHolder + 1) % consumers.size();
-            QueueConsumer holder = consumers.get(queue.nextHolder);
+            nextHolder = (nextHolder + 1) % consumers.size();
+            QueueConsumer holder = consumers.get(nextHolder);
             boolean isStalled = holder.prefetched().isStalled(nowMs);
             boolean isHung = isStalled && isFarBehind(holder);
             RecallScan.Takers takers = isHung ? waitingOrWorking : waiting;
@@ -132,7 +153,7 @@ public final class PrefetchRecall {
 
     /** In a pool whose jobs all take seconds, each worker is stalled, and none would reach the messages sooner. */
     private boolean isFarBehind(QueueConsumer holder) {
-        return holder.prefetched().overtakenCount(queue.removedCount()) >= HUNG_JOBS * (consumers.size() - 1);
+        return holder.prefetched().overtakenCount(queue.entries().removedCount()) >= HUNG_JOBS * (consumers.size() - 1);
     }
 
     /**
@@ -170,10 +191,10 @@ public final class PrefetchRecall {
 
     /** Gives a consumer the first ration that its client asks for, where that is harmless; 0 asks for none. */
     public void beginSlowStart(QueueConsumer consumer, int firstRation) {
-        boolean hasBacklog = queue.readyCount() * queue.averageLength() > SMALL_BACKLOG;
+        boolean hasBacklog = queue.readyCount() * queue.entries().averageLength() > SMALL_BACKLOG;
         if (firstRation > 0 && hasBacklog && consumer.demand().isRecallable() && isRationHarmless()) {
             consumer.demand().beginRation(firstRation);
-        } else if (!queue.isRationing) {
+        } else if (!isRationing) {
             consumer.demand().endRation();
         }
     }
@@ -183,7 +204,7 @@ public final class PrefetchRecall {
         ConsumerDemand demand = consumer.demand();
         if (!isRationHarmless()) {
             queue.dispatcher().endRations();
-        } else if (queue.isRationing && demand.isRecallable() && consumer.lastDeliveryId() == 0) {
+        } else if (isRationing && demand.isRecallable() && consumer.lastDeliveryId() == 0) {
             demand.beginRation(1);
         }
     }
@@ -195,7 +216,7 @@ public final class PrefetchRecall {
     public void onRecalled(QueueConsumer holder, long nextDeliveryId) {
         holder.onRecalled(nextDeliveryId);
         if (mayRation()) {
-            queue.isRationing = true;
+            isRationing = true;
             long share = Math.max(1, (queue.readyCount() + holder.inFlightCount()) / consumers.size());
             consumers.forEach(consumer -> consumer.demand().limitRation(share));
             holder.demand().beginRation(1);

@@ -33,7 +33,7 @@ public final class QueueConsistencyCheck {
         long[] cachedBytes = {0};
         for (MessageQueue queue : queues) {
             inFlight += queue.lockedCount();
-            queue.forEachChunk(chunk -> {
+            queue.entries().forEachChunk(chunk -> {
                 pages[0] += chunk.page() == null ? 0 : 1;
                 cachedBytes[0] += chunk.cachedBytes();
             });
@@ -75,7 +75,7 @@ public final class QueueConsistencyCheck {
             report.accept("deleted queue is still registered: queue=" + queue.name());
             return;
         }
-        queue.forEachChunk(this::count);
+        queue.entries().forEachChunk(this::count);
         compare("message count", queue.messageCount(), messages);
         compare("byte count", queue.byteCount(), bytes);
         if (isServed) {

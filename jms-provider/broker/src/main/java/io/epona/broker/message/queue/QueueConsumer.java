@@ -353,7 +353,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     /** Whether one of this many oldest deliveries in flight has a higher priority than the first. */
     public boolean isOldestOutranked(int count) {
-        List<QueuePriorityLane> lanes = Arrays.asList(queue.lanes);
+        List<QueuePriorityLane> lanes = Arrays.asList(queue.entries().lanes);
         IntArrayList priorities = new IntArrayList();
         inFlight.forEach((chunk, index) -> priorities.addInt(lanes.indexOf(chunk.lane())));
         return priorities.stream().limit(count).anyMatch(each -> each > priorities.getInt(0));
@@ -364,9 +364,12 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         int before = inFlight.count();
         isStarved = false;
         // The queue drops its suspects with its last message, but the connection's turn must still end.
-        CrashSuspects suspects = queue.suspects != null && isBatchWatched() ? queue.suspects : null;
+        CrashSuspects suspects = queue.knownSuspects() != null && isBatchWatched() ? queue.knownSuspects() : null;
         inFlight.take(from, to, visitor);
-        if (inFlight.count() == 0 && isActive && !demand.isRecallable() && queue.needsSweep()) {
+        if (inFlight.count() == 0
+                && isActive
+                && !demand.isRecallable()
+                && queue.recall().needsSweep()) {
             demand.assumeDemand();
             queue.wake();
         } else if (demand.isRationed() && isActive && queue.hasCompetingConsumers()) {
@@ -429,11 +432,11 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     /** Whether a message that was found for this consumer may be sent now. If not, it will be found again. */
     boolean admits(QueueEntryChunk chunk, int index, long nowMs) {
-        CrashSuspects.Admission admission = queue.suspects == null
+        CrashSuspects.Admission admission = queue.knownSuspects() == null
                 ? CrashSuspects.Admission.DELIVER
-                : queue.suspects.admit(this, chunk.number(index), !queue.isExclusive(), nowMs);
+                : queue.knownSuspects().admit(this, chunk.number(index), !queue.isExclusive(), nowMs);
         if (admission == CrashSuspects.Admission.SET_ASIDE) {
-            queue.delay(chunk, index, queue.suspects.asideUntilMs());
+            queue.delay(chunk, index, queue.knownSuspects().asideUntilMs());
             return false;
         }
         boolean isAdmitted = admission == CrashSuspects.Admission.DELIVER && sender.admits(chunk, index);

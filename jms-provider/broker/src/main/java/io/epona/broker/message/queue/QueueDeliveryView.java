@@ -20,7 +20,7 @@ public final class QueueDeliveryView {
     /** False if all messages have higher numbers. Removed ones may still count. */
     public static boolean mayHaveMessagesUpTo(MessageQueue queue, long messageNumber) {
         for (int priority = 0; priority < MessageQueue.PRIORITIES && queue.messageCount() > 0; priority++) {
-            QueueEntryChunk first = queue.chunkAfter(priority, 0);
+            QueueEntryChunk first = queue.entries().chunkAfter(priority, 0);
             if (first != null && first.firstNumber() <= messageNumber) {
                 return true;
             }
@@ -31,7 +31,7 @@ public final class QueueDeliveryView {
     /** The messages in flight, including those of XA branches. */
     public static PriorityRanges inFlight(MessageQueue queue) {
         RangeCollector found = new RangeCollector();
-        queue.forEachChunk(chunk -> {
+        queue.entries().forEachChunk(chunk -> {
             if (chunk.isPagedOut() && !chunk.page().hasInFlight()) {
                 found.addAll(chunk, false);
             } else {
@@ -44,7 +44,7 @@ public final class QueueDeliveryView {
     /** Those of the given messages that may still be in the queue, and are not delayed beyond a time. */
     public static PriorityRanges dueBy(MessageQueue queue, PriorityRanges messages, long timeMs) {
         RangeCollector found = new RangeCollector();
-        queue.forEachChunk(chunk -> {
+        queue.entries().forEachChunk(chunk -> {
             ChunkSummary.Deadlines paged =
                     chunk.isPagedOut() ? chunk.page().summary().deadlines() : null;
             if (chunk.firstNumber() > messages.highest(chunk.lane().priority())

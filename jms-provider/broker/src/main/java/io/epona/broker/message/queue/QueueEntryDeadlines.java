@@ -68,7 +68,7 @@ public final class QueueEntryDeadlines {
             boolean isRejected = chunk.dueMs(i) == REJECTED_DUE_MS;
             // A message that expires before it is due keeps its due time, also in the expiry queue.
             if (chunk.state(i) == QueueEntryState.DELAYED && chunk.dueMs(i) <= nowMs) {
-                queue.delayedCount--;
+                queue.entries().onDelayEnded();
                 queue.makeReady(chunk, i);
             }
             if (isDeadLetter) {
@@ -88,7 +88,7 @@ public final class QueueEntryDeadlines {
      * batches, at the end of duty cycles.
      */
     public static boolean isReleasePending(MessageQueue queue, long dueMs) {
-        return queue.delayedCount > 0 && queue.deadlines.nextMs() <= dueMs;
+        return queue.delayedCount() > 0 && queue.deadlines.nextMs() <= dueMs;
     }
 
     /** Reschedules a chunk from {@link DeadlineHeap#pollDue} without processing it. */
@@ -102,7 +102,7 @@ public final class QueueEntryDeadlines {
      * @param dueMs the new due time, or 0 to make the message ready
      */
     public static void moveTo(MessageQueue queue, QueueEntryChunk chunk, int index, long dueMs) {
-        queue.delayedCount--;
+        queue.entries().onDelayEnded();
         chunk.lane().requeue(chunk, index);
         queue.dispatcher().onReturned(chunk, index);
         if (dueMs != 0) {

@@ -13,7 +13,7 @@ public final class QueueGapFiller {
 
     /** Makes the next message of each priority start a new chunk, so that none will span a gap that begins now. */
     public static void beginGap(MessageQueue queue) {
-        for (QueuePriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.entries().lanes) {
             if (lane != null && lane.last() != null) {
                 lane.last().seal();
             }
@@ -26,7 +26,7 @@ public final class QueueGapFiller {
      * @return false if that must wait, because a later message of the chunk is in flight
      */
     public static boolean openGap(MessageQueue queue, int priority, long number) {
-        QueuePriorityLane lane = queue.lanes[priority];
+        QueuePriorityLane lane = queue.entries().lanes[priority];
         int at = lane == null ? -1 : lane.chunks().indexAtOrBefore(number);
         QueueEntryChunk chunk = at < 0 ? null : lane.chunks().get(at);
         if (chunk == null || chunk.lastNumber() < number) {
@@ -76,19 +76,17 @@ public final class QueueGapFiller {
         int index = chunk.size();
         chunk.append(number, entry.position(), fields.length, fields.expirationMs, fields.dueMs, entry.traits());
         chunk.lane().scheduleDeadline(chunk, index);
-        queue.addedCount++;
-        queue.messageCount++;
-        queue.byteCount += fields.length;
-        queue.delayedCount += fields.dueMs == 0 ? 0 : 1;
+        queue.entries().onAdded(1, fields.length);
+        queue.entries().onDelayed(fields.dueMs == 0 ? 0 : 1);
         if (fields.group != MessageGroupKey.NONE) {
             queue.requireGroups();
             chunk.setGroup(index, fields.group);
             queue.dispatcher().groups().restore(chunk, index);
         }
-        if (queue.observer != null) {
-            queue.observer.onAdded(fields.length);
+        if (queue.observer() != null) {
+            queue.observer().onAdded(fields.length);
             if (number <= chunk.lane().observedNumber()) {
-                queue.observer.onInserted(chunk, index);
+                queue.observer().onInserted(chunk, index);
             }
         }
     }

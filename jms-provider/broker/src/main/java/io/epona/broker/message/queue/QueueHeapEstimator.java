@@ -28,10 +28,10 @@ public final class QueueHeapEstimator {
         if (queue.dispatcher().cursors() != null) {
             bytes.accept(queue.dispatcher().cursors().heapBytes());
         }
-        if (queue.suspects != null) {
-            bytes.accept(queue.suspects.counts().heapBytes());
+        if (queue.knownSuspects() != null) {
+            bytes.accept(queue.knownSuspects().counts().heapBytes());
         }
-        for (QueuePriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.entries().lanes) {
             if (lane != null && queue.isPaged()) {
                 bytes.accept(LANE + (long) CHUNK * lane.chunks().size() + uncachedBytes(lane.last()));
             } else if (lane != null) {
@@ -55,7 +55,7 @@ public final class QueueHeapEstimator {
             return 0;
         }
         long bytes = groups.activeBytes() + queue.dispatcher().skippedBytes();
-        for (QueuePriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.entries().lanes) {
             bytes += lane == null ? 0 : lane.skippedBytes();
         }
         return bytes;

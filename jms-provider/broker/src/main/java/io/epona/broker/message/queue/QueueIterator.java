@@ -56,7 +56,7 @@ public final class QueueIterator {
 
     /** Finds the next entry of the current priority, if there is one. Returns false if its page is being loaded. */
     private boolean enterChunk() {
-        QueueEntryChunk next = queue.chunkBeyond(priority, number);
+        QueueEntryChunk next = queue.entries().chunkBeyond(priority, number);
         chunk = next != null && next.fetch() ? next : null;
         index = chunk == null ? 0 : chunk.indexAfter(number);
         return chunk == next;

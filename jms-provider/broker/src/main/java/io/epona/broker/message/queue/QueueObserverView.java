@@ -13,23 +13,25 @@ public final class QueueObserverView {
     public QueueObserverView(MessageQueue queue, QueueEntryObserver observer) {
         this.queue = queue;
         release(queue);
-        queue.observer = observer;
+        queue.setObserver(observer);
     }
 
     /** The observer of a queue, null if it has none. */
     public static QueueEntryObserver observerOf(MessageQueue queue) {
-        return queue.observer;
+        return queue.observer();
     }
 
     /** Whether a queue has an observer that {@linkplain QueueEntryObserver#blocksDispatch blocks its dispatch}. */
     public static boolean isBlocked(MessageQueue queue) {
-        return queue.observer != null && !queue.isDiscarded() && queue.observer.blocksDispatch();
+        return queue.observer() != null
+                && !queue.isDiscarded()
+                && queue.observer().blocksDispatch();
     }
 
     /** Removes a queue's observer. */
     public static void release(MessageQueue queue) {
-        queue.observer = null;
-        for (QueuePriorityLane lane : queue.lanes) {
+        queue.setObserver(null);
+        for (QueuePriorityLane lane : queue.entries().lanes) {
             if (lane != null) {
                 lane.observe(null, 0);
             }
@@ -52,7 +54,7 @@ public final class QueueObserverView {
     public int scan(int limit, Fetcher fetcher, QueueEntryVisitor visitor) {
         int count = 0;
         isAwaitingRead = false;
-        for (QueuePriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.entries().lanes) {
             if (lane != null && count < limit && !isAwaitingRead) {
                 count += scan(lane, limit - count, fetcher, visitor);
             }
@@ -82,7 +84,7 @@ public final class QueueObserverView {
                 isAwaitingRead = true;
                 break;
             }
-            lane.observe(queue.observer, chunk.number(index));
+            lane.observe(queue.observer(), chunk.number(index));
             if (!chunk.isGone(index)) {
                 visitor.onEntry(chunk, index);
             }
@@ -94,7 +96,7 @@ public final class QueueObserverView {
 
     /** Whether the message with this number is in the queue; {@link #chunk} and {@link #index} then identify it. */
     public boolean find(long number) {
-        for (QueuePriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.entries().lanes) {
             QueueEntryChunk chunk = lane == null ? null : lane.chunks().chunkAt(number);
             int index = chunk == null ? -1 : chunk.indexOf(number);
             if (index >= 0 && !chunk.isGone(index)) {

@@ -26,16 +26,18 @@ public final class QueueRecovery {
     /** Sets the group of a message that has been restored. */
     public void restoreGroup(long messageNumber, int priority, long group) {
         isGrouped = true;
-        queue.visit(messageNumber, priority, (chunk, index) -> chunk.setGroup(index, group));
+        queue.entries().visit(messageNumber, priority, (chunk, index) -> chunk.setGroup(index, group));
     }
 
     /** Completes the {@link DeliveryHistory} of a message that has just been added with the count in its traits. */
     public void restoreHistory(long messageNumber, int priority, int history) {
         if (DeliveryHistory.isFirstUncounted(history)) {
-            queue.visit(
-                    messageNumber,
-                    priority,
-                    (chunk, index) -> chunk.setHistory(index, DeliveryHistory.later(chunk.history(index), history)));
+            queue.entries()
+                    .visit(
+                            messageNumber,
+                            priority,
+                            (chunk, index) ->
+                                    chunk.setHistory(index, DeliveryHistory.later(chunk.history(index), history)));
         }
     }
 
@@ -46,8 +48,7 @@ public final class QueueRecovery {
     public void restore(
             long messageNumber, long position, int length, int priority, long expirationMs, long dueMs, int traits) {
         if (restore(queue.lane(priority), messageNumber, position, length, expirationMs, dueMs, traits)) {
-            queue.messageCount++;
-            queue.byteCount += length;
+            queue.entries().onRestored(1, length);
         }
     }
 
@@ -62,8 +63,7 @@ public final class QueueRecovery {
                 staysPacked(lane, entries.summary()) ? queue.memory.pager().write(entries) : null;
         if (page != null) {
             lane.addChunk(lane.chunks().size(), new QueueEntryChunk(lane, page));
-            queue.messageCount += page.summary().count();
-            queue.byteCount += page.summary().byteCount();
+            queue.entries().onRestored(page.summary().count(), page.summary().byteCount());
             isGrouped |= page.summary().isGrouped();
             return page.summary().lastNumber();
         }
@@ -162,7 +162,7 @@ public final class QueueRecovery {
      * Restores the {@link DeliveryHistory} and, unless 0, the redelivery time of a requeued message, if it is present.
      */
     public void restoreRequeued(long messageNumber, int history, long dueMs) {
-        QueuePriorityLane lane = queue.laneOf(messageNumber);
+        QueuePriorityLane lane = queue.entries().laneOf(messageNumber);
         if (lane != null) {
             QueueEntryChunk chunk = lane.foundChunk();
             int index = lane.foundIndex();
@@ -176,12 +176,12 @@ public final class QueueRecovery {
 
     /** Whether the queue has the message with this number. */
     public boolean contains(long messageNumber) {
-        return queue.laneOf(messageNumber) != null;
+        return queue.entries().laneOf(messageNumber) != null;
     }
 
     /** Removes the message with this number, if it is present. Indexes of other entries may change. */
     public void removeNumber(long messageNumber) {
-        QueuePriorityLane lane = queue.laneOf(messageNumber);
+        QueuePriorityLane lane = queue.entries().laneOf(messageNumber);
         if (lane != null) {
             queue.removeEntry(lane.foundChunk(), lane.foundIndex());
             queue.memory.compactor().run();
@@ -196,14 +196,7 @@ public final class QueueRecovery {
     /** Takes over the entries that were recovered for this queue before its name was known. */
     public void adopt(MessageQueue nameless) {
         assert nameless.memory == queue.memory;
-        System.arraycopy(nameless.lanes, 0, queue.lanes, 0, MessageQueue.PRIORITIES);
-        for (QueuePriorityLane lane : queue.lanes) {
-            if (lane != null) {
-                lane.moveTo(queue, queue.deadlines);
-            }
-        }
-        queue.messageCount = nameless.messageCount;
-        queue.byteCount = nameless.byteCount;
+        queue.entries().adopt(nameless.entries(), queue);
         isGrouped = nameless.recovery().isGrouped;
         nameless.awaitedHolders().all().forEach(queue.awaitedHolders()::add);
     }
@@ -211,18 +204,18 @@ public final class QueueRecovery {
     /** Ends recovery: makes due messages ready, counts the delayed ones, and rebuilds the group table. */
     public void finishRecovery(long nowMs) {
         queue.shrinkIfIdle();
-        recoveredCount = queue.messageCount;
-        queue.delayedCount = 0;
-        for (QueuePriorityLane lane : queue.lanes) {
+        recoveredCount = queue.messageCount();
+        queue.entries().resetDelayedCount();
+        for (QueuePriorityLane lane : queue.entries().lanes) {
             if (lane != null) {
                 lane.rewind();
                 lane.chunks().forEach(chunk -> restoreDeadlines(chunk, nowMs));
             }
         }
-        if (isGrouped && queue.messageCount > 0) {
-            MessageGroupAssignments groups =
-                    MessageGroupAssignments.enable(queue.lanes, queue.dispatcher(), queue.memory, queue::wake);
-            queue.forEachChunk(chunk -> {
+        if (isGrouped && queue.messageCount() > 0) {
+            MessageGroupAssignments groups = MessageGroupAssignments.enable(
+                    queue.entries().lanes, queue.dispatcher(), queue.memory, queue::wake);
+            queue.entries().forEachChunk(chunk -> {
                 // Only a message that awaits redelivery blocks its group.
                 if (!chunk.isPagedOut() || chunk.page().summary().deadlines().hasRedelivery()) {
                     chunk.forEachLive(index -> groups.restore(chunk, index));
@@ -236,13 +229,13 @@ public final class QueueRecovery {
         ChunkSummary.Deadlines known =
                 chunk.isPagedOut() ? chunk.page().summary().deadlines() : null;
         if (known == null || known.hasRedelivery() || known.earliestDueMs() <= nowMs && nowMs < known.latestDueMs()) {
-            queue.delayedCount += releaseDue(chunk, nowMs);
+            queue.entries().onDelayed(releaseDue(chunk, nowMs));
             QueueEntryDeadlines.schedule(queue.deadlines, chunk);
         } else if (known.earliestDueMs() <= nowMs) {
             chunk.page().deferRelease(() -> releaseDue(chunk, nowMs));
             queue.deadlines.schedule(chunk, known.earliestExpirationMs());
         } else {
-            queue.delayedCount += known.delayedCount();
+            queue.entries().onDelayed(known.delayedCount());
             queue.deadlines.schedule(chunk, Math.min(known.earliestDueMs(), known.earliestExpirationMs()));
         }
     }

@@ -24,7 +24,7 @@ public record QueueStatistics(
     /** Event loop only. */
     public static QueueStatistics of(MessageQueue queue) {
         long oldest = 0;
-        for (QueuePriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.entries().lanes) {
             oldest = lane == null ? oldest : older(oldest, lane.oldestNumber());
         }
         return new QueueStatistics(
@@ -34,8 +34,8 @@ public record QueueStatistics(
                 queue.delayedCount(),
                 queue.consumerCount(),
                 oldest,
-                queue.addedCount,
-                queue.recovery().recoveredCount() + queue.addedCount - queue.messageCount());
+                queue.entries().addedCount(),
+                queue.recovery().recoveredCount() + queue.entries().addedCount() - queue.messageCount());
     }
 
     /**
@@ -44,7 +44,7 @@ public record QueueStatistics(
      */
     public static long lowestNumberFrom(MessageQueue queue, long number) {
         long lowest = Long.MAX_VALUE;
-        for (QueuePriorityLane lane : queue.lanes) {
+        for (QueuePriorityLane lane : queue.entries().lanes) {
             lowest = lane == null ? lowest : Math.min(lowest, lowestNumberFrom(lane.chunks(), number));
         }
         return lowest;

@@ -59,7 +59,7 @@ public final class ReverseQueueIterator {
 
     /** Finds the next entry of the current priority, if there is one. Returns false if its page is being loaded. */
     private boolean enterChunk() {
-        QueuePriorityLane lane = queue.lanes[priority];
+        QueuePriorityLane lane = queue.entries().lanes[priority];
         QueueEntryChunk next =
                 lane == null ? null : lane.chunks().get(lane.chunks().indexAtOrBefore(nextNumber));
         chunk = next != null && next.fetch(-QueueEntryChunk.PAGES_AHEAD) ? next : null;
@@ -78,8 +78,8 @@ public final class ReverseQueueIterator {
         long[] count = {0};
         for (int each = priority; each < MessageQueue.PRIORITIES; each++) {
             long last = each == priority ? nextNumber : lastNumber;
-            if (queue.lanes[each] != null) {
-                queue.lanes[each].chunks().forEach(counted -> count[0] += countUpTo(counted, last));
+            if (queue.entries().lanes[each] != null) {
+                queue.entries().lanes[each].chunks().forEach(counted -> count[0] += countUpTo(counted, last));
             }
         }
         return count[0];

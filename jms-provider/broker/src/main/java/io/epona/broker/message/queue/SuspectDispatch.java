@@ -8,12 +8,12 @@ public final class SuspectDispatch {
 
     /** Ends the delay of the messages that were set aside, and drops suspects whose last message has left. */
     public static void beginTurn(MessageQueue queue) {
-        CrashSuspects suspects = queue.suspects;
+        CrashSuspects suspects = queue.knownSuspects();
         if (suspects == null) {
             return;
         }
         suspects.takeReturning(number -> {
-            QueuePriorityLane lane = queue.laneOf(number);
+            QueuePriorityLane lane = queue.entries().laneOf(number);
             if (lane != null
                     && lane.foundChunk().state(lane.foundIndex()) == QueueEntryState.DELAYED
                     && lane.foundChunk().dueMs(lane.foundIndex()) == suspects.asideUntilMs()) {
@@ -23,7 +23,7 @@ public final class SuspectDispatch {
         if (suspects.counts().isEmpty()) {
             suspects.retryDeferred();
             queue.dispatcher().attached().forEach(consumer -> consumer.watchBatchUpTo(0));
-            queue.suspects = null;
+            queue.forgetSuspects();
         }
     }
 }

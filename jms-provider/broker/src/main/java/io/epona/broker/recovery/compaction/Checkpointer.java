@@ -183,7 +183,7 @@ public final class Checkpointer {
         }
         while (queue != null && budget > 0) {
             boolean isEmpty = queue.messageCount() == 0;
-            QueueEntryChunk chunk = isEmpty ? null : queue.chunkAfter(priority, number);
+            QueueEntryChunk chunk = isEmpty ? null : queue.entries().chunkAfter(priority, number);
             if (chunk != null && !mayBlock && !chunk.fetch(PAGES_AHEAD)) {
                 isParked = true;
                 journal.reads().park(() -> isParked = false);

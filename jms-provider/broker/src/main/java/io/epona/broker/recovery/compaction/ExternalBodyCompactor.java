@@ -113,7 +113,7 @@ final class ExternalBodyCompactor {
         }
         boolean[] isFound = {false};
         for (MessageQueue queue : destinations.queuesOf(reference.destination(), reference.isQueue())) {
-            queue.visit(reference.number(), reference.priority(), (chunk, index) -> isFound[0] = true);
+            queue.entries().visit(reference.number(), reference.priority(), (chunk, index) -> isFound[0] = true);
         }
         return isFound[0];
     }

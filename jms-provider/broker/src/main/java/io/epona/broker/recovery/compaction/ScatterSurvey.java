@@ -131,14 +131,15 @@ final class ScatterSurvey {
             return;
         }
         Backlog backlog = known;
-        if (known != null && (queue.removedCount() - known.removedCount) * SOON_MS / elapsedMs < queue.messageCount()) {
+        if (known != null
+                && (queue.entries().removedCount() - known.removedCount) * SOON_MS / elapsedMs < queue.messageCount()) {
             known.priority = mainPriority(queue);
             unexamined.add(known);
         } else {
             isAnyDraining |= known != null;
             backlog = new Backlog(queue);
         }
-        backlog.removedCount = queue.removedCount();
+        backlog.removedCount = queue.entries().removedCount();
         backlogs.put(queue, backlog);
     }
 
@@ -188,7 +189,8 @@ final class ScatterSurvey {
     private void examine(Backlog backlog, QueueScanBudget budget) {
         budget.chargeEntry();
         int priority = backlog.priority;
-        QueueEntryChunk chunk = priority == MIXED ? null : backlog.queue.chunkBeyond(priority, backlog.number);
+        QueueEntryChunk chunk =
+                priority == MIXED ? null : backlog.queue.entries().chunkBeyond(priority, backlog.number);
         while (chunk != null && !budget.isSpent()) {
             budget.chargeEntry();
             if (!tryExamine(backlog, chunk, budget)) {
@@ -196,14 +198,14 @@ final class ScatterSurvey {
                 return;
             }
             backlog.number = chunk.lastNumber();
-            chunk = backlog.queue.chunkAfter(priority, backlog.number);
+            chunk = backlog.queue.entries().chunkAfter(priority, backlog.number);
         }
     }
 
     /** The priority that has at least half of a queue's bytes, or {@link #MIXED}. */
     private static int mainPriority(MessageQueue queue) {
         long[] lengths = new long[MessageQueue.PRIORITIES];
-        queue.forEachChunk(chunk -> lengths[chunk.priority()] += chunk.retainedBytes());
+        queue.entries().forEachChunk(chunk -> lengths[chunk.priority()] += chunk.retainedBytes());
         long total = LongStream.of(lengths).sum();
         return IntStream.range(0, lengths.length)
                 .filter(priority -> 2 * lengths[priority] >= total)

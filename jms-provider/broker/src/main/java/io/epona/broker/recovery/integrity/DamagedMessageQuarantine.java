@@ -147,7 +147,7 @@ public final class DamagedMessageQuarantine {
         destinations.durableQueues().forEach(queues::add);
         destinations.temporaries().forEachQueue(queues::add);
         destinations.topics().forEach(topic -> queues.addAll(topic.ownSubscriptions()));
-        queues.forEach(queue -> queue.forEachChunk(this::search));
+        queues.forEach(queue -> queue.entries().forEachChunk(this::search));
     }
 
     private void search(QueueEntryChunk chunk) {
@@ -185,7 +185,7 @@ public final class DamagedMessageQuarantine {
         boolean[] isDone = {true};
         MessageQueue queue = entry.queue();
         for (int priority = 0; priority < MessageQueue.PRIORITIES && !queue.isDiscarded(); priority++) {
-            queue.visit(entry.number(), priority, (chunk, index) -> isDone[0] = move(queue, chunk, index));
+            queue.entries().visit(entry.number(), priority, (chunk, index) -> isDone[0] = move(queue, chunk, index));
         }
         return isDone[0];
     }

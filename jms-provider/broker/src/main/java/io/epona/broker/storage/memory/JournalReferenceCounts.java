@@ -54,7 +54,7 @@ public final class JournalReferenceCounts {
      * its own.
      */
     public void retainAll(MessageQueue queue) {
-        queue.forEachChunk(this::retainChunk);
+        queue.entries().forEachChunk(this::retainChunk);
     }
 
     private void retainChunk(QueueEntryChunk chunk) {

@@ -65,7 +65,7 @@ public final class ReferenceCountCheck {
     private void add(MessageQueue queue, boolean isServed) {
         if (!queues.containsKey(queue)) {
             queues.put(queue, new QueueConsistencyCheck(queue, isServed, this::report));
-            queue.forEach(this::addEntry);
+            queue.entries().forEach(this::addEntry);
         }
     }
 

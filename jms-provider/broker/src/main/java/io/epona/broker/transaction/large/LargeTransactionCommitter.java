@@ -257,7 +257,7 @@ public final class LargeTransactionCommitter {
                 return message;
             }
         }
-        sends.messages().forEach(reader::quarantinePending);
+        sends.messages().entries().forEach(reader::quarantinePending);
         return null;
     }
 

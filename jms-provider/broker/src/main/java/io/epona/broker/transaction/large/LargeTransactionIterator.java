@@ -81,7 +81,7 @@ public final class LargeTransactionIterator {
         }
 
         private void seek(long afterOrdinal) {
-            chunk = sends.messages().chunkBeyond(priority, afterOrdinal);
+            chunk = sends.messages().entries().chunkBeyond(priority, afterOrdinal);
             index = chunk == null ? 0 : chunk.indexAfter(afterOrdinal);
         }
 

@@ -138,7 +138,7 @@ public final class LargeTransactionStore implements JournaledState {
     public void rollBack(LargeTransaction transaction) {
         byNumber.remove(transaction.number());
         for (DestinationSends sends : transaction.parts()) {
-            sends.messages().forEach(references::release);
+            sends.messages().entries().forEach(references::release);
             sends.messages().retire();
         }
     }
@@ -235,7 +235,9 @@ public final class LargeTransactionStore implements JournaledState {
     private static boolean hasMessage(LargeTransaction transaction, BodyReference reference) {
         boolean[] isFound = {false};
         for (DestinationSends sends : transaction.parts()) {
-            sends.messages().visit(reference.number(), reference.priority(), (chunk, index) -> isFound[0] = true);
+            sends.messages()
+                    .entries()
+                    .visit(reference.number(), reference.priority(), (chunk, index) -> isFound[0] = true);
         }
         return isFound[0];
     }
@@ -261,7 +263,7 @@ public final class LargeTransactionStore implements JournaledState {
             DestinationSends sends,
             int priority,
             List<Consumer<JournalEffectWriter>> statements) {
-        QueueEntryChunk run = sends.messages().chunkAfter(priority, 0);
+        QueueEntryChunk run = sends.messages().entries().chunkAfter(priority, 0);
         while (run != null) {
             QueueEntryChunk stated = run;
             statements.add(journalEffectWriter -> {
@@ -270,7 +272,7 @@ public final class LargeTransactionStore implements JournaledState {
                             .indexed(transaction.number(), sends.destination(), priority, stated);
                 }
             });
-            run = sends.messages().chunkAfter(priority, run.lastNumber());
+            run = sends.messages().entries().chunkAfter(priority, run.lastNumber());
         }
     }
 
@@ -320,7 +322,7 @@ public final class LargeTransactionStore implements JournaledState {
         };
         for (DestinationSends sends : transaction.parts()) {
             if (sends.destination() == record.destination()) {
-                sends.messages().visit(record.number(), priority, relocation);
+                sends.messages().entries().visit(record.number(), priority, relocation);
             }
         }
     }

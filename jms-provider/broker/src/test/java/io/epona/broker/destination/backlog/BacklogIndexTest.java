@@ -169,7 +169,7 @@ class BacklogIndexTest {
         }
 
         private void apply(Entry entry, QueueEntryVisitor change) {
-            queue.visit(entry.number, entry.priority, change);
+            queue.entries().visit(entry.number, entry.priority, change);
         }
 
         private void catchUp() {

@@ -164,7 +164,7 @@ class CronSchedulerTest {
     private List<String> sent() {
         QueuedMessageReader reader = state.newReader(journal);
         List<String> times = new ArrayList<>();
-        state.destinations().findQueue("jobs").forEach((chunk, index) -> {
+        state.destinations().findQueue("jobs").entries().forEach((chunk, index) -> {
             StoredMessage message = reader.stored(chunk, index);
             String id = EncodedMessage.of(message.buffer(), message.offset(), message.length())
                     .text(MessagePart.MESSAGE_ID);
@@ -287,6 +287,7 @@ class CronSchedulerTest {
         List<Boolean> areGrouped = new ArrayList<>();
         state.destinations()
                 .findQueue("jobs")
+                .entries()
                 .forEach((chunk, index) -> areGrouped.add(chunk.group(index) != MessageGroupKey.NONE));
         assertEquals(List.of(true), areGrouped);
     }

@@ -88,7 +88,7 @@ class DeliveryHorizonTest {
         MessageQueue paged =
                 new MessageQueue(1, QueueName.ofQueue("q"), true, work -> {}, new DeadlineHeap<>(), memory);
         paged.add(1, 8, 100, 9, 0, 0, QueueEntryAttributes.of(1, false, 0));
-        paged.visit(1, 9, paged::lock);
+        paged.entries().visit(1, 9, paged::lock);
         for (long number = 2; number < 10_000; number++) {
             paged.add(number, 8 * number, 100, number < 100 ? 9 : 4, 0, 0, QueueEntryAttributes.of(1, true, 0));
         }

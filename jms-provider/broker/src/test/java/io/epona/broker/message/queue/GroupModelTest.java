@@ -232,7 +232,7 @@ class GroupModelTest {
             Map.Entry<Long, ModelEntry> any = entries.ceilingEntry((long) (random.nextDouble() * lastNumber));
             if (any != null && any.getValue().state() == QueueEntryState.READY) {
                 entries.remove(any.getKey());
-                queue.visit(any.getKey(), any.getValue().priority(), queue::remove);
+                queue.entries().visit(any.getKey(), any.getValue().priority(), queue::remove);
             }
         }
 

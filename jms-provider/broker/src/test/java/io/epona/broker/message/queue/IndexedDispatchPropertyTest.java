@@ -144,10 +144,12 @@ class IndexedDispatchPropertyTest {
         private void addOrRemove() {
             if (plain.queue.readyCount() > 50) {
                 List<Long> waiting = new ArrayList<>();
-                plain.queue.forEach((chunk, index) -> waiting.add(chunk.isInFlight(index) ? 0 : chunk.number(index)));
+                plain.queue
+                        .entries()
+                        .forEach((chunk, index) -> waiting.add(chunk.isInFlight(index) ? 0 : chunk.number(index)));
                 long number = draw.pick(waiting);
                 both(each -> IntStream.range(0, messagePriorities)
-                        .forEach(priority -> each.queue.visit(number, priority, each.queue::remove)));
+                        .forEach(priority -> each.queue.entries().visit(number, priority, each.queue::remove)));
                 return;
             }
             lastNumber += 1 + random.nextInt(2);

@@ -123,7 +123,7 @@ class IndexedDispatchTest {
         long full = heap.usedBytes();
         for (long number = 1; number <= lastNumber; number++) {
             if (number % 1_000 != 0) {
-                fixture.queue.visit(number, 4, fixture.queue::remove);
+                fixture.queue.entries().visit(number, 4, fixture.queue::remove);
             }
         }
 

@@ -31,7 +31,7 @@ class OrderedQueueInserterTest {
         }
 
         List<Long> numbers = new ArrayList<>();
-        queue.forEach((chunk, index) -> numbers.add(chunk.number(index)));
+        queue.entries().forEach((chunk, index) -> numbers.add(chunk.number(index)));
         assertEquals(LongStream.rangeClosed(1, count).boxed().toList(), numbers);
         List<String> problems = new ArrayList<>();
         new QueueConsistencyCheck(queue, true, problems::add).finish();
@@ -45,6 +45,6 @@ class OrderedQueueInserterTest {
 
         insert(5, 0);
 
-        assertEquals(20, queue.chunkAfter(0, 10).number(0));
+        assertEquals(20, queue.entries().chunkAfter(0, 10).number(0));
     }
 }

@@ -39,17 +39,18 @@ class PagedQueueTest {
 
     private static List<String> entries(MessageQueue queue) {
         List<String> entries = new ArrayList<>();
-        queue.forEach((chunk, i) -> entries.add(List.of(
-                        chunk.number(i),
-                        chunk.position(i),
-                        chunk.length(i),
-                        chunk.traits(i),
-                        chunk.history(i),
-                        chunk.state(i),
-                        chunk.expirationMs(i),
-                        chunk.dueMs(i),
-                        chunk.group(i))
-                .toString()));
+        queue.entries()
+                .forEach((chunk, i) -> entries.add(List.of(
+                                chunk.number(i),
+                                chunk.position(i),
+                                chunk.length(i),
+                                chunk.traits(i),
+                                chunk.history(i),
+                                chunk.state(i),
+                                chunk.expirationMs(i),
+                                chunk.dueMs(i),
+                                chunk.group(i))
+                        .toString()));
         return entries;
     }
 
@@ -64,7 +65,7 @@ class PagedQueueTest {
         PackedEntries written = new PackedEntries();
         PackedEntries read = new PackedEntries();
         NioBuffer buffer = new NioBuffer();
-        unpaged.forEachChunk(chunk -> {
+        unpaged.entries().forEachChunk(chunk -> {
             written.pack(chunk);
             buffer.wrap(written.bytes());
             read.copy(buffer, 0, written.length(), written.count(), written.summary());
@@ -87,7 +88,11 @@ class PagedQueueTest {
                     random.nextInt(10) == 0 ? NOW_MS + number : 0,
                     random.nextInt(10) == 0 ? NOW_MS + number : 0,
                     QueueEntryAttributes.of(1 + random.nextInt(3), isUnusual, 0));
-            queue.visit(number, priority, (chunk, index) -> handles[(int) chunk.number(index)] = chunk.handle(index));
+            queue.entries()
+                    .visit(
+                            number,
+                            priority,
+                            (chunk, index) -> handles[(int) chunk.number(index)] = chunk.handle(index));
             if (random.nextBoolean()) {
                 queue.setLastGroup(priority, MessageGroupKey.of(random.nextLong(), random.nextBoolean()));
             }
@@ -114,7 +119,8 @@ class PagedQueueTest {
         fillAndChange(unpaged, seed);
 
         assertEquals(entries(unpaged), entries(paged), "seed=" + seed);
-        paged.forEach((chunk, index) -> assertEquals(index, chunk.resolve(handles[(int) chunk.number(index)])));
+        paged.entries()
+                .forEach((chunk, index) -> assertEquals(index, chunk.resolve(handles[(int) chunk.number(index)])));
         assertTrue(pager.residentBytes() <= CACHE, "seed=" + seed);
     }
 
@@ -140,7 +146,7 @@ class PagedQueueTest {
         assertEquals(0, pager.readCount());
         assertTrue(pager.residentBytes() <= CACHE);
         List<Long> numbers = new ArrayList<>();
-        queues.get(queueCount / 2).forEach((chunk, index) -> numbers.add(chunk.number(index)));
+        queues.get(queueCount / 2).entries().forEach((chunk, index) -> numbers.add(chunk.number(index)));
         assertEquals(LongStream.rangeClosed(1, 600).boxed().toList(), numbers);
     }
 
@@ -151,12 +157,12 @@ class PagedQueueTest {
         int traits = QueueEntryAttributes.of(queues.size(), false, 0);
         LongStream.rangeClosed(1, 600)
                 .forEach(number -> queues.forEach(queue -> queue.add(number, 8, 100, PRIORITY, 0, 0, traits)));
-        long chunkCount =
-                (long) queues.size() * queues.get(0).lanes[PRIORITY].chunks().size();
+        long chunkCount = (long) queues.size()
+                * queues.get(0).entries().lanes[PRIORITY].chunks().size();
 
         for (int number = 1; number <= 600; number++) {
             for (MessageQueue queue : queues) {
-                queue.visit(number, PRIORITY, (chunk, index) -> chunk.relocate(index, 16, queues.size()));
+                queue.entries().visit(number, PRIORITY, (chunk, index) -> chunk.relocate(index, 16, queues.size()));
             }
         }
 
@@ -171,7 +177,7 @@ class PagedQueueTest {
             (number % 5_000 == 0 ? slow : paged).add(number, 8L * number, 100, PRIORITY, 0, 0, TRAITS);
         }
 
-        assertEquals(1, slow.lanes[PRIORITY].chunks().size());
+        assertEquals(1, slow.entries().lanes[PRIORITY].chunks().size());
     }
 
     @Test
@@ -202,7 +208,7 @@ class PagedQueueTest {
         PackedEntries packed = new PackedEntries();
         long[] count = {0};
 
-        paged.forEachChunk(chunk -> {
+        paged.entries().forEachChunk(chunk -> {
             packed.pack(chunk);
             count[0] += packed.count();
         });
@@ -310,7 +316,7 @@ class PagedQueueTest {
     void shouldNeitherDeliverNorCheckpointADamagedPage() {
         fill(paged);
         disk.flipBit(0);
-        QueueEntryChunk first = paged.chunkAfter(PRIORITY, 0);
+        QueueEntryChunk first = paged.entries().chunkAfter(PRIORITY, 0);
 
         assertThrows(UncheckedIOException.class, () -> first.position(0));
         assertThrows(UncheckedIOException.class, () -> new PackedEntries().pack(first));
@@ -321,7 +327,7 @@ class PagedQueueTest {
         for (int number = 1; number < 100; number++) {
             paged.add(number, 8, 100, 0, 0, 0, TRAITS);
         }
-        QueueEntryChunk first = paged.chunkAfter(0, 0);
+        QueueEntryChunk first = paged.entries().chunkAfter(0, 0);
         int handle = first.handle(0);
         paged.lock(first, 0);
         fill(paged);

@@ -121,12 +121,12 @@ class QueueFootprintTest {
     @Test
     void shouldKeepHandlesAcrossCompactionAndRejectThoseOfRemovedEntries() {
         LongStream.rangeClosed(1, 100).forEach(this::add);
-        QueueEntryChunk chunk = queue.chunkAfter(PRIORITY, 0);
+        QueueEntryChunk chunk = queue.entries().chunkAfter(PRIORITY, 0);
         int kept = chunk.handle(49);
         int removed = chunk.handle(0);
         LongStream.rangeClosed(1, 100)
                 .filter(number -> number != 50)
-                .forEach(number -> queue.visit(number, PRIORITY, queue::remove));
+                .forEach(number -> queue.entries().visit(number, PRIORITY, queue::remove));
 
         compactor.compactAllBut(0);
         add(101);

@@ -23,7 +23,7 @@ class RestoredQueueTest {
 
     private Map<Long, Long> positions() {
         Map<Long, Long> positions = new TreeMap<>();
-        queue.forEach((chunk, index) -> positions.put(chunk.number(index), chunk.position(index)));
+        queue.entries().forEach((chunk, index) -> positions.put(chunk.number(index), chunk.position(index)));
         return positions;
     }
 
@@ -69,7 +69,7 @@ class RestoredQueueTest {
         queue.recovery().restore(1, 8, 100, PRIORITY, 0, 0, QueueEntryAttributes.of(1, false, 3));
         queue.recovery().restore(1, 16, 100, PRIORITY, 0, 0, QueueEntryAttributes.of(2, false, 0));
 
-        queue.visit(1, PRIORITY, (chunk, index) -> {
+        queue.entries().visit(1, PRIORITY, (chunk, index) -> {
             assertEquals(3, chunk.deliveryCount(index));
             assertEquals(16, chunk.position(index));
             assertEquals(2, QueueEntryAttributes.shares(chunk.traits(index)));
@@ -114,9 +114,9 @@ class RestoredQueueTest {
         List<Long> seen = new ArrayList<>();
 
         long last = 0;
-        for (QueueEntryChunk chunk = queue.chunkAfter(PRIORITY, last);
+        for (QueueEntryChunk chunk = queue.entries().chunkAfter(PRIORITY, last);
                 chunk != null;
-                chunk = queue.chunkAfter(PRIORITY, last)) {
+                chunk = queue.entries().chunkAfter(PRIORITY, last)) {
             for (int i = 0; i < chunk.size(); i++) {
                 last = chunk.number(i);
                 seen.add(last);

@@ -240,7 +240,7 @@ class TimedQueueTest {
 
         assertEquals(2, queue.delayedCount());
         assertEquals(70, deadlines.nextMs());
-        queue.visit(4, PRIORITY, (chunk, index) -> assertEquals(7, chunk.deliveryCount(index)));
+        queue.entries().visit(4, PRIORITY, (chunk, index) -> assertEquals(7, chunk.deliveryCount(index)));
         assertEquals(List.of(2L, 4L), deliver(10, 65));
         advanceTo(80);
         assertEquals(List.of(3L, 5L), deliver(10, 80));

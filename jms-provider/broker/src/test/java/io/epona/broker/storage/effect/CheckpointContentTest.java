@@ -90,9 +90,9 @@ class CheckpointContentTest {
 
     private static void writeRuns(MessageQueue queue, JournalEffectWriter journalEffectWriter) {
         long last = 0;
-        for (QueueEntryChunk chunk = queue.chunkAfter(PRIORITY, last);
+        for (QueueEntryChunk chunk = queue.entries().chunkAfter(PRIORITY, last);
                 chunk != null;
-                chunk = queue.chunkAfter(PRIORITY, last)) {
+                chunk = queue.entries().chunkAfter(PRIORITY, last)) {
             journalEffectWriter.messagesIndexed(queue.number(), PRIORITY, chunk);
             last = chunk.number(chunk.size() - 1);
         }
@@ -100,7 +100,7 @@ class CheckpointContentTest {
 
     private static List<String> entries(MessageQueue queue) {
         List<String> entries = new ArrayList<>();
-        queue.forEach((chunk, index) -> {
+        queue.entries().forEach((chunk, index) -> {
             if (chunk.position(index) >= 0 && !QueueEntryAttributes.isSpilled(chunk.traits(index))) {
                 entries.add(chunk.number(index) + " " + chunk.position(index) + " " + chunk.length(index) + " "
                         + chunk.traits(index) + " " + chunk.expirationMs(index) + " "

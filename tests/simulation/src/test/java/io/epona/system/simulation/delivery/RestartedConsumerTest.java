@@ -3,7 +3,6 @@ package io.epona.system.simulation.delivery;
 import static io.epona.system.simulation.DeliveryFixture.describe;
 import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.system.simulation.DeliveryFixture;

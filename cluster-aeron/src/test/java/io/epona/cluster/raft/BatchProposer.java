@@ -18,7 +18,7 @@ import org.agrona.DirectBuffer;
  * Stands in for the broker while a node's journal is open: proposes random batches, and checks those that are
  * committed.
  */
-final class SimulatedBroker implements Agreement.Member {
+final class BatchProposer implements Agreement.Member {
     private static final int MAX_UNCONFIRMED = 64;
     private static final int BULK_ENTRIES = 32;
     private static final long FSYNC_NS = TimeUnit.MILLISECONDS.toNanos(150);
@@ -40,7 +40,7 @@ final class SimulatedBroker implements Agreement.Member {
 
     private long lastConfirmedSequence;
 
-    SimulatedBroker(SimulatedCluster cluster, int id, ClusterNode node, Random random)
+    BatchProposer(SimulatedCluster cluster, int id, ClusterNode node, Random random)
             throws IOException, JournalOpenException {
         this.cluster = cluster;
         this.id = id;

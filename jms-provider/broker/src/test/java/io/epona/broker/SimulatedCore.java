@@ -17,7 +17,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 
 /** The core with a simulated clock, event loop and disk. */
-final class SimulatedBroker implements BrokerEventLoop {
+final class SimulatedCore implements BrokerEventLoop {
     static final int GRACE_MS = 100;
 
     /** So little memory that messages spill and transactions become large. */
@@ -41,7 +41,7 @@ final class SimulatedBroker implements BrokerEventLoop {
 
     private record Task(long dueMs, long number, Runnable work) {}
 
-    SimulatedBroker(Random random) {
+    SimulatedCore(Random random) {
         journal = new SimulatedJournal(random, this::nowMs);
     }
 
