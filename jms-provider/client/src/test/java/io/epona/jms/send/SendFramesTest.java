@@ -58,6 +58,9 @@ class SendFramesTest {
         pauseLoop();
         lock.lock();
         connect(Protocol.VERSION, CREDIT);
+        // A frame also ends with its chunk of the resend buffer, which has its full size only after some traffic.
+        sends.log().addTransacted(message("x".repeat(60_000)));
+        sends.log().dropTransaction();
     }
 
     @AfterEach
