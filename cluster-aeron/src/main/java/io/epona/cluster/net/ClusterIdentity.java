@@ -1,5 +1,8 @@
 package io.epona.cluster.net;
 
+import java.util.stream.Stream;
+import io.epona.cluster.base.Membership;
+
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.MemberList;
 import io.epona.cluster.base.NodeSettings;
@@ -89,6 +92,9 @@ public final class ClusterIdentity {
         List<MemberEndpoints> members = settings.members();
         if (!isOfThisCluster(called, otherId, hasSameList ? members : addressesIn(description))) {
             return hasSameList ? Responder.OTHER_DIRECTORY : Responder.STRANGER;
+        } else if (otherId == 0 && clusterId() != 0 && !hasSameList && !hasNumber(called, node)) {
+            // An empty node of any cluster has its own address in its list.
+            return Responder.STRANGER;
         }
         // Only a name can lag behind an address. Otherwise two nodes have one number, which the admission reports.
         boolean isLate = hasSameList
@@ -96,6 +102,16 @@ public final class ClusterIdentity {
                 && members.indexOf(called) != node
                 && !HostAddressCache.isAddress(called.host());
         return isLate ? Responder.OTHER_MEMBER : Responder.MEMBER;
+    }
+
+    /**
+     * Whether this node knows an address under this number. A key is filed under its sender's number, so any other
+     * responder's would replace that of a member.
+     */
+    public boolean hasNumber(MemberEndpoints address, int node) {
+        Membership current = settings.membership().current();
+        return Stream.of(settings.memberList(current), current.members(), current.target())
+                .anyMatch(list -> list.addresses().indexOf(address) == node);
     }
 
     private static List<MemberEndpoints> addressesIn(String description) {

@@ -115,8 +115,11 @@ public final class PeerStatusPoller implements AutoCloseable {
                                 report.state().members());
                 if (responder != Responder.MEMBER) {
                     return reject(responder, report);
-                } else if (isEncrypted) {
+                } else if (isEncrypted && identity().hasNumber(member, report.node())) {
                     connection.readKey(sockets.protection().orElseThrow(), isSuccessor);
+                } else if (isEncrypted) {
+                    // Its key stays unread.
+                    disconnect();
                 }
                 otherDirectory = null;
                 echoesProbes = hasReplication;

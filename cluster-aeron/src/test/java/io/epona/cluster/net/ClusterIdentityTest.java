@@ -50,6 +50,8 @@ class ClusterIdentityTest {
         "1, 2, 1, abc, OTHER_DIRECTORY",
         "1, 2, 1, xby, STRANGER",
         "1, 0, 1, xyz, STRANGER",
+        "1, 0, 1, abx, MEMBER",
+        "1, 0, 0, bxy, STRANGER",
         "0, 2, 1, xyz, STRANGER"
     })
     void shouldRecognizeANodeByItsClusterAndItsList(
@@ -57,6 +59,12 @@ class ClusterIdentityTest {
         assertEquals(
                 expected,
                 identity(ownId).recognize(CALLED, node, otherId, list(hosts).describe()));
+    }
+
+    @Test
+    void shouldKnowAnAddressUnderItsOwnNumberOnly() {
+        assertTrue(identity(1).hasNumber(CALLED, 1));
+        assertFalse(identity(1).hasNumber(CALLED, 0));
     }
 
     @Test
