@@ -48,6 +48,8 @@ class MessageCostTest implements CompletionListener {
     /** Creates and sends messages twice, and returns the bytes allocated per message in the second round. */
     private long send(Session session) throws JMSException {
         MessageProducer producer = session.createProducer(ORDERS);
+        // A collection between the rounds would take the session's idle buffers. After this one, none is due.
+        System.gc();
         for (int round = 0; round < 2; round++) {
             allocation.takeBytes();
             allocation.start();

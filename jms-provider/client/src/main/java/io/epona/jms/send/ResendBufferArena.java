@@ -14,6 +14,9 @@ public final class ResendBufferArena {
     private static final int MIN_CHUNK_LENGTH = 256;
     private static final int MAX_CHUNK_LENGTH = 64 * 1024;
 
+    /** A frame ends with its chunk, so a stream must reach the full size soon. */
+    private static final int GROWTH = 8;
+
     /** Spare arrays beyond this number are dropped at once after a burst. */
     private static final int SPARE_LIMIT = 16;
 
@@ -62,7 +65,7 @@ public final class ResendBufferArena {
         if (current == null || current.bytes.length - current.end < length) {
             hasFilledChunk |= current != null;
             int wanted =
-                    Math.max(Integer.highestOneBit(2 * length - 1), current == null ? chunkLength : 2 * chunkLength);
+                    Math.max(Integer.highestOneBit(2 * length - 1), current == null ? chunkLength : GROWTH * chunkLength);
             resize(Math.min(wanted, MAX_CHUNK_LENGTH));
             ArrayDeque<Chunk> chunks = spares.get();
             current = chunks == null || chunks.isEmpty() ? new Chunk(chunkLength) : chunks.remove();
