@@ -61,11 +61,11 @@ final class AdminComponents {
                 core.router,
                 state.history(),
                 core.deliveries,
-                core.reader,
-                core.removal,
-                core.statistics,
-                core.filters,
-                core.browser,
+                core.delivery.reader,
+                core.delivery.removal,
+                core.delivery.statistics,
+                core.delivery.filters,
+                core.delivery.browser,
                 core.moves.source,
                 loop);
         ShardMapHandler shardMaps = new ShardMapHandler(
@@ -108,11 +108,11 @@ final class AdminComponents {
     private ReportRequestHandler reports(ShardMapHandler shardMaps) {
         ReportComponents reports = new ReportComponents(
                 state,
-                core.reader,
-                core.removal,
-                core.statistics,
-                core.stages,
-                core.rates,
+                core.delivery.reader,
+                core.delivery.removal,
+                core.delivery.statistics,
+                core.delivery.stages,
+                core.delivery.rates,
                 core.connections,
                 core.indexedJournal,
                 core.catchUp,
@@ -125,7 +125,7 @@ final class AdminComponents {
         reports.addDestinationReports(core.scheduler);
         reports.addShardReports(shardMaps, core.shardConnections(), core.moves.progress::rows);
         return reports.handler()
-                .with(ReportType.SHARD_MOVE_CHECK, new MoveCheckReport(destinations, shardMaps, core.reader))
+                .with(ReportType.SHARD_MOVE_CHECK, new MoveCheckReport(destinations, shardMaps, core.delivery.reader))
                 .with(ReportType.METRICS_HISTORY, new MetricsHistoryReport(core.metrics));
     }
 

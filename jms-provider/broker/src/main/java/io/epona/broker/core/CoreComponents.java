@@ -16,21 +16,11 @@ import io.epona.broker.destination.backlog.BacklogIndexRegistry;
 import io.epona.broker.destination.backlog.LastValueGrowth;
 import io.epona.broker.destination.delivery.BacklogIndexUpdater;
 import io.epona.broker.destination.delivery.DeadLetterMover;
-import io.epona.broker.destination.delivery.DeliveryRateLimiter;
 import io.epona.broker.destination.delivery.DeliveryReader;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
-import io.epona.broker.destination.delivery.DeliveryStatistics;
-import io.epona.broker.destination.delivery.DeliveryTrace;
-import io.epona.broker.destination.delivery.ExpiredMessageHandler;
-import io.epona.broker.destination.delivery.MessageBrowser;
 import io.epona.broker.destination.delivery.MessageDeadlineTimer;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
-import io.epona.broker.destination.delivery.MessageRemover;
-import io.epona.broker.destination.delivery.MovingKeyHolds;
 import io.epona.broker.destination.delivery.QueueOverflowEvictor;
-import io.epona.broker.destination.delivery.QueuedMessageReader;
-import io.epona.broker.destination.delivery.RedeliveryHandler;
-import io.epona.broker.destination.delivery.SelectorFilterFactory;
 import io.epona.broker.destination.delivery.SentMessageRouter;
 import io.epona.broker.destination.delivery.StorageReleaser;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
@@ -55,7 +45,6 @@ import io.epona.broker.recovery.integrity.DamagedMessageQuarantine;
 import io.epona.broker.recovery.integrity.JournalCorruptionScanner;
 import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.CoreSettings;
-import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.security.access.AccessControl;
 import io.epona.broker.security.access.LoginFailureBackoff;
 import io.epona.broker.session.AckTimeoutHandler;
@@ -112,6 +101,7 @@ final class CoreComponents {
     final MessageNumberSequence numbers;
     final QueueMemory queueMemory;
     final AccessControl access;
+    final DeliveryComponents delivery;
     final DeliveryScheduler deliveries;
     final ConnectionAcceptor acceptor;
     final ConnectionRegistry connections;
@@ -125,13 +115,6 @@ final class CoreComponents {
     final ClientResumeGracePeriod gracePeriod;
     final ClusterLeaderControl leadership = new ClusterLeaderControl();
     final BrokerState state;
-    final QueuedMessageReader reader;
-    final MessageRemover removal;
-    final DeliveryStatistics statistics;
-    final MessageStageLatencies stages;
-    final DeliveryRateLimiter rates;
-    final SelectorFilterFactory filters;
-    final MessageBrowser browser;
     final SentMessageRouter router;
     final CoreSettings settings;
     final BrokerEventLoop loop;
@@ -143,9 +126,6 @@ final class CoreComponents {
     final XaBranchAssociations branches;
     final Optional<SiteAgent> site;
 
-    private final RedeliveryHandler redelivery;
-    private final ExpiredMessageHandler expiry;
-    private final MovingKeyHolds holds;
     private final TemporaryDestinationHandler temporaryRequests;
     private final CrossShardResolver resolver;
     private final DamagedMessageQuarantine quarantine;
@@ -169,40 +149,16 @@ final class CoreComponents {
         this.router = state.router();
         this.queueMemory = destinations.queueMemory();
         this.indexedJournal = new IndexedJournal(journal, policies::indexedProperties, loop);
-        this.reader = state.newReader(journal);
         ProducerThrottle throttle = producerThrottle(settings);
         this.storage = new StorageReleaser(state.references(), state.memory(), journal.reads(), loop);
-        this.removal = new MessageRemover(effects, storage, state.memory());
-        this.statistics = new DeliveryStatistics(new DeliveryTrace(journal, clock, policies));
-        DeadLetterMover deadLetters =
-                new DeadLetterMover(journal, effects, destinations, router, removal, throttle, statistics, reader);
-        this.holds = new MovingKeyHolds(policies, reader, loop, clock, this::schedule);
-        this.expiry = new ExpiredMessageHandler(deadLetters, removal, effects, holds.arriving());
-        this.redelivery =
-                new RedeliveryHandler(deadLetters, policies, expiry, removal, state.flags(), effects, clock, loop);
-        this.stages = new MessageStageLatencies(journal);
-        this.rates = new DeliveryRateLimiter(policies, loop, this::schedule);
-        this.filters = new SelectorFilterFactory(indexedJournal, reader);
-        this.browser = new MessageBrowser(reader, holds, clock);
-        this.deliveries = new DeliveryScheduler(
-                journal,
-                loop,
-                clock,
-                policies,
-                removal,
-                expiry,
-                redelivery,
-                statistics,
-                reader,
-                state.origins(),
-                holds,
-                rates,
-                stages);
+        this.delivery = new DeliveryComponents(state, indexedJournal, storage, throttle, loop, clock);
+        this.deliveries = delivery.scheduler;
         this.access = new AccessControl(settings.users(), new LoginFailureBackoff(clock));
-        this.awaitingDurability = new ResponsesAwaitingDurability(stages);
+        this.awaitingDurability = new ResponsesAwaitingDurability(delivery.stages);
         this.flow = new FlowControl(loop, throttle, settings.limits().producerWindow());
         recovered.onWork(this::onWork);
-        this.largeCommitter = new LargeTransactionCommitter(state.large(), router, reader, effects, state.references());
+        this.largeCommitter =
+                new LargeTransactionCommitter(state.large(), router, delivery.reader, effects, state.references());
         this.catchUp = catchUp(throttle);
         this.temporaryRequests = new TemporaryDestinationHandler(destinations, deliveries);
         this.branches = branchAssociations();
@@ -214,13 +170,14 @@ final class CoreComponents {
         this.scheduler = scheduler();
         this.moves = moves();
         this.sweeper = sweeper(throttle.heap());
-        this.metrics = new MetricsHistorySampler(destinations, router, removal, statistics, journal, loop, clock);
+        this.metrics = new MetricsHistorySampler(
+                destinations, router, delivery.removal, delivery.statistics, journal, loop, clock);
         this.acceptor = acceptor(requests());
         List<JournaledState> recorded = journaledParts();
         this.checkpoints = new Checkpointer(journal, state, recorded, recovered.handler, loop);
         this.quarantine = quarantine(throttle);
         this.check = new ConsistencyCheck(state, journal, recovered.handler.unknownQueues());
-        this.dutyCycle = dutyCycle(recovered.deadlines, deadLetters, recorded);
+        this.dutyCycle = dutyCycle(recovered.deadlines, delivery.deadLetters, recorded);
     }
 
     /** The tasks that start the background work, in order, when the broker begins to serve. */
@@ -244,19 +201,37 @@ final class CoreComponents {
 
     private DamagedMessageQuarantine quarantine(ProducerThrottle throttle) {
         return new DamagedMessageQuarantine(
-                state, indexedJournal, reader, removal, statistics, loop, clock, checkpoints::request);
+                state,
+                indexedJournal,
+                delivery.reader,
+                delivery.removal,
+                delivery.statistics,
+                loop,
+                clock,
+                checkpoints::request);
     }
 
     private void beginAckTimeouts() {
         AckTimeoutSweeper timeouts = new AckTimeoutSweeper(
-                destinations.policies(), connections, branches, ackTimeoutHandler(), statistics, rates, frames, loop);
+                destinations.policies(),
+                connections,
+                branches,
+                ackTimeoutHandler(),
+                delivery.statistics,
+                delivery.rates,
+                frames,
+                loop);
         destinations.addListener(timeouts);
         timeouts.schedule();
     }
 
     private AckTimeoutHandler ackTimeoutHandler() {
         return new AckTimeoutHandler(
-                connections, deliveries, statistics, holds, new ResponseSender(frames, awaitingDurability, effects));
+                connections,
+                deliveries,
+                delivery.statistics,
+                delivery.holds,
+                new ResponseSender(frames, awaitingDurability, effects));
     }
 
     JournalCorruptionScanner newScrubber(long bytesPerSecond) {
@@ -267,18 +242,26 @@ final class CoreComponents {
             DeadlineHeap<QueueEntryChunk> deadlines, DeadLetterMover deadLetters, List<JournaledState> recorded) {
         BacklogIndexRegistry backlogs = destinations.sendDestinations().backlogs();
         QueueOverflowEvictor overflow = new QueueOverflowEvictor(
-                backlogs, deadLetters, removal, statistics, holds, effects, journal, loop, clock);
+                backlogs,
+                deadLetters,
+                delivery.removal,
+                delivery.statistics,
+                delivery.holds,
+                effects,
+                journal,
+                loop,
+                clock);
         BacklogIndexUpdater backlogIndexer = new BacklogIndexUpdater(
                 backlogs,
-                reader,
-                removal,
-                statistics,
+                delivery.reader,
+                delivery.removal,
+                delivery.statistics,
                 numbers,
                 effects,
                 flow.throttle().heap(),
                 clock);
         MessageDeadlineTimer dueMessages =
-                new MessageDeadlineTimer(deadlines, expiry, redelivery, deadLetters, loop, clock);
+                new MessageDeadlineTimer(deadlines, delivery.expiry, delivery.redelivery, deadLetters, loop, clock);
         DutyCycle cycle = new DutyCycle(
                 loop,
                 effects,
@@ -328,9 +311,9 @@ final class CoreComponents {
                 effects,
                 state.duplicateDetector(),
                 deliveries,
-                reader,
-                removal,
-                statistics,
+                delivery.reader,
+                delivery.removal,
+                delivery.statistics,
                 throttle,
                 indexedJournal,
                 clock,
@@ -373,7 +356,8 @@ final class CoreComponents {
 
         return new ClientRequestDecoder(
                 consumerRequests(responses),
-                new QueueBrowseHandler(destinations, numbers, reader, filters, browser, loop, responses),
+                new QueueBrowseHandler(
+                        destinations, numbers, delivery.reader, delivery.filters, delivery.browser, loop, responses),
                 temporaryRequests,
                 responses,
                 new GatewayRequestDecoder(checks),
@@ -387,15 +371,22 @@ final class CoreComponents {
         return new ConsumerRequestHandler(
                 connections,
                 destinations,
-                new ConsumerSources(destinations, deliveries, redelivery, filters, catchUp, backpressure, responses),
+                new ConsumerSources(
+                        destinations,
+                        deliveries,
+                        delivery.redelivery,
+                        delivery.filters,
+                        catchUp,
+                        backpressure,
+                        responses),
                 new BrokerConsumerFactory(
                         deliveries,
-                        new DeliveryReader(reader, holds),
-                        statistics.trace(),
-                        stages,
-                        rates,
-                        redelivery,
-                        expiry,
+                        new DeliveryReader(delivery.reader, delivery.holds),
+                        delivery.statistics.trace(),
+                        delivery.stages,
+                        delivery.rates,
+                        delivery.redelivery,
+                        delivery.expiry,
                         backpressure,
                         frames,
                         clock),
@@ -406,7 +397,14 @@ final class CoreComponents {
 
     DestinationDeleter deleter() {
         return new DestinationDeleter(
-                destinations, effects, numbers, state.branches(), state.history(), deliveries, statistics, connections);
+                destinations,
+                effects,
+                numbers,
+                state.branches(),
+                state.history(),
+                deliveries,
+                delivery.statistics,
+                connections);
     }
 
     private IdleDestinationSweeper sweeper(HeapBudget heap) {
@@ -420,16 +418,16 @@ final class CoreComponents {
         return new HandoverComponents(
                 state,
                 deliveries,
-                reader,
-                removal,
-                statistics,
-                holds,
+                delivery.reader,
+                delivery.removal,
+                delivery.statistics,
+                delivery.holds,
                 catchUp,
                 scheduler,
                 flow.throttle(),
                 branches,
                 shardConnections(),
-                new DeliveryRecall(connections, holds, frames),
+                new DeliveryRecall(connections, delivery.holds, frames),
                 task -> awaitingDurability.addTask(effects.lastPosition(), task),
                 loop,
                 clock,
@@ -455,24 +453,31 @@ final class CoreComponents {
                 state.branches(),
                 windows,
                 loop,
-                redelivery,
+                delivery.redelivery,
                 new BackupGuard(state.shards(), effects));
     }
 
     private CrossShardKeyHolds keyHolds() {
-        SendKeyReader reader = new SendKeyReader(destinations, router.parser());
-        return new CrossShardKeyHolds(state.branches().all(), state.shards(), reader, undecidedIds(), numbers);
+        SendKeyReader keys = new SendKeyReader(destinations, router.parser());
+        return new CrossShardKeyHolds(state.branches().all(), state.shards(), keys, undecidedIds(), numbers);
     }
 
     private UndecidedIds undecidedIds() {
-        return new UndecidedIds(destinations, router, reader);
+        return new UndecidedIds(destinations, router, delivery.reader);
     }
 
     private XaVerbDispatcher xaDispatcher() {
         XaBranchDeadLetterSender deadLetters =
-                new XaBranchDeadLetterSender(destinations, router, reader, state.corruption());
+                new XaBranchDeadLetterSender(destinations, router, delivery.reader, state.corruption());
         XaBranchCompleter completer = new XaBranchCompleter(
-                branches, effects, router, largeCommitter, deadLetters, removal, redelivery, keyHolds::release);
+                branches,
+                effects,
+                router,
+                largeCommitter,
+                deadLetters,
+                delivery.removal,
+                delivery.redelivery,
+                keyHolds::release);
         return new XaVerbDispatcher(branches, completer, effects, state.shards(), keyHolds);
     }
 
@@ -507,8 +512,8 @@ final class CoreComponents {
                 state.duplicateDetector(),
                 settings.limits().messageSize(),
                 flow,
-                removal,
-                statistics,
+                delivery.removal,
+                delivery.statistics,
                 branches,
                 keyHolds,
                 transactions,
@@ -540,19 +545,15 @@ final class CoreComponents {
                 journal,
                 effects,
                 destinations.sendDestinations(),
-                statistics,
+                delivery.statistics,
                 flow.throttle().heap(),
                 connections,
                 requests,
                 new LargeSendReceiver(settings, state.bodies(), effects.versions(), flow.throttle()));
     }
 
-    private void schedule(MessageQueue queue) {
-        deliveries.schedule(queue);
-    }
-
     private void onWork(MessageQueue queue) {
-        schedule(queue);
+        deliveries.schedule(queue);
         loop.requestCycle();
     }
 }
