@@ -1,15 +1,14 @@
 package io.epona.cluster.net;
 
-import java.util.stream.Stream;
-import io.epona.cluster.base.Membership;
-
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.base.MemberList;
+import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.NodeSettings;
 import io.epona.protocol.transport.HostAddressCache;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Decides whether the node that responds at a member's address is that member. Addresses are reused, and a name server

@@ -85,8 +85,8 @@ public final class PeerStatusPoller implements AutoCloseable {
         private volatile Contact contact = new Contact(null, false, false, clock.nanoTime());
 
         /**
-         * Null unless its last response was that of an {@link Responder#OTHER_DIRECTORY}. It changes only when a request
-         * ends, since the admission reads it while the health monitor may be polling.
+         * Null unless its last response was that of an {@link Responder#OTHER_DIRECTORY}. It changes only when a
+         * request ends, since the admission reads it while the health monitor may be polling.
          */
         private volatile NodeStatusReport otherDirectory;
 

@@ -22,6 +22,7 @@ import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
+import java.util.Arrays;
 
 /** The broker's side of a JMS consumer: links a {@link QueueConsumer} to the client's connection. Event loop only. */
 public final class BrokerConsumer implements ConsumerDeliverySender {
@@ -70,8 +71,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     /** The generation of the socket that had no memory for the next message; -1 for none. */
     private int refusedGeneration = -1;
 
-    /** The deliveries in this inclusive range of ids have gone to the target. */
-    private record Load(BrokerConsumer target, long fromId, long toId) {}
+    /** The deliveries with these ids, which are sorted, have gone to the target. */
+    private record Load(BrokerConsumer target, long[] ids) {}
 
     BrokerConsumer(
             BrokerSession session,
@@ -441,7 +442,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
                 consumer.onLoaded(from.consumer, id, ownId);
             });
         }
-        from.lastLoad = ids.isEmpty() ? null : new Load(this, ids.getLong(0), ids.getLong(ids.size() - 1));
+        from.lastLoad = new Load(this, ids.toLongArray());
+        // A client loads in the order of priority.
+        Arrays.sort(from.lastLoad.ids());
     }
 
     /**
@@ -449,7 +452,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * then missed the response, and its claim locks the message again in its former place.
      */
     void undoLoadOf(long claimedId) {
-        if (lastLoad != null && lastLoad.fromId() <= claimedId && claimedId <= lastLoad.toId()) {
+        if (lastLoad != null && Arrays.binarySearch(lastLoad.ids(), claimedId) >= 0) {
             lastLoad.target().requeueAll(RedeliveryCause.UNSEEN);
             lastLoad = null;
         }

@@ -64,8 +64,8 @@ public final class ResendBufferArena {
     private Chunk withRoomFor(int length) {
         if (current == null || current.bytes.length - current.end < length) {
             hasFilledChunk |= current != null;
-            int wanted =
-                    Math.max(Integer.highestOneBit(2 * length - 1), current == null ? chunkLength : GROWTH * chunkLength);
+            int wanted = Math.max(
+                    Integer.highestOneBit(2 * length - 1), current == null ? chunkLength : GROWTH * chunkLength);
             resize(Math.min(wanted, MAX_CHUNK_LENGTH));
             ArrayDeque<Chunk> chunks = spares.get();
             current = chunks == null || chunks.isEmpty() ? new Chunk(chunkLength) : chunks.remove();

@@ -1,17 +1,18 @@
 package io.epona.jms.send;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import io.epona.jms.send.ResendBufferArena.MessageCopy;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.testing.Seeds;
-import org.junit.jupiter.api.Test;
-import java.util.List;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
-import java.util.stream.Stream;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class ResendBufferArenaTest {
     private final ResendBufferArena arena = new ResendBufferArena();

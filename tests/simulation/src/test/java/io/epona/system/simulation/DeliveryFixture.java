@@ -262,12 +262,20 @@ public final class DeliveryFixture implements AutoCloseable {
 
     /** Returns a started connection. */
     public XAConnection xaConnection(String options) throws JMSException {
-        return xaConnectionTo(scenario.uri(0, options));
+        return xaConnection(process, options);
+    }
+
+    public XAConnection xaConnection(SimulatedProcess owner, String options) throws JMSException {
+        return xaConnectionTo(owner, scenario.uri(0, options));
     }
 
     public XAConnection xaConnectionTo(String uri) throws JMSException {
+        return xaConnectionTo(process, uri);
+    }
+
+    private XAConnection xaConnectionTo(SimulatedProcess owner, String uri) throws JMSException {
         XAConnection connection = new EponaXAConnectionFactory(uri)
-                .with(SimulatedRuntimes.on(newPlatform()))
+                .with(SimulatedRuntimes.on(new SimulatedClientPlatform(owner, network, path)))
                 .createXAConnection();
         connection.start();
         return connection;

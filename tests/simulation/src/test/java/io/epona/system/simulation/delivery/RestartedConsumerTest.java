@@ -2,9 +2,11 @@ package io.epona.system.simulation.delivery;
 
 import static io.epona.system.simulation.DeliveryFixture.describe;
 import static io.epona.system.simulation.DeliveryFixture.pass;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.DeliveryFixture;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedProcess;
@@ -15,8 +17,11 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
+import jakarta.jms.XASession;
 import java.util.ArrayList;
 import java.util.List;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +102,44 @@ class RestartedConsumerTest {
             killWorker();
 
             assertEquals("0#2", describe(open(newSession(), "number < 2").receiveNoWait()));
+        });
+    }
+
+    @Test
+    void shouldBeginAtOnceWithTheMessageOfAnUnpreparedBranch() {
+        world.run(() -> {
+            Jobs.send(world, 3, 0);
+            inWorker(() -> {
+                XASession session = world.xaConnection(worker, NO_PREFETCH).createXASession();
+                Xid xid = BranchXid.of(1, new byte[] {118}, new byte[] {1});
+                assertDoesNotThrow(() -> session.getXAResource().start(xid, XAResource.TMNOFLAGS));
+                try (MessageConsumer consumer = Jobs.open(session)) {
+                    consumer.receive();
+                }
+                assertDoesNotThrow(() -> session.getXAResource().end(xid, XAResource.TMSUCCESS));
+            });
+            pass(500);
+            killWorker();
+
+            assertEquals("0#2", describe(Jobs.open(world, "").receiveNoWait()));
+        });
+    }
+
+    @Test
+    void shouldKeepASharedNonDurableSubscriptionForAReconnectingClient() {
+        world.run(() -> {
+            List<MessageConsumer> consumers = new ArrayList<>();
+            inWorker(() -> {
+                Session own = world.connection(worker, NO_PREFETCH).createSession();
+                consumers.add(own.createSharedConsumer(own.createTopic("news"), "shared"));
+            });
+            Session session = newSession();
+            session.createProducer(session.createTopic("news")).send(session.createTextMessage("kept"));
+            cutOffWorker();
+
+            session.createSharedConsumer(session.createTopic("news"), "shared").close();
+
+            inWorker(() -> assertEquals("kept#1", describe(consumers.get(0).receive(10_000))));
         });
     }
 
