@@ -40,7 +40,7 @@ class ResumeUnacknowledgedWireTest {
     private WireClient client;
     private WireClient other;
 
-    /** Sets up a client that has received all messages of a queue and then lost its connection. */
+    /** Sets up a client that has received all messages of a queue. */
     @BeforeEach
     void start() throws Exception {
         broker = EponaBroker.builder()
@@ -58,7 +58,6 @@ class ResumeUnacknowledgedWireTest {
         for (int i = 1; i <= COUNT; i++) {
             numbers[i] = delivery(client).messageNumber();
         }
-        client.close();
     }
 
     @AfterEach
@@ -85,13 +84,15 @@ class ResumeUnacknowledgedWireTest {
     }
 
     private void resume() throws IOException {
+        client.close();
         client = connect(CONNECTION, Protocol.VERSION, true);
     }
 
-    /** Opens a second client that waits for requeued messages. */
+    /** Opens a competitor that waits for requeued messages, before the first client loses its connection. */
     private void waitWithAnother() throws IOException {
         other = connect(1234, Protocol.VERSION, false);
         other.openQueueConsumer(1, 1, "orders").credit(1, 10).read(ConsumerOpenedDecoder.TEMPLATE_ID);
+        client.close();
     }
 
     private void open(long heldMore, int... ids) throws IOException {

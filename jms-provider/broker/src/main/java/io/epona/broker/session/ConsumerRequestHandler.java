@@ -295,7 +295,7 @@ public final class ConsumerRequestHandler {
         source.queue().setStickyGroups(destinations.policies().hasStickyGroups(name));
         BrokerConsumer consumer = factory.create(connection, session, request.consumer(), source);
         connection.consumers().add(consumer, request.isResumed());
-        if (!request.isInUse()) {
+        if (!connection.isResuming()) {
             ConsumerSuccession.onOpened(connection, consumer, connections.detached());
         }
         return consumer;

@@ -12,7 +12,7 @@ import java.util.List;
 final class ConsumerSuccession {
     private ConsumerSuccession() {}
 
-    /** Called for a consumer that the application has not used yet. */
+    /** Called for each new consumer, unless its client is resuming. */
     static void onOpened(BrokerConnection connection, BrokerConsumer opened, Collection<BrokerConnection> detached) {
         MessageQueue queue = opened.queue();
         boolean mayHavePredecessor = queue.consumerCount() > 1 || queue.lockedCount() > 0;

@@ -1,6 +1,7 @@
 package io.epona.system.simulation.delivery;
 
 import static io.epona.system.simulation.DeliveryFixture.describe;
+import static io.epona.system.simulation.DeliveryFixture.drain;
 import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -102,6 +103,24 @@ class RestartedConsumerTest {
             killWorker();
 
             assertEquals("0#2", describe(open(newSession(), "number < 2").receiveNoWait()));
+        });
+    }
+
+    @Test
+    void shouldBeginAtOnceOnEveryShard() {
+        world.run(() -> {
+            Jobs.spreadOverShards(world);
+            Jobs.send(world, 20, 20);
+            inWorker(() -> {
+                Jobs.open(world.connection(worker, "").createSession(Session.SESSION_TRANSACTED));
+                pass(500);
+            });
+            killWorker();
+
+            MessageConsumer consumer = Jobs.open(world, "");
+            pass(500);
+
+            assertEquals(20, drain(consumer).size());
         });
     }
 
