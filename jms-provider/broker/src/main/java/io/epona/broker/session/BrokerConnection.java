@@ -481,28 +481,46 @@ public final class BrokerConnection implements SendingClient {
     void close(boolean isOrderly) {
         socket.detach();
         promotions.onClosed(id(), isOrderly);
-        release(List.copyOf(sessions.values()), isOrderly);
+        beginRelease(isOrderly);
+        for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
+            releaseSession(session, !isOrderly || isGateway());
+            if (isOrderly || isGateway()) {
+                session.forgetProducer();
+            }
+        }
+        consumedQueues.recordDetachments();
     }
 
-    /**
-     * Ends the grace period for some sessions of a detached connection. They must be all that may hold messages of
-     * durable queues, since the journal records reservations by connection. If the client resumes, it opens them again.
-     */
-    void abandon(List<BrokerSession> ending) {
-        assert clientSocket() == null;
-        release(ending, false);
-    }
-
-    private void release(List<BrokerSession> ending, boolean isOrderly) {
+    private void beginRelease(boolean isOrderly) {
         consumedQueues.beginRelease(isOrderly);
         if (!isOrderly && !isGateway() && !consumers.sharedNonDurable().isEmpty()) {
             abandoned.add(id(), consumers.sharedNonDurable());
         }
         consumers.onEnding();
-        for (BrokerSession session : ending) {
-            releaseSession(session, !isOrderly || isGateway());
-            if (isOrderly || isGateway()) {
-                session.forgetProducer();
+    }
+
+    /**
+     * Ends the grace period of a detached connection for one queue, and discards the open work of the sessions that
+     * consume it. The journal records a reservation by connection and queue, so nothing of the connection may go on
+     * holding that queue's messages. An XA branch may hold those of any queue, and so ends them all. Temporary
+     * destinations and non-durable subscriptions stay, since their messages would be lost.
+     */
+    void abandon(MessageQueue queue) {
+        assert clientSocket() == null;
+        boolean hasBranches = sessions.values().stream().anyMatch(BrokerSession::hasStartedBranch);
+        beginRelease(false);
+        for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
+            List<BrokerConsumer> ending = session.consumers().values().stream()
+                    .filter(each -> each.queue() == queue || hasBranches && each.isSharing())
+                    .filter(each -> !each.isNonDurableSubscriber())
+                    .toList();
+            ending.forEach(consumer -> consumers.closeAndRequeue(consumer, true));
+            if (ending.isEmpty() && !session.hasStartedBranch()) {
+                continue;
+            } else if (session.consumers().isEmpty()) {
+                releaseSession(session, true);
+            } else {
+                session.discardOpenWork();
             }
         }
         consumedQueues.recordDetachments();

@@ -151,13 +151,25 @@ public final class BrokerSession implements XaParticipantSession {
     void open(int newGeneration, long sendTimeoutMs) {
         generation = newGeneration;
         transaction.clear();
-        if (association != null) {
-            consumers().values().forEach(consumer -> consumer.claims().onBranchInterrupted());
-        }
+        interruptBranch();
         branches.onReopened(this);
         confirmer.adoptProducer();
         blocked.begin(sendTimeoutMs);
         sendPipeline.onOpen();
+    }
+
+    private void interruptBranch() {
+        if (association != null) {
+            consumers().values().forEach(consumer -> consumer.claims().onBranchInterrupted());
+        }
+    }
+
+    /** Discards the transaction, the unprepared branches and what is blocked. A client that resumes resends them. */
+    void discardOpenWork() {
+        transaction.clear();
+        interruptBranch();
+        branches.onEnded(this);
+        blocked.clear();
     }
 
     /** Responds to the request that opened the session, with its first credit and this many {@link SessionPermits}. */

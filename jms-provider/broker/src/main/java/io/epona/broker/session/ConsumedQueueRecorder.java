@@ -207,7 +207,7 @@ public final class ConsumedQueueRecorder {
     }
 
     /**
-     * Called before all consumers of durable queues are closed.
+     * Called before all consumers of one durable queue, or of all, are closed.
      *
      * @param isOrderly whether the client closed the connection itself
      */

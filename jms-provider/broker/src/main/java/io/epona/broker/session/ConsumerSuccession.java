@@ -22,19 +22,29 @@ final class ConsumerSuccession {
                 && !connection.consumedQueues().expectsNextConsumer(queue)) {
             for (BrokerConnection lost : detached) {
                 if (selectorsOf(lost, queue).stream().anyMatch(selector -> isReplacedBy(opened, selector))) {
-                    abandon(lost);
+                    lost.abandon(queue);
                 }
             }
         }
     }
 
-    /** An XA branch whose consumer has closed counts as a consumer without a selector. */
+    /**
+     * The selectors of the client's consumers that keep others from messages. An XA branch whose consumer has closed
+     * counts as one without a selector.
+     */
     private static List<String> selectorsOf(BrokerConnection lost, MessageQueue queue) {
-        List<String> selectors = lost.consumers().all().stream()
+        List<BrokerConsumer> consumers = lost.consumers().all().stream()
                 .filter(each -> each.queue() == queue)
+                .toList();
+        if (consumers.isEmpty()) {
+            return lost.consumedQueues().hasHolder(queue) ? List.of("") : List.of();
+        }
+        boolean mayHoldInBranch = queue.lockedCount() > 0
+                && consumers.stream().anyMatch(each -> each.session().hasStartedBranch());
+        return consumers.stream()
+                .filter(each -> each.unacknowledgedCount() > 0 || mayHoldInBranch || queue.isExclusive())
                 .map(BrokerConsumer::selector)
                 .toList();
-        return selectors.isEmpty() && lost.consumedQueues().hasHolder(queue) ? List.of("") : selectors;
     }
 
     private static boolean isReplacedBy(BrokerConsumer opened, String lostSelector) {
@@ -52,22 +62,5 @@ final class ConsumerSuccession {
         return selector.isEmpty()
                 || consumer.selector().isEmpty()
                 || consumer.selector().equals(selector);
-    }
-
-    /**
-     * The connection itself stays, with its temporary destinations and its non-durable subscriptions, whose messages
-     * would be lost. So nothing ends if such a subscription shares a session with a queue's consumer.
-     */
-    private static void abandon(BrokerConnection lost) {
-        List<BrokerSession> ending = lost.sessions().stream()
-                .filter(session -> session.hasStartedBranch()
-                        || session.consumers().values().stream()
-                                .anyMatch(each -> each.isSharing() && !each.isNonDurableSubscriber()))
-                .toList();
-        if (ending.stream()
-                .flatMap(session -> session.consumers().values().stream())
-                .noneMatch(BrokerConsumer::isNonDurableSubscriber)) {
-            lost.abandon(ending);
-        }
     }
 }

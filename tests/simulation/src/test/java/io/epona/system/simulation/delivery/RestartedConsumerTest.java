@@ -107,6 +107,48 @@ class RestartedConsumerTest {
     }
 
     @Test
+    void shouldBeginAtOnceAndKeepASubscriberOfTheSameSession() {
+        world.run(() -> {
+            holdFirstJob();
+            List<MessageConsumer> subscribers = new ArrayList<>();
+            inWorker(() -> subscribers.add(holding.createConsumer(holding.createTopic("news"))));
+            Session session = newSession();
+            cutOffWorker();
+
+            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
+            session.createProducer(session.createTopic("news")).send(session.createTextMessage("kept"));
+
+            inWorker(() -> {
+                assertThrows(TransactionRolledBackException.class, holding::commit);
+                assertEquals("kept#1", describe(subscribers.get(0).receive(10_000)));
+                holding.commit();
+            });
+        });
+    }
+
+    @Test
+    void shouldNotRollBackTheWorkOnAnotherQueue() {
+        world.run(() -> {
+            holdFirstJob();
+            world.fill("other", 1);
+            List<Session> others = new ArrayList<>();
+            inWorker(() -> {
+                Session other = connection.createSession(Session.SESSION_TRANSACTED);
+                other.createConsumer(other.createQueue("other")).receive();
+                others.add(other);
+            });
+            Session session = newSession();
+            MessageConsumer competitor = session.createConsumer(session.createQueue("other"));
+            cutOffWorker();
+
+            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
+
+            assertNull(competitor.receive(200));
+            inWorker(others.get(0)::commit);
+        });
+    }
+
+    @Test
     void shouldBeginAtOnceOnEveryShard() {
         world.run(() -> {
             Jobs.spreadOverShards(world);
