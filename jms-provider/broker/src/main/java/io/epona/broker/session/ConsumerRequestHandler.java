@@ -295,7 +295,7 @@ public final class ConsumerRequestHandler {
         source.queue().setStickyGroups(destinations.policies().hasStickyGroups(name));
         BrokerConsumer consumer = factory.create(connection, session, request.consumer(), source);
         connection.consumers().add(consumer, request.isResumed());
-        if (!connection.isResuming()) {
+        if (!connection.isResuming() && destinations.shards().mayEndGracePeriodEarly()) {
             ConsumerSuccession.onOpened(connection, consumer, connections.detached());
         }
         return consumer;

@@ -5,6 +5,7 @@ import static io.epona.system.simulation.DeliveryFixture.drain;
 import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.protocol.BranchXid;
