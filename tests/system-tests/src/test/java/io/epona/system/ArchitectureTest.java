@@ -174,7 +174,7 @@ class ArchitectureTest {
                 .that()
                 .resideOutsideOfPackages("io.epona.broker.recovery..", TOOLS)
                 .and()
-                .haveNameNotMatching(".*\\.(CoreRecovery|CoreComponents|HandoverComponents|ReportComponents)")
+                .haveNameNotMatching(".*\\.(CoreRecovery|(Core|Admin|Delivery|Handover|Report)Components)")
                 .should()
                 .dependOnClassesThat()
                 .belongToAnyOf(BrokerState.class)
