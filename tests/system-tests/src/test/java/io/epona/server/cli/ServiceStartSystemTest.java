@@ -23,7 +23,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a service manager learns of a start. A script takes the place of {@code systemd-notify}. */
+/** The readiness and the exit codes that systemd sees. A script takes the place of {@code systemd-notify}. */
 @Extended
 class ServiceStartSystemTest {
     private static final String READY = "notified --ready";
