@@ -164,7 +164,7 @@ final class DutyCycle {
                 || waitingCount > FEW_WAITING;
     }
 
-    /** Has the new effects written, on this thread if it is not busy. Returns true if they wait for later ones. */
+    /** Flushes the new effects, on this thread if it is not busy. Returns true if they wait for later ones. */
     private boolean flushUnlessDelayed(boolean isBusy) {
         if (mayDelayFlush(isBusy)) {
             return true;
