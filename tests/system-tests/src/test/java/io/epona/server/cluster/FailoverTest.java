@@ -2,6 +2,7 @@ package io.epona.server.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -175,8 +176,9 @@ class FailoverTest {
                         "1", other.createConsumer(other.createQueue("once")).receiveBody(String.class, 30_000));
             }
 
+            assertNull(consumer.receive(1_000));
             // The node can no longer tell whether a message is available.
-            assertThrows(JMSRuntimeException.class, () -> consumer.receive(1_000));
+            assertThrows(JMSRuntimeException.class, consumer::receiveNoWait);
         } finally {
             cluster.cutOff(InMemoryConsensus.NOBODY);
         }
