@@ -11,6 +11,7 @@ import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.message.queue.ConsumerDeliverySender;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.PrefetchRecall;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryVisitor;
@@ -281,8 +282,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         consumer.setPriority(options.priority());
         consumer.configureGroups(options.loads(), options.reportsStarvation());
         consumer.onOpened(options.isRecallable());
-        queue().recall().onOpened(consumer);
-        writer.onOpened(options.acceptsBatches());
+        new PrefetchRecall(queue()).onOpened(consumer);
+        writer.onOpened(options.acceptsBatches(), connection.supportsCompression());
     }
 
     /**
@@ -290,7 +291,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
      * restart.
      */
     public void startFetch(int firstRation, long nextDeliveryId, long[] cachedNumbers) {
-        queue().recall().beginSlowStart(consumer, subscription == null ? firstRation : 0);
+        new PrefetchRecall(queue()).beginSlowStart(consumer, subscription == null ? firstRation : 0);
         writer.setCached(nextDeliveryId > consumer.lastDeliveryId() ? cachedNumbers : new long[0]);
     }
 

@@ -48,7 +48,8 @@ public final class BrokerConsumerFactory {
     }
 
     BrokerConsumer create(BrokerConnection connection, BrokerSession session, int number, ConsumerSource source) {
-        DeliveryWriter writer = new DeliveryWriter(connection, number, deliveries, reader, trace, frames);
+        DeliveryWriter writer = new DeliveryWriter(
+                connection.socket(), connection::describeClient, number, deliveries, reader, trace, frames);
         return new BrokerConsumer(
                 session,
                 connection,

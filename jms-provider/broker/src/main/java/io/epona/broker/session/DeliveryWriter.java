@@ -10,10 +10,12 @@ import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.session.outbound.DeliveryEncoding;
+import java.util.function.Supplier;
 
 /** Writes the frames of one consumer to its client's socket, and traces its deliveries. Event loop only. */
 final class DeliveryWriter {
-    private final BrokerConnection connection;
+    private final CurrentConnectionSocket current;
+    private final Supplier<String> client;
     private final int number;
     private final DeliveryScheduler scheduler;
     private final DeliveryReader reader;
@@ -23,19 +25,24 @@ final class DeliveryWriter {
     /** Replaced whenever the consumer is opened on a socket. */
     private DeliveryEncoding encoding = new DeliveryEncoding(false);
 
+    private boolean acceptsCompression;
+
     /** The trace event shared by all deliveries on a socket; null before the first. */
     private DeliveryTrace.DeliveryTraceDetail traceEvent;
 
     private int traceSlot = DeliveryTrace.NOWHERE;
 
+    /** @param client describes the client for the trace */
     DeliveryWriter(
-            BrokerConnection connection,
+            CurrentConnectionSocket current,
+            Supplier<String> client,
             int number,
             DeliveryScheduler scheduler,
             DeliveryReader reader,
             DeliveryTrace trace,
             BrokerFrameEncoder frames) {
-        this.connection = connection;
+        this.current = current;
+        this.client = client;
         this.number = number;
         this.scheduler = scheduler;
         this.reader = reader;
@@ -45,11 +52,12 @@ final class DeliveryWriter {
 
     /** Creates the writer of another consumer of this connection. */
     DeliveryWriter forConsumer(int otherNumber) {
-        return new DeliveryWriter(connection, otherNumber, scheduler, reader, trace, frames);
+        return new DeliveryWriter(current, client, otherNumber, scheduler, reader, trace, frames);
     }
 
     /** Called whenever the consumer is opened on a socket. */
-    void onOpened(boolean acceptsBatches) {
+    void onOpened(boolean acceptsBatches, boolean isCompressionAccepted) {
+        acceptsCompression = isCompressionAccepted;
         encoding = new DeliveryEncoding(acceptsBatches);
         // The client's address may have changed.
         traceEvent = null;
@@ -65,7 +73,7 @@ final class DeliveryWriter {
     }
 
     void writeRecall(long deliveryId) {
-        frames.recall(connection.clientSocket(), number, deliveryId);
+        frames.recall(current.clientSocket(), number, deliveryId);
     }
 
     /**
@@ -82,17 +90,17 @@ final class DeliveryWriter {
             int count) {
         if (traceEvent == null) {
             traceEvent = new DeliveryTrace.DeliveryTraceDetail(
-                    consumer.queue().fullName(), DeliveryTrace.DELIVERED, connection.describeClient());
+                    consumer.queue().fullName(), DeliveryTrace.DELIVERED, client.get());
         }
         traceSlot = trace.onDelivered(chunk.number(from), count, traceEvent, traceSlot);
         scheduler.onDelivered(chunk, from, count, isHistory(subscription, chunk, from));
-        ClientSocket socket = connection.clientSocket();
+        ClientSocket socket = current.clientSocket();
         for (int i = 0; i < count; i++) {
             QueuedMessageReader message = reader.read(chunk, from + i, isHistory(subscription, chunk, from + i));
             if (reader.extendExpiration(chunk, from + i)) {
                 encoding.disableCache();
             }
-            if (!connection.supportsCompression()) {
+            if (!acceptsCompression) {
                 consumer.chargeBytes(message.decompress());
             }
             frames.delivery(socket, number, firstId + i, chunk, from + i, message, encoding);

@@ -4,6 +4,7 @@ import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.queue.CpuCacheWarmer;
 import io.epona.broker.message.queue.DispatchStopReason;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.PrefetchRecall;
 import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueDispatchTurn;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -175,7 +176,7 @@ public final class DeliveryScheduler {
 
     /** @param isWorking whether the application may still work on the last message that it has acknowledged */
     public void onRecalled(QueueConsumer consumer, long nextDeliveryId, boolean isWorking) {
-        consumer.queue().recall().onRecalled(consumer, nextDeliveryId);
+        new PrefetchRecall(consumer.queue()).onRecalled(consumer, nextDeliveryId);
         if (isWorking) {
             recalls.keepLastGroup(consumer);
         }

@@ -68,7 +68,7 @@ final class RecallSweeper {
 
     /** Called after each dispatch of a queue. */
     void watch(MessageQueue queue) {
-        if (queue.recall().needsSweep() && queue.recall().setListedForSweep(true)) {
+        if (queue.needsSweep() && queue.recallState().setListedForSweep(true)) {
             listed.add(queue);
             setTimer();
         }
@@ -93,7 +93,7 @@ final class RecallSweeper {
      */
     boolean recallFor(QueueConsumer consumer, Runnable task) {
         MessageQueue queue = consumer.queue();
-        if (!consumer.demand().isPolling() || !queue.recall().needsSweep()) {
+        if (!consumer.demand().isPolling() || !queue.needsSweep()) {
             return false;
         }
         if (sweepFor(consumer)) {
@@ -104,7 +104,7 @@ final class RecallSweeper {
             });
             return true;
         }
-        Poll poll = new Poll(consumer, queue.recall().beingRecalled(clock.time()), task);
+        Poll poll = new Poll(consumer, new PrefetchRecall(queue).beingRecalled(clock.time()), task);
         boolean isWaiting = poll.isWaiting(clock.time());
         if (isWaiting) {
             polls.add(poll);
@@ -150,7 +150,7 @@ final class RecallSweeper {
         int sharers = listed.size();
         for (int left = sharers; left > 0; left--) {
             MessageQueue queue = listed.remove();
-            queue.recall().setListedForSweep(false);
+            queue.recallState().setListedForSweep(false);
             budget.refill(sharers);
             if (sweep(queue, budget)) {
                 watch(queue);
@@ -162,10 +162,10 @@ final class RecallSweeper {
 
     /** The consumers of a paused destination may go on with what they have prefetched. */
     private boolean sweep(MessageQueue queue, QueueScanBudget available) {
-        return queue.recall().needsSweep()
+        return queue.needsSweep()
                 && !queue.isDiscarded()
                 && !policies.isDeliveryPaused(queue.fullName())
-                && queue.recall().sweep(clock.time(), available);
+                && new PrefetchRecall(queue).sweep(clock.time(), available);
     }
 
     /** Continues the polls that no longer wait for the response to a recall. */

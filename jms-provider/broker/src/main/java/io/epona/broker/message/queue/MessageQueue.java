@@ -26,7 +26,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     private final Consumer<MessageQueue> onWork;
     final DeadlineHeap<QueueEntryChunk> deadlines;
     final QueueMemory memory;
-    private final QueueEntries entries = new QueueEntries();
+    private final QueueEntries entries = new QueueEntries(PRIORITIES);
     private final ConsumerDispatcher dispatcher = new ConsumerDispatcher(entries.lanes, this::wake);
     private final ConsumersAwaitingResume awaitedHolders = new ConsumersAwaitingResume(this::wake);
     private final QueueRecovery recovery = new QueueRecovery(this);
@@ -47,7 +47,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     private CrashSuspects suspects;
 
     /** Null until the queue has had a consumer. */
-    private PrefetchRecall recall;
+    private RecallState recallState;
 
     private int pauseCount;
     private Set<Long> lockedEarly = Set.of();
@@ -236,9 +236,16 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         observer = newObserver;
     }
 
-    public PrefetchRecall recall() {
-        recall = recall == null ? new PrefetchRecall(this) : recall;
-        return recall;
+    public RecallState recallState() {
+        recallState = recallState == null ? new RecallState() : recallState;
+        return recallState;
+    }
+
+    /** Whether a sweep of {@link PrefetchRecall} could have anything to do. */
+    public boolean needsSweep() {
+        return recallState != null && recallState.isRationing()
+                || hasCompetingConsumers() && lockedCount() > 0
+                || suspects != null && suspects.hasDeferred();
     }
 
     /** Null unless a message has lost its consumer. */

@@ -21,32 +21,12 @@ public final class PrefetchRecall {
 
     private final MessageQueue queue;
     private final List<QueueConsumer> consumers;
+    private final RecallState state;
 
-    /** Whether the consumers get rations, after a recall. */
-    private boolean isRationing;
-
-    /** The index of the consumer that the next sweep begins with, since its budget may not last for all. */
-    private int nextHolder;
-
-    private boolean isListedForSweep;
-
-    PrefetchRecall(MessageQueue queue) {
+    public PrefetchRecall(MessageQueue queue) {
+        this.state = queue.recallState();
         this.queue = queue;
         this.consumers = queue.dispatcher().attached();
-    }
-
-    /** Whether a sweep could have anything to do. */
-    public boolean needsSweep() {
-        return isRationing
-                || queue.hasCompetingConsumers() && queue.lockedCount() > 0
-                || queue.knownSuspects() != null && queue.knownSuspects().hasDeferred();
-    }
-
-    /** Sets the flag that prevents listing the queue twice, and returns whether that has changed. */
-    public boolean setListedForSweep(boolean isListed) {
-        boolean isChanged = isListed != isListedForSweep;
-        isListedForSweep = isListed;
-        return isChanged;
     }
 
     /**
@@ -63,8 +43,9 @@ public final class PrefetchRecall {
 
     private boolean recall(long nowMs, QueueScanBudget budget) {
         // A client returns its messages in a later frame than the one that begins the rationing.
-        if (isRationing && (queue.readyCount() == 0 && beingRecalled(nowMs).isEmpty() || !mayRation())) {
-            isRationing = false;
+        if (state.isRationing()
+                && (queue.readyCount() == 0 && beingRecalled(nowMs).isEmpty() || !mayRation())) {
+            state.setRationing(false);
             queue.dispatcher().endRations();
         }
         if (!queue.hasCompetingConsumers()) {
@@ -130,8 +111,7 @@ public final class PrefetchRecall {
         }
         int minInFlight = minInFlightToRecall(waiting, nowMs);
         for (int left = consumers.size(); left > 0; left--) {
-            nextHolder = (nextHolder + 1) % consumers.size();
-            QueueConsumer holder = consumers.get(nextHolder);
+            QueueConsumer holder = consumers.get(state.nextHolder(consumers.size()));
             boolean isStalled = holder.prefetched().isStalled(nowMs);
             boolean isHung = isStalled && isFarBehind(holder);
             RecallScan.Takers takers = isHung ? waitingOrWorking : waiting;
@@ -194,7 +174,7 @@ public final class PrefetchRecall {
         boolean hasBacklog = queue.readyCount() * queue.entries().averageLength() > SMALL_BACKLOG;
         if (firstRation > 0 && hasBacklog && consumer.demand().isRecallable() && isRationHarmless()) {
             consumer.demand().beginRation(firstRation);
-        } else if (!isRationing) {
+        } else if (!state.isRationing()) {
             consumer.demand().endRation();
         }
     }
@@ -204,7 +184,7 @@ public final class PrefetchRecall {
         ConsumerDemand demand = consumer.demand();
         if (!isRationHarmless()) {
             queue.dispatcher().endRations();
-        } else if (isRationing && demand.isRecallable() && consumer.lastDeliveryId() == 0) {
+        } else if (state.isRationing() && demand.isRecallable() && consumer.lastDeliveryId() == 0) {
             demand.beginRation(1);
         }
     }
@@ -216,7 +196,7 @@ public final class PrefetchRecall {
     public void onRecalled(QueueConsumer holder, long nextDeliveryId) {
         holder.onRecalled(nextDeliveryId);
         if (mayRation()) {
-            isRationing = true;
+            state.setRationing(true);
             long share = Math.max(1, (queue.readyCount() + holder.inFlightCount()) / consumers.size());
             consumers.forEach(consumer -> consumer.demand().limitRation(share));
             holder.demand().beginRation(1);

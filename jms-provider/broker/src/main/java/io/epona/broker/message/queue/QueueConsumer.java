@@ -366,10 +366,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         // The queue drops its suspects with its last message, but the connection's turn must still end.
         CrashSuspects suspects = queue.knownSuspects() != null && isBatchWatched() ? queue.knownSuspects() : null;
         inFlight.take(from, to, visitor);
-        if (inFlight.count() == 0
-                && isActive
-                && !demand.isRecallable()
-                && queue.recall().needsSweep()) {
+        if (inFlight.count() == 0 && isActive && !demand.isRecallable() && queue.needsSweep()) {
             demand.assumeDemand();
             queue.wake();
         } else if (demand.isRationed() && isActive && queue.hasCompetingConsumers()) {

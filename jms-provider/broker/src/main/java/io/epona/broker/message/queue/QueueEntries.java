@@ -1,5 +1,6 @@
 package io.epona.broker.message.queue;
 
+import io.epona.broker.message.collections.DeadlineHeap;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -10,14 +11,16 @@ import java.util.function.Consumer;
  */
 public final class QueueEntries {
     /** By priority; null where there has been no message. */
-    final QueuePriorityLane[] lanes = new QueuePriorityLane[MessageQueue.PRIORITIES];
+    final QueuePriorityLane[] lanes;
 
     private long messageCount;
     private long byteCount;
     private long delayedCount;
     private long addedCount;
 
-    QueueEntries() {}
+    QueueEntries(int priorities) {
+        lanes = new QueuePriorityLane[priorities];
+    }
 
     long messageCount() {
         return messageCount;
@@ -80,11 +83,11 @@ public final class QueueEntries {
     }
 
     /** Takes over the lanes of a queue that was recovered before its name was known. */
-    void adopt(QueueEntries nameless, MessageQueue owner) {
+    void adopt(QueueEntries nameless, DeliveryBudget.Waiter owner, DeadlineHeap<QueueEntryChunk> deadlines) {
         System.arraycopy(nameless.lanes, 0, lanes, 0, lanes.length);
         for (QueuePriorityLane lane : lanes) {
             if (lane != null) {
-                lane.moveTo(owner, owner.deadlines);
+                lane.moveTo(owner, deadlines);
             }
         }
         messageCount = nameless.messageCount;

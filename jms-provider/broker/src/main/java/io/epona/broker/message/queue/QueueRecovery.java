@@ -196,7 +196,7 @@ public final class QueueRecovery {
     /** Takes over the entries that were recovered for this queue before its name was known. */
     public void adopt(MessageQueue nameless) {
         assert nameless.memory == queue.memory;
-        queue.entries().adopt(nameless.entries(), queue);
+        queue.entries().adopt(nameless.entries(), queue, queue.deadlines);
         isGrouped = nameless.recovery().isGrouped;
         nameless.awaitedHolders().all().forEach(queue.awaitedHolders()::add);
     }
