@@ -92,12 +92,14 @@ public final class OutgoingFrameBuffer {
     public MutableDirectBuffer begin(int maxLength) {
         int needed = Protocol.LENGTH_PREFIX + maxLength;
         frameCount++;
-        if (current != null && current.capacity() - current.writerIndex() < needed) {
+        boolean isChunkFull = current != null && current.capacity() - current.writerIndex() < needed;
+        if (isChunkFull) {
             full.add(current);
             current = null;
         }
         if (current == null) {
-            int chunkLength = full.isEmpty() ? FIRST_CHUNK_LENGTH : CHUNK_LENGTH;
+            // A chunk that was ended early shows no demand. Each of thousands of closing sessions may end one.
+            int chunkLength = isChunkFull ? CHUNK_LENGTH : FIRST_CHUNK_LENGTH;
             int room = SocketWriter.TAG_ROOM;
             current = allocate(Math.max(chunkLength, room + needed));
             current.setIndex(room, room);

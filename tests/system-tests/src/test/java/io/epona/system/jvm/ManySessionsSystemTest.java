@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
-import io.epona.harness.Jdk;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.server.cli.CliProcess;
 import io.epona.testing.Extended;
@@ -36,8 +35,9 @@ import org.junit.jupiter.api.condition.JRE;
 /** Applications that open a session for each concurrent send, as Spring does. Each has a JVM of its own. */
 class ManySessionsSystemTest {
     private static void run(Class<?> application) throws Exception {
-        List<String> options = new ArrayList<>(Jdk.jitOptions());
-        options.addAll(List.of("-Xmx256m", ProductionConditions.CLIENT_DIRECT_MEMORY));
+        // With the default compilers, as users have them: the stacks of virtual threads take a third of this heap.
+        List<String> options =
+                List.of("-Xmx256m", "-XX:+ExitOnOutOfMemoryError", ProductionConditions.CLIENT_DIRECT_MEMORY);
         try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
                 CliProcess process =
                         CliProcess.startJvm(options, application.getName(), "epona://127.0.0.1:" + broker.port())) {
@@ -127,7 +127,7 @@ class ManySessionsSystemTest {
                 Queue queue = session.createQueue("burst" + number % RECEIVER_COUNT);
                 opened.countDown();
                 assertTrue(opened.await(1, TimeUnit.MINUTES));
-                session.createProducer(queue).send(session.createTextMessage(number + "x".repeat(1_000)));
+                session.createProducer(queue).send(session.createTextMessage(number + "x".repeat(100)));
                 if (number < RECEIVER_COUNT) {
                     MessageConsumer consumer = session.createConsumer(queue);
                     for (int i = 0; i < THREAD_COUNT / RECEIVER_COUNT; i++) {
