@@ -29,7 +29,10 @@ class FailingDiskTest {
             cluster.send("after");
 
             assertEquals(List.of("before", "after"), cluster.browse());
-            Files.deleteIfExists(obstacle);
+            // The node's recovery may have removed it, and may already have a file of its log in that place.
+            if (Files.isDirectory(obstacle)) {
+                Files.deleteIfExists(obstacle);
+            }
             assertNotEquals(leader, cluster.awaitHealthy());
             for (int node = 0; node < 3; node++) {
                 assertEquals(0, cluster.view(node).counters().resyncs());
