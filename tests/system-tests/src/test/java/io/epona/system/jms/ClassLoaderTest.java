@@ -117,6 +117,8 @@ class ClassLoaderTest extends JmsTest {
             more.removeAll(before);
             more.removeIf(thread ->
                     !thread.getName().startsWith("epona") && !thread.getName().contains("vent"));
+            // The test's broker runs in this JVM too, and starts these threads when it needs them.
+            more.removeIf(thread -> thread.getName().equals("epona-journal-reader"));
             assertEquals(Set.of(), more);
             assertGone(trace);
         } finally {
