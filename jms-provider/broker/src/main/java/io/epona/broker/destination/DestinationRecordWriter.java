@@ -21,7 +21,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * Writes the journal records that create queues, topics and durable subscriptions, and rewrites them for checkpoints
- * and compaction. It reads the tables of {@link DestinationRegistry} and never changes them.
+ * and compaction. It reads the {@link DestinationTables} and never changes them.
  */
 final class DestinationRecordWriter implements JournaledState {
     private final DestinationPolicyResolver policies;

@@ -35,23 +35,21 @@ import java.util.stream.Stream;
  * created on first use unless auto-creation is disabled. Event loop only.
  */
 public final class DestinationRegistry {
-    private static final int NO_NUMBER = 0;
-
     private final JournalEffectWriter effects;
     private final Consumer<MessageQueue> onWork;
-    private final DeadlineHeap<QueueEntryChunk> deadlines;
     private final QueueMemory queueMemory;
     private final DestinationPolicyResolver policies;
     private final SendDestinationRegistry sendDestinations;
     private final boolean isAutoCreated;
-    private final NameTable<MessageQueue> queues = new NameTable<>();
-    private final TopicRegistry topics = new TopicRegistry();
-    private final DurableSubscriptionTable subscriptions = new DurableSubscriptionTable();
-    private final DestinationNumbers numbers = new DestinationNumbers();
+    private final DestinationTables tables;
+    private final NameTable<MessageQueue> queues;
+    private final TopicRegistry topics;
+    private final DurableSubscriptionTable subscriptions;
+    private final DestinationNumbers numbers;
     private final DestinationRecordWriter records;
     private final AddressResolver addresses = new AddressResolver(this);
     private final List<DestinationListener> listeners = new ArrayList<>();
-    private final DuplicateIdStore duplicateIds = new DuplicateIdStore();
+    private final DuplicateIdStore duplicateIds;
     private final TemporaryDestinations temporaries =
             new TemporaryDestinations(name -> newVolatileQueue(QueueName.ofQueue(name)));
 
@@ -67,17 +65,26 @@ public final class DestinationRegistry {
         this.effects = effects;
         this.isAutoCreated = isAutoCreated;
         this.onWork = onWork;
-        this.deadlines = deadlines;
         this.queueMemory = queueMemory;
         this.policies = policies;
         this.sendDestinations = sendDestinations;
-        this.records = new DestinationRecordWriter(policies, queues, numbers, topics, subscriptions);
+        this.tables = new DestinationTables(onWork, deadlines, queueMemory, policies, sendDestinations);
+        this.queues = tables.queues;
+        this.topics = tables.topics;
+        this.subscriptions = tables.subscriptions;
+        this.numbers = tables.numbers;
+        this.duplicateIds = tables.duplicateIds;
+        this.records = tables.records;
     }
 
-    private MessageQueue newQueue(int number, QueueName name) {
-        MessageQueue queue = new MessageQueue(number, name, number != NO_NUMBER, onWork, deadlines, queueMemory);
-        sendDestinations.backlogs().index(queue);
-        return queue;
+    /** For recovery, which must not journal the changes that it applies. */
+    public DestinationTables tables() {
+        return tables;
+    }
+
+    /** Creates a queue that is not journaled, for a temporary destination or a non-durable subscription. */
+    public MessageQueue newVolatileQueue(QueueName name) {
+        return tables.newVolatileQueue(name);
     }
 
     /** The journal records of the destinations, for checkpoints and compaction. */
@@ -175,7 +182,7 @@ public final class DestinationRegistry {
         if (topic == null) {
             DestinationNameValidator.check(name);
             numbers.checkRoom();
-            topic = restoreTopic(lastNumber() + 1, name, 0);
+            topic = tables.addTopic(lastNumber() + 1, name, 0);
             creators().set(topic.number(), creator);
             define(topic.number(), origin);
             onKindInDoubt(name);
@@ -204,7 +211,7 @@ public final class DestinationRegistry {
         if (queue == null) {
             DestinationNameValidator.check(name);
             numbers.checkRoom();
-            queue = restoreQueue(lastNumber() + 1, name, 0);
+            queue = tables.addQueue(lastNumber() + 1, name, 0);
             creators().set(queue.number(), creator);
             define(queue.number(), origin);
             if (topics.get(name) != null) {
@@ -229,10 +236,6 @@ public final class DestinationRegistry {
     public void changeCreator(int number, String creator) {
         creators().set(number, creator);
         define(number, origin(number));
-    }
-
-    public void restoreOrigin(int number, DestinationOrigin origin) {
-        records.setOrigin(number, origin);
     }
 
     private void define(int number, DestinationOrigin origin) {
@@ -341,7 +344,7 @@ public final class DestinationRegistry {
 
     private DurableSubscription addSubscription(
             SubscriptionKey key, SubscriptionDefinition definition, String creator) {
-        DurableSubscription subscription = restoreSubscription(Math.incrementExact(lastNumber()), key, definition, 0);
+        DurableSubscription subscription = tables.addSubscription(Math.incrementExact(lastNumber()), key, definition, 0);
         creators().set(subscription.queue().number(), creator);
         records.record(subscription, effects);
         return subscription;
@@ -375,20 +378,6 @@ public final class DestinationRegistry {
         listeners.forEach(DestinationListener::onAllKindsInDoubt);
     }
 
-    /**
-     * Restores a destination's properties. Those of a destination that is not known yet are skipped: compaction has
-     * copied its creation record to a later position, followed by its properties.
-     */
-    public void restoreProperties(int number, DestinationProperties properties) {
-        MessageQueue queue = numbers.queue(number);
-        Topic topic = numbers.topic(number);
-        if (queue != null) {
-            policies.set(queue.name(), false, properties);
-        } else if (topic != null) {
-            policies.set(topic.name(), true, properties);
-        }
-    }
-
     public int lastNumber() {
         return numbers.last();
     }
@@ -398,85 +387,16 @@ public final class DestinationRegistry {
         return numbers.after(number);
     }
 
-    /** Ensures that new queues, topics and subscriptions get greater numbers than this one. */
-    public void resumeAfter(int number) {
-        numbers.resumeAfter(number);
-    }
-
     public void deleteSubscription(DurableSubscription subscription) {
-        forgetSubscription(subscription);
+        tables.remove(subscription);
         effects.subscriptionDeleted(subscription.queue().number());
-    }
-
-    private void forgetSubscription(DurableSubscription subscription) {
-        subscriptions.remove(subscription);
-        numbers.remove(subscription.queue().number());
-        records.forget(subscription.queue().number());
-    }
-
-    /** Creates a queue that is not journaled, for a temporary destination or a non-durable subscription. */
-    public MessageQueue newVolatileQueue(QueueName name) {
-        return newQueue(NO_NUMBER, name);
-    }
-
-    /** Restores a queue or, if it is already known, updates the position of its creation record. */
-    public MessageQueue restoreQueue(int number, String name, long position) {
-        registerNumber(number, position);
-        MessageQueue known = numbers.queue(number);
-        if (known != null) {
-            return known;
-        }
-        MessageQueue queue = newQueue(number, QueueName.ofQueue(name));
-        queues.put(name, queue);
-        policies.routes().onQueueChanged(name);
-        numbers.add(queue);
-        return queue;
-    }
-
-    public Topic restoreTopic(int number, String name, long position) {
-        registerNumber(number, position);
-        Topic known = numbers.topic(number);
-        if (known != null) {
-            return known;
-        }
-        Topic topic = topics.add(number, name);
-        numbers.add(topic);
-        return topic;
-    }
-
-    public DurableSubscription restoreSubscription(
-            int number, SubscriptionKey key, SubscriptionDefinition definition, long position) {
-        registerNumber(number, position);
-        DurableSubscription known = subscriptions.get(key);
-        if (known != null && known.queue().number() == number) {
-            return known;
-        }
-        QueueName name = QueueName.ofSubscription(definition.topic().name(), key.clientId(), key.name());
-        MessageQueue queue = newQueue(number, name);
-        DurableSubscription subscription = new DurableSubscription(key, definition, queue);
-        subscriptions.add(subscription);
-        numbers.add(queue);
-        return subscription;
-    }
-
-    private void registerNumber(int number, long position) {
-        resumeAfter(number);
-        records.setPosition(number, position);
-    }
-
-    public void restoreSubscriptionDeletion(int number) {
-        DurableSubscription subscription = subscriptionByNumber(number);
-        if (subscription != null) {
-            forgetSubscription(subscription);
-            subscription.queue().retire();
-        }
     }
 
     /** Deletes a queue. It must have no consumers, and all references to its messages must have been released. */
     public void deleteQueue(MessageQueue queue) {
         assert queue.consumerCount() == 0 : "queue has consumers";
         onDeleting(queue.name(), false);
-        forgetQueue(queue);
+        tables.remove(queue);
         effects.destinationDeleted(queue.number());
     }
 
@@ -484,7 +404,7 @@ public final class DestinationRegistry {
     public void deleteTopic(Topic topic) {
         assert topic.ownSubscriptions().isEmpty() : "topic has subscriptions";
         onDeleting(topic.name(), true);
-        forgetTopic(topic);
+        tables.remove(topic);
         effects.destinationDeleted(topic.number());
     }
 
@@ -493,40 +413,6 @@ public final class DestinationRegistry {
             onKindInDoubt(name);
         } else {
             listeners.forEach(DestinationListener::onAllKindsInDoubt);
-        }
-    }
-
-    private void forgetQueue(MessageQueue queue) {
-        if (queues.remove(queue.name(), queue)) {
-            policies.set(queue.name(), false, DestinationProperties.NONE);
-            policies.routes().onQueueChanged(queue.name());
-        }
-        sendDestinations.remove(queue.name(), true);
-        numbers.remove(queue.number());
-        records.forget(queue.number());
-        duplicateIds.forget(queue.number());
-        queue.retire();
-    }
-
-    private void forgetTopic(Topic topic) {
-        topics.remove(topic);
-        policies.set(topic.name(), true, DestinationProperties.NONE);
-        sendDestinations.remove(topic.name(), false);
-        numbers.remove(topic.number());
-        records.forget(topic.number());
-        duplicateIds.forget(topic.number());
-    }
-
-    public void restoreDestinationDeletion(int number) {
-        // Forget the duplicate ids even if the destination is unknown: compaction may have dropped its creation record
-        // before the records of its ids.
-        duplicateIds.forget(number);
-        MessageQueue queue = numbers.queue(number);
-        Topic topic = numbers.topic(number);
-        if (queue != null) {
-            forgetQueue(queue);
-        } else if (topic != null) {
-            forgetTopic(topic);
         }
     }
 
@@ -581,8 +467,7 @@ public final class DestinationRegistry {
 
     /** The durable subscription with this number, or null. */
     public DurableSubscription subscriptionByNumber(int number) {
-        MessageQueue queue = numbers.queue(number);
-        return queue == null ? null : subscriptions.of(queue);
+        return tables.subscription(number);
     }
 
     /** All queues that survive a restart. */

@@ -167,7 +167,7 @@ final class EffectApplier implements EffectHandler {
     public void onNumbersGiven(NumbersGivenDecoder effect, long position) {
         numbers.resumeAfter(effect.lastMessage());
         numbers.resumeAfter(effect.lastCoarseMessage());
-        destinations.resumeAfter((int) effect.lastDestination());
+        destinations.tables().resumeAfter((int) effect.lastDestination());
         logStart.restore(effect);
     }
 
@@ -261,7 +261,7 @@ final class EffectApplier implements EffectHandler {
             String key = property.key();
             values.put(key, property.value());
         }
-        destinations.restoreProperties((int) effect.destination(), new DestinationProperties(values));
+        destinations.tables().setProperties((int) effect.destination(), new DestinationProperties(values));
     }
 
     @Override
@@ -340,11 +340,11 @@ final class EffectApplier implements EffectHandler {
     @Override
     public void onDestinationCreated(DestinationCreatedDecoder effect, long position) {
         int number = (int) effect.destination();
-        destinations.restoreOrigin(number, DestinationOrigin.of(effect));
+        destinations.tables().setOrigin(number, DestinationOrigin.of(effect));
         if (effect.kind() == Kind.QUEUE) {
-            adoptPlaceholder(destinations.restoreQueue(number, effect.name(), position));
+            adoptPlaceholder(destinations.tables().addQueue(number, effect.name(), position));
         } else {
-            destinations.restoreTopic(number, effect.name(), position);
+            destinations.tables().addTopic(number, effect.name(), position);
         }
         destinations.creators().set(number, effect.creator());
     }
@@ -363,7 +363,7 @@ final class EffectApplier implements EffectHandler {
             SubscriptionDefinition definition =
                     new SubscriptionDefinition(topic, SelectorTextParser.restore(selector), isShared, isNoLocal);
             adoptPlaceholder(destinations
-                    .restoreSubscription(number, key, definition, position)
+                    .tables().addSubscription(number, key, definition, position)
                     .queue());
             destinations.creators().set(number, effect.creator());
         }
@@ -387,14 +387,14 @@ final class EffectApplier implements EffectHandler {
     public void onSubscriptionDeleted(SubscriptionDeletedDecoder effect, long position) {
         int number = (int) effect.queue();
         dropPlaceholder(number);
-        destinations.restoreSubscriptionDeletion(number);
+        destinations.tables().removeSubscription(number);
     }
 
     @Override
     public void onDestinationDeleted(DestinationDeletedDecoder effect, long position) {
         int number = (int) effect.destination();
         dropPlaceholder(number);
-        destinations.restoreDestinationDeletion(number);
+        destinations.tables().removeDestination(number);
     }
 
     @Override

@@ -65,7 +65,7 @@ class PagedReferencesTest implements DurabilityListener {
         JournalConfig config =
                 JournalConfig.builder(directory).segmentLength(SEGMENT_LENGTH).build();
         try (SegmentJournal journal = SegmentJournal.open(config, view -> {}, this)) {
-            MessageQueue queue = state.destinations().restoreQueue(1, "orders", 0);
+            MessageQueue queue = state.destinations().tables().addQueue(1, "orders", 0);
             for (int number = 1; number <= CHUNKS * CHUNK_CAPACITY; number++) {
                 journal.claim(1, 0, LENGTH);
                 long position = journal.commit(true);

@@ -111,7 +111,7 @@ public final class OfflineMessageImporter implements AutoCloseable {
                 }
             }
         });
-        recovery.unknownQueues().forEach(queue -> state.destinations().resumeAfter(queue.number()));
+        recovery.unknownQueues().forEach(queue -> state.destinations().tables().resumeAfter(queue.number()));
         state.numbers().resumeAfter(state.history().lastRecovered());
         isNew = state.numbers().last() == 0
                 && state.destinations().lastNumber() == 0

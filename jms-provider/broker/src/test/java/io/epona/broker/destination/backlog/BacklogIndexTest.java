@@ -85,7 +85,7 @@ class BacklogIndexTest {
                     true);
             backlogs.begin(List.of(), destinations::queuesOf, this);
             queue = destinations.newVolatileQueue(QueueName.ofTopic("t.*"));
-            destinations.restoreTopic(1, "t.*", 0).add(queue, SubscriptionFilter.ALL);
+            destinations.tables().addTopic(1, "t.*", 0).add(queue, SubscriptionFilter.ALL);
             changeLimit("t.keyed");
             changeLimit("t.limited");
         }
