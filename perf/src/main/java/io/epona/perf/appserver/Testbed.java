@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  */
 public final class Testbed implements AutoCloseable {
     private static final String WILDFLY_VERSION = "39.0.1.Final";
-    private static final String DRIVER_VERSION = "42.7.13";
+    private static final String DRIVER_VERSION = "42.7.15";
 
     /** The default pool has four instances of a bean for each core, which may be fewer than its sessions. */
     private static final String COMMANDS = """

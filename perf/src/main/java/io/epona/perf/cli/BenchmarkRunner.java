@@ -1,6 +1,7 @@
 package io.epona.perf.cli;
 
 import io.epona.perf.driver.BenchmarkDriver;
+import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.load.BenchmarkProgressListener;
 import io.epona.perf.load.BenchmarkProgressListener.Stage;
 import io.epona.perf.load.BenchmarkProgressListener.Tick;
@@ -16,15 +17,21 @@ import io.epona.perf.provider.BrokerProcess;
 import io.epona.perf.provider.ProxiedConnections;
 import io.epona.perf.report.LatencyIntervalLog;
 import io.epona.perf.result.BenchmarkResult;
+import io.epona.perf.result.LatencySecond;
 import io.epona.perf.result.LatencySummary;
 import io.epona.perf.workload.BenchmarkWorkload;
+import io.epona.perf.workload.ProducerSettings;
+import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeoutException;
 
 /** Runs a workload against a target and assembles the complete {@link BenchmarkResult}. */
 final class BenchmarkRunner {
@@ -62,8 +69,14 @@ final class BenchmarkRunner {
         String startedAt = BenchmarkClock.timestamp();
         BrokerUsage usage = new BrokerUsage();
         int number = ThreadLocalRandom.current().nextInt(1, Integer.MAX_VALUE);
+        Map<String, Object> provider = new LinkedHashMap<>(target.describe());
+        if (confirmsEarly(new MeasurementContext(workload, number))) {
+            provider.put(BenchmarkResult.CONFIRMS_EARLY, true);
+        }
+        List<LatencySecond> seconds = new ArrayList<>();
         BenchmarkProgressListener all = tick -> {
             usage.onTick(tick);
+            addSecond(seconds, tick);
             for (BenchmarkProgressListener watcher : watchers) {
                 BenchmarkProgressListener.giveWay();
                 watcher.onTick(tick);
@@ -76,7 +89,7 @@ final class BenchmarkRunner {
                 label,
                 startedAt,
                 arguments,
-                target.describe(),
+                provider,
                 workload.toMap(),
                 machine,
                 outcome.throughput(),
@@ -86,7 +99,35 @@ final class BenchmarkRunner {
                 usage.toMap(),
                 outcome.warmUp(),
                 outcome.cpu(),
-                LatencySummary.of(outcome.quietDeliveries()));
+                LatencySummary.of(outcome.quietDeliveries()),
+                seconds);
+    }
+
+    /** The presets configure the clients of their own brokers. A commit is never confirmed early. */
+    private boolean confirmsEarly(MeasurementContext context) throws Exception {
+        ProducerSettings producers = context.workload().producerSettings();
+        if (target.broker().isPresent() || !producers.isPersistent() || producers.batch() > 0) {
+            return false;
+        }
+        BenchmarkDriver driver = target.driver(context.workload());
+        try {
+            return driver.confirmsEarly(context);
+        } catch (JMSException | JMSRuntimeException | ExecutionException | TimeoutException e) {
+            // The provider may lack transactions. The measurement meets any other cause too, and reports it.
+            return false;
+        }
+    }
+
+    private static void addSecond(List<LatencySecond> seconds, Tick tick) {
+        if (tick.stage() == Stage.WARM_UP) {
+            // CPU steal may have sent the measurement back to its warm-up.
+            seconds.clear();
+        } else if (tick.sends().getTotalCount() + tick.deliveries().getTotalCount() > 0) {
+            seconds.add(new LatencySecond(
+                    tick.sends().getEndTimeStamp(),
+                    tick.sends().getMaxValue(),
+                    tick.deliveries().getMaxValue()));
+        }
     }
 
     /** Runs the workload, and writes the HdrHistogram log next to where the result file will be. */

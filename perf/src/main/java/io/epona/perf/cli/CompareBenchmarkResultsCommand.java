@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -25,7 +26,7 @@ final class CompareBenchmarkResultsCommand implements Callable<Integer> {
     @Spec
     private CommandSpec spec;
 
-    @Parameters(paramLabel = "FILE", arity = "2..*", description = "Result files; the first is the baseline.")
+    @Parameters(paramLabel = "FILE", arity = "1..*", description = "Result files; the first is the baseline.")
     private List<Path> files;
 
     @Option(
@@ -37,14 +38,29 @@ final class CompareBenchmarkResultsCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        List<BenchmarkResult> results = new ArrayList<>();
-        for (Path file : files) {
-            results.add(BenchmarkResult.read(file));
-        }
+        List<BenchmarkResult> results = read();
         spec.commandLine().getOut().print(ResultComparison.table(results).text());
+        ResultComparison.warnings(results).forEach(spec.commandLine().getOut()::println);
         Files.writeString(html, HtmlReport.page(results));
         spec.commandLine().getOut().println("page: " + html);
         spec.commandLine().getOut().flush();
         return PerfExitCode.DONE;
+    }
+
+    /** Results with the same label are named after their files instead. */
+    private List<BenchmarkResult> read() throws IOException {
+        List<BenchmarkResult> results = new ArrayList<>();
+        for (Path file : files) {
+            results.add(BenchmarkResult.read(file));
+        }
+        List<String> labels = results.stream().map(BenchmarkResult::label).toList();
+        List<Path> names = files.stream().map(Path::getFileName).toList();
+        for (int i = 0; i < results.size(); i++) {
+            if (Collections.frequency(labels, labels.get(i)) > 1) {
+                Path name = Collections.frequency(names, names.get(i)) > 1 ? files.get(i) : names.get(i);
+                results.set(i, results.get(i).withLabel(name.toString().replaceFirst("\\.json$", "")));
+            }
+        }
+        return results;
     }
 }

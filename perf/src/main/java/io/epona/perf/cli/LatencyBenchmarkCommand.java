@@ -11,6 +11,7 @@ import io.epona.perf.provider.PresetRegistry;
 import io.epona.perf.provider.ProviderException;
 import io.epona.perf.provider.ProviderPreset;
 import io.epona.perf.report.ProgressPrinter;
+import io.epona.perf.report.TextReport;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.DeliveryCheckResult;
 import io.epona.perf.result.WarmUpResult;
@@ -21,8 +22,10 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import org.HdrHistogram.Histogram;
 import picocli.CommandLine.Command;
@@ -31,11 +34,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The {@code latency} command: plots latency by percentile at a fixed rate, beside the machine's floor. */
+/** The {@code latency} command: plots latency by percentile and over time at a fixed rate, beside the machine's floor. */
 @Command(
         name = "latency",
         sortOptions = false,
-        description = "Measures and plots the latency of persistent 1 KiB messages at a fixed rate, up to p99.99,"
+        description = "Measures and plots the latency of persistent messages at a fixed rate, up to p99.99,"
                 + " beside a bare round trip with an fsync. The exit code is that of the first run that was not good.")
 final class LatencyBenchmarkCommand implements Callable<Integer> {
     /** Each round has new connections, for which the JIT compilers replace some code. */
@@ -51,7 +54,7 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description = "The presets to measure (default: epona,epona-cluster). With --url, the one preset that"
-                    + " provides the client (default: epona).")
+                    + " provides the client (default: epona). Among several URLs, Epona's always have its own.")
     private List<String> providers;
 
     @Mixin
@@ -63,6 +66,14 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
             defaultValue = "2000",
             description = "Messages per second (default: ${DEFAULT-VALUE}).")
     private int ratePerS;
+
+    @Option(
+            names = "--size",
+            paramLabel = "SIZE",
+            defaultValue = "1k",
+            description =
+                    "Body size in bytes: 100, 64k, 100-2000, or a mix such as 200:90,64k:10 (default: ${DEFAULT-VALUE}).")
+    private String size;
 
     @Option(
             names = "--window",
@@ -96,7 +107,8 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
             names = "--out",
             paramLabel = "DIR",
             defaultValue = "perf-results/latency",
-            description = "Directory for latency.md, latency.svg and each run's result (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Directory for latency.html, its table and plots, and each run's result (default: ${DEFAULT-VALUE}).")
     private Path out;
 
     @Option(
@@ -112,36 +124,55 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         require(ratePerS >= 1, "rate=" + ratePerS + " minimum=1");
         require(rounds >= 1, "rounds=" + rounds + " minimum=1");
-        long durationMs = workload(1).durations().durationMs();
+        require(!size.contains(" "), "size=" + size);
+        BenchmarkWorkload workload = workload(1);
         List<ProviderPreset> presets = presets();
         curves = new LatencyCurves(conditions());
         Files.createDirectories(out);
         Files.createDirectories(data);
         if (running.isGiven()) {
-            try (BenchmarkTarget target = running.connect(presets.get(0))) {
-                // A wrong address, password or permission ends the command before the floor has taken its minutes.
-                target.driver(workload(1)).checkReady();
-                DeliveryCheckResult trial = new BenchmarkRunner(target, data, List.of())
-                        .run(WorkloadOptions.parse("--messages 1 --warmup 0"), target.name(), List.of())
-                        .deliveryCheck();
-                if (!trial.isGood()) {
-                    throw new PerfCommandException(PerfExitCode.NOT_VERIFIED, trial.text(), null);
-                }
-                measureFloor(durationMs);
-                measure(target);
-            }
+            measureRunningBrokers(presets.get(0), workload);
         } else {
             running.requireUnused();
-            measureFloor(durationMs);
+            measureFloor(workload);
             for (ProviderPreset preset : presets) {
                 try (BenchmarkTarget target = BenchmarkTarget.start(preset, data)) {
-                    measure(target);
+                    measure(target, target.name());
                 }
             }
         }
         spec.commandLine().getOut().println(curves.markdown() + "results: " + out);
         spec.commandLine().getOut().flush();
         return exitCode;
+    }
+
+    private void measureRunningBrokers(ProviderPreset preset, BenchmarkWorkload workload) throws Exception {
+        Map<String, BenchmarkTarget> targets = new LinkedHashMap<>();
+        try {
+            for (int i = 0; i < running.brokerCount(); i++) {
+                BenchmarkTarget target = running.connect(preset, i);
+                // The name of a factory's class would not fit into the table.
+                String name = target.name().substring(target.name().lastIndexOf('.') + 1);
+                if (running.brokerCount() > 1) {
+                    name = (name + " " + running.addressOf(i)).strip();
+                }
+                targets.put(targets.containsKey(name) ? name + " " + (i + 1) : name, target);
+                // A wrong address, password or permission ends the command before the floor has taken its minutes.
+                target.driver(workload).checkReady();
+                DeliveryCheckResult trial = new BenchmarkRunner(target, data, List.of())
+                        .run(WorkloadOptions.parse("--messages 1 --warmup 0 --size " + size), name, List.of())
+                        .deliveryCheck();
+                if (!trial.isGood()) {
+                    throw new PerfCommandException(PerfExitCode.NOT_VERIFIED, trial.text(), null);
+                }
+            }
+            measureFloor(workload);
+            for (Map.Entry<String, BenchmarkTarget> target : targets.entrySet()) {
+                measure(target.getValue(), target.getKey());
+            }
+        } finally {
+            targets.values().forEach(BenchmarkTarget::close);
+        }
     }
 
     private List<ProviderPreset> presets() throws PerfCommandException, ProviderException {
@@ -162,8 +193,9 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
     private List<String> conditions() {
         String load = String.format(
                 Locale.ROOT,
-                "%,d persistent messages of 1 KiB per second, sent %s, in %d %s of %s s.",
+                "%,d persistent messages of %s per second, sent %s, in %d %s of %s s.",
                 ratePerS,
+                size.matches("\\d+k") ? size.replace("k", " KiB") : size + " bytes",
                 window == 0 ? "blocking" : "asynchronously",
                 rounds,
                 rounds == 1 ? "round" : "rounds",
@@ -173,7 +205,8 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
     }
 
     private BenchmarkWorkload workload(int round) throws PerfCommandException {
-        String options = "--rate " + ratePerS + " --window " + window + " --duration " + durationS;
+        String options = "--rate " + ratePerS + " --window " + window + " --size " + (size.equals("1k") ? "1024" : size)
+                + " --duration " + durationS;
         if (round == 1 && !running.isGiven()) {
             return WorkloadOptions.parse(options + " --warmup " + warmupS);
         }
@@ -184,15 +217,21 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
         return WorkloadOptions.parse(options + " --warmup " + settleS + " --messages " + unreachedLimit);
     }
 
-    private void measureFloor(long durationMs) throws IOException {
+    private void measureFloor(BenchmarkWorkload workload) throws IOException {
+        long durationMs = workload.durations().durationMs();
+        // The floor is a lower bound.
+        int length =
+                Math.min(workload.messageSettings().sizes().smallest(), HardwareLimitsBenchmark.MAX_MESSAGE_LENGTH);
         spec.commandLine().getErr().println("measuring the floor");
         spec.commandLine().getErr().flush();
-        new HardwareLimitsBenchmark(data, Math.min(durationMs, FLOOR_WARMUP_MS), ratePerS).scheduledDurableLoopback();
+        new HardwareLimitsBenchmark(data, Math.min(durationMs, FLOOR_WARMUP_MS), ratePerS)
+                .scheduledDurableLoopback(length);
         for (int round = 1; round <= rounds; round++) {
             CpuMeter cpu = new CpuMeter(List.of());
             long ownNs = cpu.clientNs();
             MachineCpuTime start = MachineCpuTime.read();
-            Histogram latencies = new HardwareLimitsBenchmark(data, durationMs, ratePerS).scheduledDurableLoopback();
+            Histogram latencies =
+                    new HardwareLimitsBenchmark(data, durationMs, ratePerS).scheduledDurableLoopback(length);
             MachineCpuTime end = MachineCpuTime.read();
             double stealShare = (end.stealPerCpuNs() - start.stealPerCpuNs()) / (durationMs * 1e6);
             double foreignShare = end.foreignShareSince(start, cpu.clientNs() - ownNs);
@@ -200,26 +239,24 @@ final class LatencyBenchmarkCommand implements Callable<Integer> {
         }
     }
 
-    private void measure(BenchmarkTarget target) throws Exception {
+    private void measure(BenchmarkTarget target, String name) throws Exception {
         List<String> arguments = spec.commandLine().getParseResult().originalArgs();
         ProgressPrinter progress = new ProgressPrinter(spec.commandLine().getErr());
         BenchmarkRunner runner = new BenchmarkRunner(target, data, arguments);
-        // The name of a factory's class would not fit into the legend.
-        String name = target.name().substring(target.name().lastIndexOf('.') + 1);
         for (int round = 1; round <= rounds; round++) {
-            Path file = out.resolve(name + "-" + round + ".json");
+            Path file = out.resolve(name.replaceAll("[^\\w.$-]+", "-") + "-" + round + ".json");
             BenchmarkResult result =
                     runner.runLogged(workload(round), name + " round " + round, List.of(progress), file);
             result.writeTo(file);
             if (!result.deliveryCheck().isGood()) {
                 spec.commandLine().getErr().println(result.deliveryCheck().text());
-                spec.commandLine().getErr().flush();
             }
+            TextReport.warnings(result).forEach(spec.commandLine().getErr()::println);
+            spec.commandLine().getErr().flush();
             curves.add(name, result);
             exitCode = exitCode == PerfExitCode.DONE ? PerfExitCode.of(result) : exitCode;
             // After each round, so that an interrupted benchmark leaves what it has measured.
-            Files.writeString(out.resolve("latency.md"), curves.markdown());
-            Files.writeString(out.resolve("latency.svg"), curves.svg());
+            curves.writeTo(out);
         }
     }
 }

@@ -3,6 +3,7 @@ package io.epona.perf.cli;
 import io.epona.perf.driver.MeasurementContext;
 import io.epona.perf.provider.BenchmarkTarget;
 import io.epona.perf.provider.ConnectionFactorySpec;
+import io.epona.perf.provider.PresetRegistry;
 import io.epona.perf.provider.ProviderException;
 import io.epona.perf.provider.ProviderPreset;
 import io.epona.perf.result.Secrets;
@@ -14,6 +15,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -23,6 +26,9 @@ import picocli.CommandLine.Spec;
 /** The options for a broker that the harness does not start: its client, its address and the login. */
 final class RunningBrokerOptions {
     private static final String URL_VARIABLE = "EPONA_URL";
+    private static final String EPONA = "epona";
+    private static final Pattern EPONA_URL = Pattern.compile("epona(\\+\\w+)?://");
+    private static final Pattern ADDRESS = Pattern.compile("//(?:.*@)?([\\w.:\\[\\]-]+)");
     /** A word of its own, so that a permission can match it. Some other providers allow no dot in a name. */
     private static final String EPONA_PREFIX = "perf.";
 
@@ -34,8 +40,10 @@ final class RunningBrokerOptions {
             names = "--url",
             paramLabel = "URL",
             arity = "0..1",
-            description = "URL of a running broker; without a value, that of the environment variable EPONA_URL.")
-    private String url;
+            fallbackValue = "",
+            description = "URL of a running broker; without a value, that of the environment variable EPONA_URL."
+                    + " The command latency takes several.")
+    private List<String> urls = new ArrayList<>();
 
     @Mixin
     private LoginOptions login = new LoginOptions();
@@ -71,7 +79,7 @@ final class RunningBrokerOptions {
 
     /** Whether these options name a broker. */
     boolean isGiven() {
-        return url != null || factory != null;
+        return !urls.isEmpty() || factory != null;
     }
 
     boolean hasFactory() {
@@ -93,27 +101,61 @@ final class RunningBrokerOptions {
         }
     }
 
+    /** The number of brokers that these options name, if {@link #isGiven}. */
+    int brokerCount() {
+        return Math.max(1, urls.size());
+    }
+
     /** @param preset provides the client, unless {@code --factory} does */
     BenchmarkTarget connect(ProviderPreset preset) throws PerfCommandException, ProviderException, IOException {
-        ConnectionFactorySpec spec = login.addTo(
-                factory == null
-                        ? specOf(preset)
-                        : new ConnectionFactorySpec(files(), factory, url(), properties, lookup));
+        if (urls.size() > 1) {
+            throw new PerfCommandException(PerfExitCode.USAGE, "only the command latency takes several --url", null);
+        }
+        return connect(preset, 0);
+    }
+
+    /** Targets one of the brokers. Among several, one with Epona's URL has Epona's client, whatever the others have. */
+    BenchmarkTarget connect(ProviderPreset preset, int index)
+            throws PerfCommandException, ProviderException, IOException {
+        String url = url(index);
+        if (urls.size() > 1
+                && EPONA_URL.matcher(url).lookingAt()
+                && (factory != null || !preset.name().startsWith(EPONA))) {
+            ProviderPreset epona = PresetRegistry.named(EPONA);
+            return borrow(epona, epona.factory(url));
+        }
+        return factory == null
+                ? borrow(preset, specOf(preset, url))
+                : borrow(null, new ConnectionFactorySpec(files(), factory, url, properties, lookup));
+    }
+
+    /** The host and port of a broker's URL, which tell it from the others; empty if the URL has none. */
+    String addressOf(int index) throws PerfCommandException {
+        Matcher address = ADDRESS.matcher(url(index).split("\\?", 2)[0]);
+        return address.find() ? address.group(1) : "";
+    }
+
+    /** @param preset null for {@code --factory} */
+    private BenchmarkTarget borrow(ProviderPreset preset, ConnectionFactorySpec client)
+            throws PerfCommandException, IOException {
+        ConnectionFactorySpec spec = login.addTo(client);
         BenchmarkTarget target =
-                factory == null ? BenchmarkTarget.connect(preset, spec) : BenchmarkTarget.connect(factory, spec);
+                preset == null ? BenchmarkTarget.connect(factory, spec) : BenchmarkTarget.connect(preset, spec);
         String defaultPrefix = spec.isEpona() ? EPONA_PREFIX : MeasurementContext.PREFIX;
         target.borrowDestinations(prefix == null ? defaultPrefix : prefix, this::warn);
         return target;
     }
 
-    private ConnectionFactorySpec specOf(ProviderPreset preset) throws PerfCommandException, ProviderException {
-        ConnectionFactorySpec spec = preset.factory(url == null ? preset.url(0) : url());
+    private ConnectionFactorySpec specOf(ProviderPreset preset, String url) throws ProviderException {
+        ConnectionFactorySpec spec = preset.factory(url == null ? preset.url(0) : url);
         Map<String, String> all = new LinkedHashMap<>(spec.properties());
         all.putAll(properties);
         return new ConnectionFactorySpec(spec.jars(), spec.className(), spec.url(), all, spec.lookup());
     }
 
-    private String url() throws PerfCommandException {
+    /** Null without {@code --url}. */
+    private String url(int index) throws PerfCommandException {
+        String url = urls.isEmpty() ? null : urls.get(index);
         String chosen = "".equals(url) ? LoginOptions.variable(URL_VARIABLE) : url;
         if ("".equals(chosen)) {
             throw new PerfCommandException(

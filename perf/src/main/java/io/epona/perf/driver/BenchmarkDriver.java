@@ -12,6 +12,14 @@ public interface BenchmarkDriver {
     /** Returns if all of the broker's nodes are ready for clients, and throws otherwise. */
     void checkReady() throws Exception;
 
+    /**
+     * Whether the client confirms the measurement's sends before the broker has. Called before a measurement with
+     * persistent sends outside transactions. It may use the first destination, and must leave it empty.
+     */
+    default boolean confirmsEarly(MeasurementContext context) throws Exception {
+        return false;
+    }
+
     /** Creates the measurement's destinations, unless the broker creates them on first use. */
     default void createDestinations(MeasurementContext context) throws Exception {}
 

@@ -29,6 +29,9 @@ import org.HdrHistogram.Histogram;
  * measurement runs for about the given time after a short warm-up, on the calling thread and at most one more.
  */
 public final class HardwareLimitsBenchmark {
+    /** The longest message of {@link #scheduledDurableLoopback}. */
+    public static final int MAX_MESSAGE_LENGTH = 4 << 20;
+
     private static final int BLOCK_LENGTH = 1 << 20;
     private static final int WARM_UP = 200;
     private static final int MESSAGE_LENGTH = 1024;
@@ -100,43 +103,46 @@ public final class HardwareLimitsBenchmark {
 
     /** Round-trip latencies of 1 KiB over loopback TCP to an echo thread. Both sides use blocking reads. */
     public Histogram loopback() throws IOException {
-        return loopback(() -> {}, this::measure);
+        return loopback(MESSAGE_LENGTH, () -> {}, this::measure);
     }
 
     /** As {@link #loopback}, with an fsync before each response: the minimum latency of a durable send. */
     public Histogram durableLoopback() throws IOException {
         try (FsyncProbeFile file = FsyncProbeFile.create(directory, MESSAGE_LENGTH)) {
-            return loopback(file::write, this::measure);
+            return loopback(MESSAGE_LENGTH, file::write, this::measure);
         }
     }
 
     /**
      * As {@link #durableLoopback}, but comparable with an open loop: a latency starts at the intended send time, and
      * all messages that are due share one round trip and fsync. Requires a rate.
+     *
+     * @param length of a request, which is what the fsync writes; at most {@link #MAX_MESSAGE_LENGTH}
      */
-    public Histogram scheduledDurableLoopback() throws IOException {
+    public Histogram scheduledDurableLoopback(int length) throws IOException {
         if (intervalNs <= 0) {
             throw new IllegalStateException("a schedule requires a rate");
         }
-        try (FsyncProbeFile file = FsyncProbeFile.create(directory, MESSAGE_LENGTH)) {
-            return loopback(file::write, this::measureFromSchedule);
+        try (FsyncProbeFile file = FsyncProbeFile.create(directory, length)) {
+            return loopback(length, file::write, this::measureFromSchedule);
         }
     }
 
-    private Histogram loopback(Step beforeResponse, Measurement measurement) throws IOException {
+    /** A response has the length of its request, but at most 1 KiB. */
+    private Histogram loopback(int length, Step beforeResponse, Measurement measurement) throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket server = new ServerSocket(0, 1, loopback);
                 Socket near = new Socket(loopback, server.getLocalPort());
                 Socket far = server.accept()) {
             near.setTcpNoDelay(true);
             far.setTcpNoDelay(true);
-            Thread echo = echo(far, beforeResponse);
+            Thread echo = echo(far, length, beforeResponse);
             DataInputStream in = new DataInputStream(near.getInputStream());
             DataOutputStream out = new DataOutputStream(near.getOutputStream());
-            byte[] message = new byte[MESSAGE_LENGTH];
+            byte[] message = new byte[length];
             Histogram histogram = measurement.of(() -> {
                 out.write(message);
-                in.readFully(message);
+                in.readFully(message, 0, Math.min(length, MESSAGE_LENGTH));
             });
             near.shutdownOutput();
             join(echo);
@@ -243,15 +249,15 @@ public final class HardwareLimitsBenchmark {
         return nowNs;
     }
 
-    private static Thread echo(Socket socket, Step beforeResponse) {
+    private static Thread echo(Socket socket, int length, Step beforeResponse) {
         Thread thread = new Thread(
                 () -> {
-                    byte[] message = new byte[MESSAGE_LENGTH];
+                    byte[] message = new byte[length];
                     try (socket) {
                         InputStream in = socket.getInputStream();
-                        while (in.readNBytes(message, 0, MESSAGE_LENGTH) == MESSAGE_LENGTH) {
+                        while (in.readNBytes(message, 0, length) == length) {
                             beforeResponse.run();
-                            socket.getOutputStream().write(message);
+                            socket.getOutputStream().write(message, 0, Math.min(length, MESSAGE_LENGTH));
                         }
                     } catch (IOException e) {
                         // The measuring thread sees the closed connection and reports it.

@@ -3,91 +3,51 @@ package io.epona.perf.report;
 import io.epona.perf.result.LatencySummary;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.HistogramIterationValue;
 
 /** Plots latency by percentile, with both axes logarithmic. */
 public final class LatencyPercentilePlot {
-    private static final int WIDTH = 760;
-    private static final int HEIGHT = 400;
-    private static final int LEFT = 70;
-    private static final int RIGHT = 170;
-    private static final int TOP = 20;
-    private static final int BOTTOM = 40;
     private static final int TICKS_PER_HALF = 5;
-    private static final int LEGEND_LINE = 18;
-    private static final String GREY = "#ddd";
     private static final List<String> PERCENTILES = List.of("0", "90", "99", "99.9", "99.99", "99.999", "99.9999");
 
-    private final List<String> names;
-    private final List<Histogram> histograms;
-    private final List<String> caption;
-    private final int decadesRight;
-    private final int lowDecade;
-    private final int highDecade;
+    private LatencyPercentilePlot() {}
 
     /**
-     * Each curve ends at the highest percentile for which it has enough latencies.
+     * Returns an SVG image. Each line ends at the highest percentile for which it has enough latencies.
      *
-     * @param histograms none of them empty
-     * @param caption lines of text below the plot
+     * @param caption sentences below the plot
      */
-    public LatencyPercentilePlot(List<String> names, List<Histogram> histograms, List<String> caption) {
-        this.caption = caption;
-        this.names = names;
-        this.histograms = histograms;
-        double nines = histograms.stream()
-                .mapToDouble(LatencyPercentilePlot::nines)
-                .max()
-                .orElse(1);
-        decadesRight = (int) Math.min(PERCENTILES.size() - 1, Math.max(1, Math.ceil(nines)));
-        lowDecade = (int) Math.floor(Math.log10(histograms.stream()
-                .mapToLong(h -> Math.max(1, h.getMinValue()))
-                .min()
-                .orElse(1)));
-        highDecade = (int) Math.max(
-                lowDecade + 1,
-                Math.ceil(Math.log10(histograms.stream()
-                        .mapToLong(Histogram::getMaxValue)
-                        .max()
-                        .orElse(1))));
+    public static String svg(List<LatencyCurve> curves, List<String> caption) {
+        List<Histogram> all = curves.stream()
+                .flatMap(curve -> Stream.of(curve.sends(), curve.deliveries()))
+                .filter(each -> each.getTotalCount() > 0)
+                .toList();
+        double mostNines =
+                all.stream().mapToDouble(LatencyPercentilePlot::nines).max().orElse(1);
+        int decades = (int) Math.min(PERCENTILES.size() - 1, Math.max(1, Math.ceil(mostNines)));
+        LongStream extremes = all.stream().flatMapToLong(each -> LongStream.of(each.getMinValue(), each.getMaxValue()));
+        LatencyChart chart = new LatencyChart("Latency by percentile", "percentile", extremes, curves, caption);
+        for (int decade = 0; decade <= decades; decade++) {
+            chart.mark((double) decade / decades, PERCENTILES.get(decade) + " %");
+        }
+        for (int i = 0; i < curves.size(); i++) {
+            chart.draw(i, false, points(curves.get(i).sends(), decades));
+            chart.draw(i, true, points(curves.get(i).deliveries(), decades));
+        }
+        return chart.end();
     }
 
-    /** The plot as an SVG image. */
-    public String svg() {
-        int height = HEIGHT + caption.size() * LEGEND_LINE;
-        SvgBuilder svg = new SvgBuilder(WIDTH, height).bar(0, 0, WIDTH, height, "#fff");
-        for (int i = 0; i < caption.size(); i++) {
-            svg.label(LEFT, HEIGHT + i * LEGEND_LINE + 6, "start", caption.get(i));
-        }
-        for (int decade = 0; decade <= decadesRight; decade++) {
-            double x = x(decade);
-            svg.line(x, TOP, x, HEIGHT - BOTTOM, GREY)
-                    .label(x, HEIGHT - BOTTOM + LEGEND_LINE, "middle", PERCENTILES.get(decade) + " %");
-        }
-        for (int decade = lowDecade; decade <= highDecade; decade++) {
-            double y = y(Math.pow(10, decade));
-            svg.line(LEFT, y, WIDTH - RIGHT, y, GREY)
-                    .label(LEFT - 6, y + 4, "end", NumberFormat.ms(Math.pow(10, decade)));
-        }
-        svg.label(LEFT, TOP - 6, "end", "ms");
-        for (int i = 0; i < histograms.size(); i++) {
-            int y = TOP + (i + 1) * LEGEND_LINE;
-            svg.polyline(points(histograms.get(i)), SvgBuilder.colour(i))
-                    .bar(WIDTH - RIGHT + 12, y - 10, 12, 12, SvgBuilder.colour(i))
-                    .label(WIDTH - RIGHT + 30, y, "start", names.get(i));
-        }
-        return svg.end();
-    }
-
-    private List<double[]> points(Histogram histogram) {
+    private static List<double[]> points(Histogram histogram, int decades) {
         List<double[]> points = new ArrayList<>();
-        double last = Math.min(decadesRight, nines(histogram));
+        double last = Math.min(decades, nines(histogram));
         for (HistogramIterationValue value : histogram.percentiles(TICKS_PER_HALF)) {
             double rest = 1 - value.getPercentileLevelIteratedTo() / 100;
             double decade = rest <= 0 ? last : Math.min(last, -Math.log10(rest));
-            long ns = histogram.getValueAtPercentile(100 - 100 * Math.pow(10, -decade));
-            points.add(new double[] {x(decade), y(Math.max(1, ns))});
+            points.add(new double[] {decade / decades, histogram.getValueAtPercentile(100 - 100 * Math.pow(10, -decade))
+            });
             if (decade == last) {
                 break;
             }
@@ -98,14 +58,5 @@ public final class LatencyPercentilePlot {
     /** The highest percentile to plot, as its number of nines: 3 for 99.9 %. */
     private static double nines(Histogram histogram) {
         return -Math.log10(1 - Math.max(0, LatencySummary.highestPercentile(histogram)) / 100);
-    }
-
-    private double x(double decade) {
-        return LEFT + decade * (WIDTH - LEFT - RIGHT) / decadesRight;
-    }
-
-    private double y(double ns) {
-        double share = (Math.log10(ns) - lowDecade) / (highDecade - lowDecade);
-        return HEIGHT - BOTTOM - share * (HEIGHT - TOP - BOTTOM);
     }
 }

@@ -38,10 +38,15 @@ final class SvgBuilder {
         return this;
     }
 
-    /** @param points pairs of x and y */
     SvgBuilder polyline(List<double[]> points, String colour) {
-        text.append("<polyline fill=\"none\" stroke-width=\"2\" stroke=\"")
+        return polyline(points, colour, false);
+    }
+
+    /** @param points pairs of x and y */
+    SvgBuilder polyline(List<double[]> points, String colour, boolean isDashed) {
+        text.append("<polyline fill=\"none\" stroke-width=\"2\" stroke-linejoin=\"round\" stroke=\"")
                 .append(colour)
+                .append(isDashed ? "\" stroke-dasharray=\"5 4" : "")
                 .append("\" points=\"");
         points.forEach(point -> text.append(String.format(Locale.ROOT, "%.1f,%.1f ", point[0], point[1])));
         text.append("\"/>\n");

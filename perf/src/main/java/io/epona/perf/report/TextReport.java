@@ -4,12 +4,32 @@ import io.epona.perf.result.BenchmarkResult;
 import io.epona.perf.result.CpuCost;
 import io.epona.perf.result.LatencySummary;
 import io.epona.perf.result.WarmUpResult;
+import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
 
 /** Formats the result of a measurement for a terminal. */
 public final class TextReport {
+    private static final String EARLY_CONFIRMATIONS = BenchmarkResult.EARLY_CONFIRMATIONS
+            + ": the client confirms a send before the broker has, so the send latencies leave out the broker and its"
+            + " pauses; make the client wait, on Artemis with confirmationWindowSize=10485760 in the URL";
+
     private TextReport() {}
+
+    /** Returns a line for each reason why the figures must not be quoted, which begins with the result's label. */
+    public static List<String> warnings(BenchmarkResult result) {
+        List<String> warnings = new ArrayList<>();
+        if (!result.deliveryCheck().isGood() || result.throughput().isMissed()) {
+            warnings.add(result.caveat());
+        }
+        if (result.confirmsEarly()) {
+            warnings.add(EARLY_CONFIRMATIONS);
+        }
+        if (result.warmUp().isOverloaded()) {
+            warnings.add(overload(result.warmUp()));
+        }
+        return warnings.stream().map(each -> result.label() + ": " + each).toList();
+    }
 
     /** Returns the multi-line report. */
     public static String text(BenchmarkResult result) {
@@ -45,6 +65,9 @@ public final class TextReport {
         if (result.sends().count() == 0 && result.deliveryCheck().isGood()) {
             text.append(
                     "NOTHING MEASURED: no message was sent after the warm-up; lower --warmup, or raise --messages\n");
+        }
+        if (result.confirmsEarly()) {
+            text.append(EARLY_CONFIRMATIONS).append('\n');
         }
         if (result.warmUp().isOverloaded()) {
             text.append(overload(result.warmUp())).append('\n');

@@ -24,6 +24,7 @@ import java.util.Map;
  * @param warmUp the length of the warm-up
  * @param cpu the CPU time per message
  * @param quietDeliveries end-to-end latencies on the quiet queue; empty if there was none
+ * @param seconds the latencies over time, without the seconds in which none ended
  */
 public record BenchmarkResult(
         String label,
@@ -39,9 +40,16 @@ public record BenchmarkResult(
         Map<String, Object> broker,
         WarmUpResult warmUp,
         CpuCost cpu,
-        LatencySummary quietDeliveries) {
+        LatencySummary quietDeliveries,
+        List<LatencySecond> seconds) {
     /** The {@link #caveat} of a measurement on an overloaded machine. */
     public static final String OVERLOADED = "OVERLOADED";
+
+    /** The {@link #caveat} of a measurement whose client has confirmed sends before the broker. */
+    public static final String EARLY_CONFIRMATIONS = "EARLY CONFIRMATIONS";
+
+    /** The field of {@link #provider} that is true in that case. */
+    public static final String CONFIRMS_EARLY = "confirmsEarly";
 
     private static final String FORMAT = "epona-perf-run/1";
 
@@ -58,7 +66,35 @@ public record BenchmarkResult(
         if (throughput.isMissed()) {
             return "MISSED RATE";
         }
+        if (confirmsEarly()) {
+            return EARLY_CONFIRMATIONS;
+        }
         return warmUp.isOverloaded() ? OVERLOADED : "";
+    }
+
+    /** Whether the send latencies leave out the broker. */
+    public boolean confirmsEarly() {
+        return Boolean.TRUE.equals(provider.get(CONFIRMS_EARLY));
+    }
+
+    /** Returns this result under another name. */
+    public BenchmarkResult withLabel(String otherLabel) {
+        return new BenchmarkResult(
+                otherLabel,
+                startedAt,
+                arguments,
+                provider,
+                workload,
+                machine,
+                throughput,
+                sends,
+                deliveries,
+                deliveryCheck,
+                broker,
+                warmUp,
+                cpu,
+                quietDeliveries,
+                seconds);
     }
 
     /** The durability of a send when the provider confirmed it. */
@@ -87,6 +123,7 @@ public record BenchmarkResult(
         map.put("provider", Secrets.hideIn(provider));
         map.put("broker", broker);
         map.put("machine", machine);
+        map.put("seconds", seconds.stream().map(LatencySecond::toMap).toList());
         return map;
     }
 
@@ -113,7 +150,12 @@ public record BenchmarkResult(
                 fields.has("cpuPerMessage") ? CpuCost.of(fields.object("cpuPerMessage")) : new CpuCost(0, 0),
                 fields.has("quietQueueLatency")
                         ? LatencySummary.of(fields.object("quietQueueLatency"))
-                        : LatencySummary.empty());
+                        : LatencySummary.empty(),
+                fields.has("seconds")
+                        ? fields.objects("seconds").stream()
+                                .map(LatencySecond::of)
+                                .toList()
+                        : List.of());
     }
 
     /** Reads a file that {@link #writeTo} wrote. */

@@ -1,5 +1,6 @@
 package io.epona.perf.result;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
@@ -44,6 +45,14 @@ public final class JsonFieldReader {
     public List<String> texts(String name) {
         List<?> list = required(name, List.class);
         return list.stream().map(String::valueOf).toList();
+    }
+
+    /** Returns an array field of objects. */
+    public List<JsonFieldReader> objects(String name) {
+        List<?> list = required(name, List.class);
+        return list.stream()
+                .map(each -> new JsonFieldReader(source, Collections.singletonMap(name, each)).object(name))
+                .toList();
     }
 
     /** Whether there is such a field, and it is not null. */

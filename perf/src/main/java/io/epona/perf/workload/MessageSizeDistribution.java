@@ -63,6 +63,11 @@ public final class MessageSizeDistribution {
         throw new AssertionError("weights do not add up: sizes=" + text);
     }
 
+    /** The smallest possible body size. */
+    public int smallest() {
+        return shares.stream().mapToInt(Share::least).min().orElseThrow();
+    }
+
     /** The largest possible body size. */
     public int largest() {
         return shares.stream().mapToInt(Share::most).max().orElseThrow();

@@ -10,6 +10,7 @@ import io.epona.perf.result.Throughput;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.regex.Pattern;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
@@ -72,6 +73,34 @@ class ResultComparisonTest {
         assertEquals(4, pictures);
         assertTrue(page.contains("epona &lt;b&gt;") && !page.contains("<b>"), "labels are escaped");
         assertFalse(page.replace("http://www.w3.org/2000/svg", "").contains("http"), "nothing is loaded");
+    }
+
+    @Test
+    void shouldKeepLongNamesAndWarningsInsideThePlot() {
+        String warning = "OVERLOADED: " + "other processes took the CPU time, ".repeat(9) + "x".repeat(200) + " end";
+        List<LatencyCurve> curves = List.of(LatencyCurve.empty("n".repeat(150)).add(baseline));
+
+        for (String svg : List.of(
+                LatencyPercentilePlot.svg(curves, List.of(warning)), LatencyTimePlot.svg(curves, List.of(warning)))) {
+            int height = Integer.parseInt(svg.replaceFirst("(?s).*? height=\"(\\d+).*", "$1"));
+            Pattern.compile("y=\"([\\d.]+)\"[^>]*>([^<]*)</text>")
+                    .matcher(svg)
+                    .results()
+                    .forEach(text -> assertTrue(
+                            Double.parseDouble(text.group(1)) < height
+                                    && text.group(2).length() < 100,
+                            text.group()));
+            assertTrue(svg.contains(" end</text>"), svg);
+        }
+    }
+
+    @Test
+    void shouldSayWhenTheLongestLatencyEnded() {
+        String svg = LatencyTimePlot.svg(List.of(LatencyCurve.empty("peer").add(baseline)), List.of());
+
+        assertTrue(
+                svg.contains("peer: the longest latency, 4.00 ms, ended in the second before 1970-01-01T00:00:01Z."),
+                svg);
     }
 
     @Test

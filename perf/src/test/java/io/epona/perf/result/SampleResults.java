@@ -39,6 +39,9 @@ public final class SampleResults {
                 Map.of("cpuPercent", 12.5),
                 new WarmUpResult(7, true, 0, 0),
                 new CpuCost(2_500, 1_500),
-                summary);
+                summary,
+                List.of(
+                        new LatencySecond(1_000, summary.maxNs(), summary.maxNs()),
+                        new LatencySecond(2_000, summary.p50Ns(), 0)));
     }
 }

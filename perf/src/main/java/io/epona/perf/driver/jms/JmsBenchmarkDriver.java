@@ -51,6 +51,16 @@ public final class JmsBenchmarkDriver implements BenchmarkDriver {
     }
 
     @Override
+    public boolean confirmsEarly(MeasurementContext context) throws Exception {
+        boolean isTopic = context.workload().destinations().isTopic();
+        try (Connection connection = producerConnections.call()) {
+            connection.start();
+            return new ConfirmationProbe(connection, namer.name(context.destinationName(0), isTopic), isTopic)
+                    .confirmsEarly(context.workload().producerSettings().window() > 0);
+        }
+    }
+
+    @Override
     public BenchmarkDriverProducer openProducer(MeasurementContext context, Consumer<Exception> onFailure)
             throws Exception {
         Connection connection = producerConnections.call();
