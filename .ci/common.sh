@@ -29,7 +29,7 @@ install_conda() {
 
 # Installs the programs that docs/internals/testing.md lists.
 install_programs() {
-    install_debian chromium prometheus nftables iproute2 curl postgresql slapd python3-qpid-proton python3-stomp ruby-stomp libnet-stomp-perl
+    install_debian chromium nginx-light prometheus nftables iproute2 curl postgresql slapd python3-qpid-proton python3-stomp ruby-stomp libnet-stomp-perl
     install_debian mkdocs mkdocs-material
     # Debian's npm would replace a Node.js from elsewhere.
     command -v node >/dev/null || install_debian nodejs npm

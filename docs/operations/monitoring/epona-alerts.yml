@@ -154,6 +154,16 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.destination }} is stalled: it has consumers, but no message is being acknowledged"
+      # Exclude your own dead-letter queues too, and the queues that a job drains only at times.
+      - alert: EponaQueueWithoutConsumer
+        expr: >-
+          epona_destination_oldest_message_age_seconds{destination=~"queue://.*", destination!~"queue://(DLQ([.].*)?|epona[.]quarantine)"} > 300
+          and epona_destination_consumers == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.destination }} has no consumer, and its oldest message has waited {{ $value | humanizeDuration }}"
       # A peak is meant to be throttled. A backlog that has grown for an hour is no peak.
       - alert: EponaDeliveryRateTooLow
         expr: >-

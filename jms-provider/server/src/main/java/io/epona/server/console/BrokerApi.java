@@ -1,5 +1,6 @@
 package io.epona.server.console;
 
+import static io.epona.protocol.row.Column.Omit.IF_EMPTY;
 import static io.epona.protocol.row.Column.Omit.IF_NULL;
 
 import com.sun.management.UnixOperatingSystemMXBean;
@@ -35,6 +36,7 @@ final class BrokerApi {
             long destinations,
             long messages,
             List<HealthFinding> findings,
+            @Column(omit = IF_EMPTY) List<HealthFinding> warnings,
             @Column(omit = IF_NULL) List<Row> shards)
             implements Row {}
 
@@ -76,6 +78,7 @@ final class BrokerApi {
                 deployment.destinationCount(),
                 deployment.messageCount(),
                 deployment.findings(),
+                deployment.queuesWithoutConsumers(),
                 deployment.shardRows()));
     }
 
@@ -87,6 +90,7 @@ final class BrokerApi {
                 status.destinations().size(),
                 status.messageCount(),
                 HealthFinding.in(status),
+                HealthFinding.queuesWithoutConsumers(status),
                 null));
     }
 

@@ -14,17 +14,17 @@ final class CrossSiteRequestGuard {
 
     private final String ownName;
 
-    private final boolean isLocal;
+    private final boolean checksHostName;
 
     /**
      * Creates the guard of one port.
      *
      * @param ownName the configured host name or address of the port
-     * @param isLocal whether the port is bound to loopback, where it may have no authentication; on other addresses,
-     *     the TLS certificate restricts the host names
+     * @param checksHostName whether other names are rejected, which stops DNS rebinding. A port with TLS and logins
+     *     needs no such check: a browser has neither a valid certificate nor credentials for the attacker's name.
      */
-    CrossSiteRequestGuard(String ownName, boolean isLocal) {
-        this.isLocal = isLocal;
+    CrossSiteRequestGuard(String ownName, boolean checksHostName) {
+        this.checksHostName = checksHostName;
         this.ownName = ownName.toLowerCase(Locale.ROOT);
     }
 
@@ -35,7 +35,7 @@ final class CrossSiteRequestGuard {
             return;
         }
         String name = PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
-        if (isLocal && !ADDRESS.matcher(name).matches() && !name.equals("localhost") && !name.equals(ownName)) {
+        if (checksHostName && !ADDRESS.matcher(name).matches() && !name.equals("localhost") && !name.equals(ownName)) {
             throw new HttpException(
                     HttpException.FORBIDDEN, "Host header must be an IP address, localhost or http.host: host=" + host);
         }

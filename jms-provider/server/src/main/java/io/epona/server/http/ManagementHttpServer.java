@@ -142,8 +142,10 @@ public final class ManagementHttpServer implements AutoCloseable {
         List<HttpRoute> routes = new ArrayList<>(new HttpHealthProbes(local).routes());
         routes.add(new PrometheusMetricsHandler(local, process, true).route());
         routes.addAll(more);
+        boolean isSecured =
+                tls.isPresent() && configuration.has(ConfigKey.USERS) && !configuration.flag(ConfigKey.ANONYMOUS);
         HttpRouter router = new HttpRouter(
-                new CrossSiteRequestGuard(host, isLocal),
+                new CrossSiteRequestGuard(host, isLocal && !isSecured),
                 connections,
                 routes,
                 configuration.integer(ConfigKey.MAX_MESSAGE_SIZE));

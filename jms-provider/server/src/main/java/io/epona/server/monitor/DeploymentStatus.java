@@ -53,6 +53,14 @@ public record DeploymentStatus(ShardOverview overview, SortedMap<Integer, Broker
         return findings;
     }
 
+    /** See {@link HealthFinding#queuesWithoutConsumers}. */
+    public List<HealthFinding> queuesWithoutConsumers() {
+        List<HealthFinding> warnings = new ArrayList<>();
+        snapshots.forEach((shard, snapshot) -> HealthFinding.queuesWithoutConsumers(snapshot)
+                .forEach(warning -> warnings.add(warning.onShard(shard))));
+        return warnings;
+    }
+
     /** The JSON form of each shard; a reachable one has its {@code status}. */
     public List<Row> shardRows() {
         return overview.status().shards().stream()

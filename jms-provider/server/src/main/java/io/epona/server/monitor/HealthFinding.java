@@ -14,6 +14,7 @@ import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -55,6 +56,8 @@ public record HealthFinding(
     /** Caps the number of findings, since a broker may have very many queues. */
     private static final int LIMIT = 100;
 
+    private static final int WARNING_LIMIT = 10;
+
     /** A finding for the command line only. */
     public HealthFinding(String subject, String problem, String remedy) {
         this(subject, problem, remedy, "");
@@ -90,6 +93,28 @@ public record HealthFinding(
             addDestination(destination, findings);
         }
         return findings.size() <= LIMIT ? findings : findings.subList(0, LIMIT);
+    }
+
+    /**
+     * Returns the queues whose messages have long had no consumer, the longest wait first. That is normal for some
+     * queues, so they are warnings and not problems.
+     */
+    public static List<HealthFinding> queuesWithoutConsumers(BrokerStatusSnapshot snapshot) {
+        return snapshot.destinations().stream()
+                .filter(row -> row.oldestMs() > STALLED_MS && row.consumers() == 0)
+                .filter(row -> !row.destination().startsWith(TOPIC)
+                        && !row.isDeadLetterQueue()
+                        && row.paused().isEmpty())
+                .sorted(Comparator.comparingLong(DestinationRow::oldestMs).reversed())
+                .limit(WARNING_LIMIT)
+                .map(row -> new HealthFinding(
+                        row.destination(),
+                        "has no consumer: messages=" + row.messages() + " oldest=" + time(row.oldestMs()),
+                        "check its application, unless that runs only at times",
+                        row.destination() + " has no consumer. It holds " + count(row.messages(), "message")
+                                + ", and the oldest has waited " + duration(row.oldestMs())
+                                + ". Check its application, unless that runs only at times."))
+                .toList();
     }
 
     private static void addBroker(StatusRow status, List<HealthFinding> findings) {

@@ -132,7 +132,10 @@ public final class StatusCommand implements Callable<Integer> {
     }
 
     private static List<HealthFinding> warningsIn(BrokerStatusSnapshot status) {
-        return status.cluster().map(ClusterHealthFindings::warningsIn).orElse(List.of());
+        List<HealthFinding> warnings = new ArrayList<>();
+        status.cluster().map(ClusterHealthFindings::warningsIn).ifPresent(warnings::addAll);
+        warnings.addAll(HealthFinding.queuesWithoutConsumers(status));
+        return warnings;
     }
 
     /** Builds a table with a column for each reachable shard. */

@@ -22,7 +22,8 @@ const destinationColumn = { title: "Destination", name: true, show: (row) => lin
 // A shard of an older release reports no protocol.
 const protocolColumn = { title: "Protocol", show: (row) => row.protocol ?? "epona" };
 
-const progressColumns = [
+const deliveryColumns = [
+    { title: "Selector", name: true, show: (row) => row.selector ? h("code", {}, row.selector) : "–" },
     { title: "Since", show: (row) => time(row.sinceMs) },
     { title: "Prefetched", number: true, show: (row) => count(row.prefetched) },
     { title: "Unacknowledged", number: true, show: (row) => count(row.unacknowledged) },
@@ -36,7 +37,7 @@ export const consumerColumns = [
     { title: "Address", show: addressOf },
     protocolColumn,
     { title: "Name", name: true, show: (row) => row.name || "–" },
-    ...progressColumns,
+    ...deliveryColumns,
 ];
 
 function closeButton(row) {
@@ -134,8 +135,7 @@ export function connectionPage(id) {
             table([
                 destinationColumn,
                 { title: "Subscription", name: true, show: (each) => each.subscription || "–" },
-                { title: "Selector", name: true, show: (each) => each.selector ? h("code", {}, each.selector) : "–" },
-                ...progressColumns,
+                ...deliveryColumns,
             ], consumers.slice(0, 500)));
     } };
 }

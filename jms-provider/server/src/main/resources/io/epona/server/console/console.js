@@ -55,9 +55,13 @@ function overview() {
         const seconds = before?.starts === starts ? (status.nowMs - before.nowMs) / 1000 : 0;
         const rate = (name) => seconds > 0 ? Math.round((total(name) - total(name, before.brokers)) / seconds) : null;
         const findings = now.findings;
+        const warnings = now.warnings ?? [];
+        const isHealthy = findings.length + warnings.length === 0;
         render(summary,
-            h("h1", {}, findings.length === 0 ? "Healthy" : "Needs attention"),
-            findings.length === 0 ? h("p", { class: "well" }, "No problems found.") : findingList(findings),
+            h("h1", {}, isHealthy ? "Healthy" : "Needs attention"),
+            isHealthy ? h("p", { class: "well" }, "No problems found.") : null,
+            findings.length > 0 ? findingList(findings) : null,
+            warnings.length > 0 ? h("div", { class: "warnings" }, findingList(warnings)) : null,
             h("div", { class: "tiles" },
                 tile("in per second", count(rate("received"))),
                 tile("out per second", count(rate("acknowledged"))),

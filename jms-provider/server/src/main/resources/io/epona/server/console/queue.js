@@ -135,42 +135,46 @@ function deletion(uri) {
 
 /** The bulk actions on all messages that match the list's selector. */
 function actions(queue, uri, messages) {
-    const selection = () => messages.selector() ? `the messages of ${uri} matching ${messages.selector()}` : `all messages of ${uri}`;
-    const back = action("Send back…", async () => {
-        if (!await confirmDialog(`Send ${selection()} back to their original queues?`, "Send back")) {
+    /** @param run gets the selector, and a phrase for the messages that it selects */
+    const bulk = (name, run, style) => action(name, async () => {
+        const selector = await messages.showSelection();
+        return run(selector, selector ? `the messages of ${uri} matching ${selector}` : `all messages of ${uri}`);
+    }, style);
+    const back = bulk("Send back…", async (selector, selection) => {
+        if (!await confirmDialog(`Send ${selection} back to their original queues?`, "Send back")) {
             return null;
         }
-        const done = await callApi("messages/return", { queue, selector: messages.selector() }, "POST");
+        const done = await callApi("messages/return", { queue, selector }, "POST");
         await messages.load();
         return `${count(done.returned)} sent back`;
     }, "main");
     back.hidden = true;
     messages.showOrigins = (isShown) => { back.hidden = !isShown; };
     return h("div", { class: "bar" }, needs("browse", back),
-        action("Move…", async () => {
-            const target = await confirmDialog(`Move ${selection()} to which queue?`, "Move", "target queue name");
+        bulk("Move…", async (selector, selection) => {
+            const target = await confirmDialog(`Move ${selection} to which queue?`, "Move", "target queue name");
             if (!target) {
                 return null;
             }
-            const done = await callApi("messages/move", { queue, target, selector: messages.selector() }, "POST");
+            const done = await callApi("messages/move", { queue, target, selector }, "POST");
             await messages.load();
             return `${count(done.moved)} moved, ${count(done.leftInFlight)} left in flight`;
         }),
-        action("Replay…", async () => {
-            const from = await confirmDialog(`Replay ${selection()} from which time? The available history depends on retentionMs.`,
+        bulk("Replay…", async (selector, selection) => {
+            const from = await confirmDialog(`Replay ${selection} from which time? The available history depends on retentionMs.`,
                 "Replay", "-2h, or 2026-12-19T10:00:00Z");
             if (!from) {
                 return null;
             }
-            const done = await callApi("messages/replay", { queue, from, selector: messages.selector() }, "POST");
+            const done = await callApi("messages/replay", { queue, from, selector }, "POST");
             await messages.load();
             return `${count(done.replayed)} replayed`;
         }),
-        action("Purge…", async () => {
-            if (!await confirmDialog(`Remove ${selection()}? This cannot be undone.`, "Remove")) {
+        bulk("Purge…", async (selector, selection) => {
+            if (!await confirmDialog(`Remove ${selection}? This cannot be undone.`, "Remove")) {
                 return null;
             }
-            const done = await callApi("messages/purge", { queue, selector: messages.selector() }, "POST");
+            const done = await callApi("messages/purge", { queue, selector }, "POST");
             await messages.load();
             return `${count(done.purged)} removed, ${count(done.leftInFlight)} left in flight`;
         }, "danger"));
@@ -200,11 +204,20 @@ export function messageList(source) {
     };
     const previous = action("Previous", step(-PAGE));
     const next = action("Next", step(PAGE));
-    const find = action("Show", async () => {
+    const show = async () => {
         selector = search.value.trim();
         offset = 0;
         await load();
-    });
+    };
+    const find = action("Show", show);
+    /** Returns the selector in the field, once the list shows it, so that a bulk action affects what the user sees. */
+    const showSelection = async () => {
+        const typed = search.value.trim();
+        if (typed !== selector) {
+            await show();
+        }
+        return typed;
+    };
     search.addEventListener("keydown", (event) => event.key === "Enter" && find.click());
     /** Loads the first page once the user is known to have the permission. */
     const permit = (mayRead) => {
@@ -215,7 +228,7 @@ export function messageList(source) {
         }
     };
     return { root: h("section", {}, h("div", { class: "bar" }, search, find, previous, next, from), list),
-        load, permit, selector: () => selector };
+        load, permit, showSelection };
 }
 
 function message(source, row, load) {

@@ -54,7 +54,7 @@ export function subscriptionPage(subject) {
     const title = subscriptionLink(key).textContent;
     const messages = messageList({ browse: "subscriptions/messages", purge: "subscriptions/purge", key });
     const purge = action("Purge…", async () => {
-        const selector = messages.selector();
+        const selector = await messages.showSelection();
         const selection = selector ? `the messages of ${title} matching ${selector}` : `all messages of ${title}`;
         if (!await confirmDialog(`Remove ${selection}? This cannot be undone.`, "Remove")) {
             return null;

@@ -34,6 +34,11 @@ record AlertCase(List<String> alerts, Set<Topology> topologies, Fault fault, Str
                     EACH,
                     ClientFaults::stopAcknowledging,
                     "epona_destination_oldest_message_age_seconds"),
+            row(
+                    "QueueWithoutConsumer",
+                    EACH,
+                    ClientFaults::sendToNobody,
+                    "epona_destination_oldest_message_age_seconds"),
             row("DeliveryRateTooLow", EACH, ClientFaults::exceedDeliveryRate, "epona_destination_messages"),
             row("ProducersWait", EACH, ClientFaults::sendToFullQueue),
             row("TransactionInDoubt", EACH, ClientFaults::prepareBranch, "epona_oldest_prepared_branch_age_seconds"),

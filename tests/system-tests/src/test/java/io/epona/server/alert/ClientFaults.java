@@ -61,6 +61,10 @@ final class ClientFaults {
         receiveOne(deployment, createQueue(deployment), 3);
     }
 
+    static void sendToNobody(MonitoredDeployment deployment) {
+        deployment.run("send queue://" + createQueue(deployment) + " --count 3");
+    }
+
     /** The broker itself measures the 30 s after which a consumer is slow, so this advances its clock. */
     static void stopAcknowledgingForAMinute(MonitoredDeployment deployment) throws Exception {
         // A consumer is slow only while messages wait beyond its prefetch.

@@ -88,11 +88,13 @@ class ConsoleBrowserTest {
         status.put("oldestPreparedMs", TimeUnit.HOURS.toMillis(2));
         Map<String, Object> letters = well.destinations().get(0).toMap();
         letters.putAll(Map.of("destination", "queue://DLQ.orders", "messages", 48_211L, "deadLetterQueue", true));
+        Map<String, Object> unread = well.destinations().get(0).toMap();
+        unread.putAll(Map.of("messages", 12L, "oldestMs", TimeUnit.HOURS.toMillis(3)));
         Map<String, Object> slow =
                 Map.of("destination", "queue://orders", "address", "10.0.0.7:40112", "unacknowledged", 1_000L);
         return new BrokerStatusSnapshot(
                 status,
-                List.of(ReportType.DESTINATIONS.read(letters)),
+                List.of(ReportType.DESTINATIONS.read(letters), ReportType.DESTINATIONS.read(unread)),
                 List.of(ReportType.SLOW_CONSUMERS.read(slow)),
                 Optional.empty(),
                 Optional.empty());
@@ -112,8 +114,11 @@ class ConsoleBrowserTest {
             browser.open(rig.url());
             browser.awaitText("Needs attention");
 
-            for (String problem :
-                    List.of("has 1 slow consumer.", "the oldest 2 hours ago.", "holds 48,211 dead letters.")) {
+            for (String problem : List.of(
+                    "has 1 slow consumer.",
+                    "the oldest 2 hours ago.",
+                    "holds 48,211 dead letters.",
+                    "has no consumer.")) {
                 Object bottom = browser.value("[...document.querySelectorAll('.findings li')].find((each) =>"
                         + " each.innerText.includes('" + problem + "')).getBoundingClientRect().bottom < innerHeight");
                 assertEquals(true, bottom, problem);

@@ -12,6 +12,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.http.HttpBrokerFixture;
 import io.epona.testing.Full;
 import jakarta.jms.JMSContext;
+import jakarta.jms.Queue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -114,6 +115,29 @@ class ConsoleFormsBrowserTest {
                     "9,007,199,254,740,993",
                     browser.value("Promise.all([import('./exact.js'), import('./page.js')])"
                             + ".then(([exact, page]) => page.count(exact.parseJson('[9007199254740993]')[0]))"));
+        }
+    }
+
+    @Test
+    void shouldPurgeByASelectorThatWasOnlyTyped() throws Exception {
+        try (HttpBrokerFixture rig = new HttpBrokerFixture(null).start();
+                JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
+            Queue orders = context.createQueue("orders");
+            context.createProducer().setProperty("kind", "old").send(orders, "saddle");
+            context.createProducer().setProperty("kind", "new").send(orders, "bridle");
+            context.createConsumer(orders, "kind = 'rare'");
+            browser.open(rig.url() + ORDERS);
+            browser.awaitText("bridle");
+            browser.awaitText("kind = 'rare'");
+
+            fill("[aria-label=Selector]", "kind = 'old'");
+            browser.value(click("Purge…"));
+            browser.awaitText("matching kind = 'old'?");
+            browser.value(click("Remove"));
+
+            browser.awaitText("1 removed");
+            look(browser, "selectors");
+            assertEquals("bridle", context.createConsumer(orders).receiveBody(String.class, 30_000));
         }
     }
 
