@@ -15,6 +15,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.StringUtils;
 
@@ -59,10 +60,11 @@ public final class EponaAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    SpringBrokerConnectionSettings eponaEndpoint(EponaProperties properties, ObjectProvider<SslBundles> bundles) {
+    SpringBrokerConnectionSettings eponaEndpoint(
+            EponaProperties properties, ObjectProvider<SslBundles> bundles, Environment environment) {
         String url = StringUtils.hasText(properties.url()) ? properties.url().strip() : EponaUri.DEFAULT;
-        SpringBrokerConnectionSettings settings =
-                new SpringBrokerConnectionSettings(url, properties.user(), properties.password());
+        SpringBrokerConnectionSettings settings = new SpringBrokerConnectionSettings(
+                SpringBrokerConnectionSettings.named(url, environment), properties.user(), properties.password());
         if (StringUtils.hasText(properties.ssl().bundle())) {
             followBundle(bundles.getObject(), properties.ssl().bundle(), settings);
         }

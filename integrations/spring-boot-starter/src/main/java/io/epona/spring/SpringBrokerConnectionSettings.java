@@ -5,13 +5,17 @@ import io.epona.jms.EponaRuntime;
 import io.epona.jms.EponaXAConnectionFactory;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.UriText;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSSecurityRuntimeException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
+import org.springframework.core.env.Environment;
 
 /** URL, credentials and TLS material of the broker, from which all connection factories are created. Thread-safe. */
 final class SpringBrokerConnectionSettings {
@@ -34,11 +38,27 @@ final class SpringBrokerConnectionSettings {
             throw new SpringConfigurationException(e.getMessage(), "Correct epona.user.", e);
         }
         // A listener container adds a consumer only after one has received a message. With the client's default of
-        // 1000, the first
-        // consumer has prefetched the whole backlog by then.
+        // 1000, the first consumer has prefetched the whole backlog by then.
         this.url = PREFETCH.matcher(url).find() ? url : withOption(url, "prefetchMessages=1");
         this.user = user;
         this.password = password;
+    }
+
+    /** Adds {@code spring.application.name} as the name that administrators see, unless the URL has one. */
+    static String named(String url, Environment environment) {
+        String name = environment.getProperty("spring.application.name", "");
+        String assignment = UriText.CONNECTION_NAME.key() + "=";
+        return name.isBlank() || isSet(assignment, url)
+                ? url
+                : withOption(
+                        url,
+                        assignment
+                                + URLEncoder.encode(name, StandardCharsets.UTF_8)
+                                        .replace("+", "%20"));
+    }
+
+    private static boolean isSet(String assignment, String url) {
+        return url.contains("?" + assignment) || url.contains("&" + assignment);
     }
 
     /** Of two options with the same name, the last one applies. */
@@ -49,8 +69,7 @@ final class SpringBrokerConnectionSettings {
 
     private static String enabledUnlessSet(UriOption option, String url) {
         String assignment = option.key() + "=";
-        boolean isSet = url.contains("?" + assignment) || url.contains("&" + assignment);
-        return isSet ? url : withOption(url, assignment + 1);
+        return isSet(assignment, url) ? url : withOption(url, assignment + 1);
     }
 
     /** The URL without its options. */

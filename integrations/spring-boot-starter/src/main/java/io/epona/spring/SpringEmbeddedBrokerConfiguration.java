@@ -17,6 +17,7 @@ import org.springframework.context.annotation.Condition;
 import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 import org.springframework.util.StringUtils;
 
@@ -94,10 +95,12 @@ final class SpringEmbeddedBrokerConfiguration {
 
     /** A broker without users rejects credentials, and tests often inherit those of the real broker. */
     @Bean
-    SpringBrokerConnectionSettings eponaEmbeddedEndpoint(EponaBroker broker, EponaProperties properties) {
+    SpringBrokerConnectionSettings eponaEmbeddedEndpoint(
+            EponaBroker broker, EponaProperties properties, Environment environment) {
+        String url = SpringBrokerConnectionSettings.named(broker.uri(), environment);
         return broker.users().isConfigured()
-                ? new SpringBrokerConnectionSettings(broker.uri(), properties.user(), properties.password())
-                : new SpringBrokerConnectionSettings(broker.uri(), null, null);
+                ? new SpringBrokerConnectionSettings(url, properties.user(), properties.password())
+                : new SpringBrokerConnectionSettings(url, null, null);
     }
 
     /** An empty URL counts as none, so that a test can override the application's. */

@@ -10,12 +10,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
 import jakarta.jms.JMSException;
 import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.messaginghub.pooled.jms.JmsPoolConnectionFactory;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jms.connection.CachingConnectionFactory;
@@ -78,6 +83,22 @@ class ConnectionFactoryTest {
                 assertFalse(context.containsBean("eponaBroker"));
                 assertEquals("UP", health(context, "status.code"));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', Bäcker & Co+", "?connectionName=till, till"})
+    void shouldNameItsConnectionsAfterTheApplication(String options, String expected) throws Exception {
+        try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
+                var context = TestApplication.with(
+                                "epona.url=" + broker.uri() + options, "spring.application.name=Bäcker & Co+")
+                        .start();
+                EponaAdmin admin = EponaAdmin.connect(broker.uri() + "?connectionName=admin")) {
+            assertRoundTrip(context);
+
+            Set<Object> names = new HashSet<>();
+            admin.forEachRow("connections", "", row -> names.add(row.get("name")));
+            assertEquals(Set.of("admin", expected), names);
         }
     }
 
