@@ -127,7 +127,7 @@
         <dependency>
             <groupId>org.jboss.arquillian.testenricher</groupId>
             <artifactId>arquillian-testenricher-initialcontext</artifactId>
-            <version>1.10.0.Final</version>
+            <version>${arquillian.version}</version>
             <scope>test</scope>
         </dependency>
         <!-- A server's connection pool and transaction manager, standalone. -->
@@ -252,6 +252,58 @@
                     </execution>
                 </executions>
             </plugin>
+            <!-- Merges the adapter, the client and a relocated SLF4J into one jar for the rar; the Maven artifact stays as it is.
+                 Payara 7 clears the provider of every SLF4J that a web archive can see. -->
+            <plugin>
+                <groupId>org.apache.maven.plugins</groupId>
+                <artifactId>maven-shade-plugin</artifactId>
+                <executions>
+                    <execution>
+                        <id>relocate-slf4j</id>
+                        <phase>package</phase>
+                        <goals>
+                            <goal>shade</goal>
+                        </goals>
+                        <configuration>
+                            <outputFile>${project.build.directory}/relocated/${project.build.finalName}.jar</outputFile>
+                            <createDependencyReducedPom>false</createDependencyReducedPom>
+                            <artifactSet>
+                                <includes>
+                                    <include>io.epona:*</include>
+                                    <include>org.slf4j:*</include>
+                                </includes>
+                                <excludes>
+                                    <exclude>io.epona:epona-shaded</exclude>
+                                </excludes>
+                            </artifactSet>
+                            <relocations>
+                                <relocation>
+                                    <pattern>org.slf4j</pattern>
+                                    <shadedPattern>io.epona.shaded.org.slf4j</shadedPattern>
+                                </relocation>
+                            </relocations>
+                            <filters>
+                                <filter>
+                                    <artifact>*:*</artifact>
+                                    <excludes>
+                                        <exclude>**/module-info.class</exclude>
+                                        <exclude>META-INF/MANIFEST.MF</exclude>
+                                    </excludes>
+                                </filter>
+                                <filter>
+                                    <artifact>org.slf4j:slf4j-jdk14</artifact>
+                                    <excludes>
+                                        <exclude>META-INF/LICENSE.txt</exclude>
+                                    </excludes>
+                                </filter>
+                            </filters>
+                            <transformers>
+                                <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
+                            </transformers>
+                        </configuration>
+                    </execution>
+                </executions>
+            </plugin>
             <!-- Builds the deployable target/epona-ra-VERSION.rar. -->
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
@@ -325,6 +377,7 @@
                         <epona.javaxAdapter>${io.epona:epona-ra-javax:rar}</epona.javaxAdapter>
                         <epona.wildfly26>${epona.otherServers}/wildfly-${wildfly26.version}</epona.wildfly26>
                         <epona.wildfly>${epona.servers}/wildfly-${wildfly.version}</epona.wildfly>
+                        <epona.payaraMicro>${epona.otherServers}/payara-micro.jar</epona.payaraMicro>
                         <epona.server.logs>${project.build.directory}/server-logs</epona.server.logs>
                         <epona.extension>${io.epona:epona-wildfly:jar}</epona.extension>
                         <epona.archives>${project.build.directory}/${project.build.finalName}</epona.archives>
@@ -401,6 +454,19 @@
                                 <configuration>
                                     <skip>${skipServers}</skip>
                                     <artifact>org.wildfly:wildfly-dist:${wildfly26.version}:zip</artifact>
+                                    <outputDirectory>${epona.otherServers}</outputDirectory>
+                                </configuration>
+                            </execution>
+                            <execution>
+                                <id>copy-payara-micro</id>
+                                <phase>pre-integration-test</phase>
+                                <goals>
+                                    <goal>copy</goal>
+                                </goals>
+                                <configuration>
+                                    <skip>${skipServers}</skip>
+                                    <artifact>fish.payara.extras:payara-micro:7.2026.11</artifact>
+                                    <stripVersion>true</stripVersion>
                                     <outputDirectory>${epona.otherServers}</outputDirectory>
                                 </configuration>
                             </execution>

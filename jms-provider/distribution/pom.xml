@@ -63,7 +63,7 @@
             <version>${project.version}</version>
             <scope>test</scope>
         </dependency>
-        <!-- The source of the JMS 2.0 client's jars, too: as a dependency, it would share a class path with the other client. -->
+        <!-- This also makes Maven build the JMS 2.0 client first, whose jar the archive takes from its directory. -->
         <dependency>
             <groupId>io.epona</groupId>
             <artifactId>epona-ra-javax</artifactId>

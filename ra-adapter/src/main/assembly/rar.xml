@@ -11,13 +11,22 @@
             <outputDirectory>/</outputDirectory>
         </fileSet>
     </fileSets>
+    <files>
+        <file>
+            <source>${project.build.directory}/relocated/${project.build.finalName}.jar</source>
+            <fileMode>0644</fileMode>
+        </file>
+    </files>
     <dependencySets>
+        <!-- The jar above has the rest, except for the messaging API, which the server provides. -->
         <dependencySet>
             <scope>runtime</scope>
-            <!-- The server has these interfaces; a second copy would be another type. -->
-            <excludes>
-                <exclude>jakarta.*:*</exclude>
-            </excludes>
+            <useProjectArtifact>false</useProjectArtifact>
+            <useStrictFiltering>true</useStrictFiltering>
+            <includes>
+                <include>io.epona:epona-shaded</include>
+                <include>org.agrona:agrona</include>
+            </includes>
         </dependencySet>
     </dependencySets>
 </assembly>

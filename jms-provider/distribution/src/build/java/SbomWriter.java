@@ -136,8 +136,12 @@ final class SbomWriter {
     }
 
     private void addRelocated(Component jar, String location, Properties pom) throws MalformedPackageURLException {
-        // Epona relocates only libraries that have its own license: see the NOTICE files. Other jars do not say.
-        List<String> licenses = jar.getGroup().equals(GROUP) ? LICENSE : List.of();
+        // Unless a library that Epona relocates is listed, it has Epona's own license: see the NOTICE files. Other jars
+        // do not say.
+        Library listed =
+                librariesByFileName.get(pom.getProperty("artifactId") + "-" + pom.getProperty("version") + ".jar");
+        List<String> licenses =
+                !jar.getGroup().equals(GROUP) ? List.of() : listed == null ? LICENSE : listed.licenses();
         Library library = new Library(
                 pom.getProperty("groupId"), pom.getProperty("artifactId"), pom.getProperty("version"), licenses);
         String purl = purl("maven", library, Map.of());

@@ -82,6 +82,16 @@
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </fileSet>
+        <!-- As a dependency, the JMS 2.0 client would share a class path with the other client. -->
+        <fileSet>
+            <directory>${epona.root}/integrations/client-javax/target</directory>
+            <outputDirectory>javax/lib</outputDirectory>
+            <includes>
+                <include>epona-client-javax-${project.version}.jar</include>
+            </includes>
+            <fileMode>0644</fileMode>
+            <directoryMode>0755</directoryMode>
+        </fileSet>
     </fileSets>
     <files>
         <!-- Unlike the Maven artifact, this jar has a Class-Path. -->
@@ -221,22 +231,15 @@
         </dependencySet>
         <dependencySet>
             <outputDirectory>javax/lib</outputDirectory>
-            <scope>provided</scope>
             <includes>
-                <include>io.epona:epona-ra-javax:rar</include>
+                <include>io.epona:epona-buffer</include>
+                <include>io.epona:epona-protocol</include>
+                <include>io.epona:epona-shaded</include>
+                <include>org.agrona:agrona</include>
+                <include>org.slf4j:slf4j-api</include>
             </includes>
             <useProjectArtifact>false</useProjectArtifact>
             <useStrictFiltering>true</useStrictFiltering>
-            <unpack>true</unpack>
-            <unpackOptions>
-                <includes>
-                    <include>*.jar</include>
-                </includes>
-                <excludes>
-                    <exclude>epona-ra-*</exclude>
-                    <exclude>slf4j-jdk14-*</exclude>
-                </excludes>
-            </unpackOptions>
             <fileMode>0644</fileMode>
             <directoryMode>0755</directoryMode>
         </dependencySet>

@@ -75,7 +75,8 @@ class BundledLicensesTest {
                 }
             }
         }
-        Set<String> libraries = new TreeSet<>();
+        // This one is relocated into the jars of the adapters.
+        Set<String> libraries = new TreeSet<>(Set.of("slf4j-jdk14"));
         for (String name : names) {
             if (name.endsWith(".jar") && (!name.startsWith("epona-") || name.matches("epona-(shaded|consensus)-.*"))) {
                 libraries.add(name.replaceFirst("-\\d.*", ""));

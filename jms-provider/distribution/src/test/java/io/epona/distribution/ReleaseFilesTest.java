@@ -33,15 +33,26 @@ class ReleaseFilesTest {
 
     /** The library of each relocated package. */
     private static final Map<String, String> RELOCATED = Map.of(
-            "io/aeron/archive/", "io.aeron/aeron-archive",
-            "io/aeron/cluster/", "io.aeron/aeron-cluster",
-            "io/netty/", "io.netty/netty-common",
-            "io/netty/channel/epoll/", "io.netty/netty-transport-native-epoll",
-            "io/netty/handler/codec/http/", "io.netty/netty-codec-http",
-            "io/netty/handler/ssl/", "io.netty/netty-handler",
-            "io/netty/util/internal/shaded/org/jctools/", "org.jctools/jctools-core",
-            "net/jpountz/", "at.yawk.lz4/lz4-java",
-            "org/agrona/", "org.agrona/agrona");
+            "io/aeron/archive/",
+            "io.aeron/aeron-archive",
+            "io/aeron/cluster/",
+            "io.aeron/aeron-cluster",
+            "io/netty/",
+            "io.netty/netty-common",
+            "io/netty/channel/epoll/",
+            "io.netty/netty-transport-native-epoll",
+            "io/netty/handler/codec/http/",
+            "io.netty/netty-codec-http",
+            "io/netty/handler/ssl/",
+            "io.netty/netty-handler",
+            "io/netty/util/internal/shaded/org/jctools/",
+            "org.jctools/jctools-core",
+            "net/jpountz/",
+            "at.yawk.lz4/lz4-java",
+            "org/agrona/",
+            "org.agrona/agrona",
+            "org/slf4j/",
+            "org.slf4j/slf4j-api");
 
     /** The SBOM's components by their locations. */
     private static final Map<String, Map<?, ?>> COMPONENTS = new TreeMap<>();
@@ -97,7 +108,7 @@ class ReleaseFilesTest {
 
     @Test
     void shouldListEveryJarAndAdapterWithItsVersionHashAndLicense() {
-        assertTrue(HASHES.keySet().stream().anyMatch(location -> location.contains(".rar!/slf4j-jdk14-")));
+        assertTrue(HASHES.keySet().stream().anyMatch(location -> location.contains(".rar!/agrona-")));
         HASHES.forEach((location, hash) -> {
             Map<?, ?> component = COMPONENTS.getOrDefault(location, Map.of());
             assertTrue(location.contains("/" + component.get("name") + "-" + component.get("version") + "."), location);
