@@ -8,7 +8,7 @@
 
     <properties>
         <epona.version>0.1.0-SNAPSHOT</epona.version>
-        <spring-boot.version>3.5.16</spring-boot.version>
+        <spring-boot.version>4.2.1</spring-boot.version>
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     </properties>
@@ -37,6 +37,10 @@
             <groupId>io.epona</groupId>
             <artifactId>epona-spring-boot-starter</artifactId>
         </dependency>
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-starter-jms</artifactId>
+        </dependency>
         <!-- Only for the embedded broker. Give it the scope "test" once the application has an epona.url. -->
         <dependency>
             <groupId>io.epona</groupId>
@@ -45,6 +49,21 @@
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-starter-actuator</artifactId>
+        </dependency>
+        <!-- These two trace each message from its sender to its listener. Add spring-boot-starter-zipkin to export the spans. -->
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-micrometer-tracing-brave</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-tracing-bridge-brave</artifactId>
+        </dependency>
+        <!-- The compiler needs these for Actuator's classes, which the test uses. -->
+        <dependency>
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-annotations</artifactId>
+            <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.springframework.boot</groupId>
@@ -68,7 +87,7 @@
             </plugin>
             <plugin>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <version>3.14.0</version>
+                <version>3.14.1</version>
                 <configuration>
                     <compilerArgs>
                         <arg>-Xlint:all,-processing</arg>
@@ -77,7 +96,7 @@
             </plugin>
             <plugin>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <version>3.5.4</version>
+                <version>3.5.6</version>
             </plugin>
             <plugin>
                 <artifactId>maven-jar-plugin</artifactId>
@@ -97,22 +116,4 @@
             </plugin>
         </plugins>
     </build>
-
-    <profiles>
-        <profile>
-            <id>boot4</id>
-            <properties>
-                <spring-boot.version>4.2.0</spring-boot.version>
-            </properties>
-            <dependencies>
-                <dependency>
-                    <groupId>org.springframework.boot</groupId>
-                    <artifactId>spring-boot-starter-jms</artifactId>
-                </dependency>
-            </dependencies>
-            <build>
-                <finalName>orders-boot4</finalName>
-            </build>
-        </profile>
-    </profiles>
 </project>

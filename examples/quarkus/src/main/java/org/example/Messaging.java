@@ -1,8 +1,7 @@
 package org.example;
 
 import io.epona.broker.EponaBroker;
-import io.quarkiverse.messaginghub.pooled.jms.PooledJmsWrapper;
-import io.quarkus.runtime.Startup;
+import io.epona.jms.EponaConnectionFactory;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Disposes;
 import jakarta.enterprise.inject.Produces;
@@ -10,25 +9,28 @@ import jakarta.jms.ConnectionFactory;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** Provides a pooled connection factory whose sessions join the current transaction. */
+/** Provides the application's connection factory. */
 @ApplicationScoped
 public class Messaging {
     private EponaBroker embedded;
 
-    /** Created at startup, because XA recovery knows of the broker only from then on. */
     @Produces
-    @Startup
     @ApplicationScoped
-    ConnectionFactory connectionFactory(PooledJmsWrapper pool, @ConfigProperty(name = "epona.url") Optional<String> url)
+    ConnectionFactory connectionFactory(
+            @ConfigProperty(name = "epona.url") Optional<String> url,
+            @ConfigProperty(name = "epona.user") Optional<String> user,
+            @ConfigProperty(name = "epona.password") Optional<String> password)
             throws Exception {
         if (url.isEmpty()) {
             embedded = EponaBroker.builder().inMemory().port(0).start();
+            return new EponaConnectionFactory(embedded.uri());
         }
-        return pool.wrapConnectionFactory(new DualConnectionFactory(url.orElseGet(() -> embedded.uri())));
+        // Without this option, a listener stops for good after an outage of more than a minute.
+        String patientUrl = url.get() + (url.get().contains("?") ? "&" : "?") + "resumeForever=1";
+        return new EponaConnectionFactory(patientUrl, user.orElse(null), password.orElse(null));
     }
 
-    void close(@Disposes ConnectionFactory factory, PooledJmsWrapper pool) {
-        pool.clearAll();
+    void close(@Disposes ConnectionFactory factory) {
         if (embedded != null) {
             embedded.close();
         }

@@ -1,66 +1,35 @@
 package org.example;
 
+import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.jms.ConnectionFactory;
-import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
-import jakarta.jms.JMSException;
-import jakarta.jms.Message;
-import jakarta.transaction.Transactional;
-import java.sql.Connection;
-import java.sql.PreparedStatement;
-import java.sql.ResultSet;
-import java.sql.SQLException;
-import javax.sql.DataSource;
 
-/** Changes the database and the queue in one XA transaction: both commit, or neither. */
+/** Sends from any thread. All calls share one connection, and each has a session of its own, so no pool is needed. */
 @ApplicationScoped
-@Transactional(rollbackOn = Exception.class)
 public class Orders {
-    @Inject
-    ConnectionFactory connections;
+    private final JMSContext shared;
 
-    @Inject
-    DataSource database;
-
-    /** Stores an order and sends it. An ID that is taken rolls back the send. */
-    public void place(String id, String item) throws SQLException {
-        try (JMSContext context = connections.createContext()) {
-            context.createProducer().setJMSCorrelationID(id).send(context.createQueue("orders"), item);
-        }
-        update("INSERT INTO orders (id) VALUES (?)", id);
+    Orders(ConnectionFactory connections) {
+        shared = connections.createContext();
     }
 
-    /** Receives the next order and marks it as shipped. Returns its item, or null if none arrives in time. */
-    public String shipNext(long timeoutMs) throws SQLException, JMSException {
-        try (JMSContext context = connections.createContext();
-                JMSConsumer consumer = context.createConsumer(context.createQueue("orders"))) {
-            Message order = consumer.receive(timeoutMs);
-            if (order == null) {
-                return null;
-            }
-            update("UPDATE orders SET shipped = TRUE WHERE id = ?", order.getJMSCorrelationID());
-            return order.getBody(String.class);
+    /** Returns once the order is on the broker's disk. */
+    public void place(String item) {
+        try (JMSContext context = shared.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+            context.createProducer().send(context.createQueue("orders"), item);
         }
     }
 
-    public boolean isShipped(String id) throws SQLException {
-        try (Connection connection = database.getConnection();
-                PreparedStatement query =
-                        connection.prepareStatement("SELECT 1 FROM orders WHERE id = ? AND shipped")) {
-            query.setString(1, id);
-            try (ResultSet rows = query.executeQuery()) {
-                return rows.next();
-            }
+    /** Returns null if no shipment arrives in time. */
+    public String nextShipment(long timeoutMs) {
+        try (JMSContext context = shared.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+            return context.createConsumer(context.createQueue("shipments")).receiveBody(String.class, timeoutMs);
         }
     }
 
-    private void update(String sql, String id) throws SQLException {
-        try (Connection connection = database.getConnection();
-                PreparedStatement statement = connection.prepareStatement(sql)) {
-            statement.setString(1, id);
-            statement.executeUpdate();
-        }
+    @PreDestroy
+    void close() {
+        shared.close();
     }
 }

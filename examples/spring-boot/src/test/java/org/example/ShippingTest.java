@@ -2,33 +2,42 @@ package org.example;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.micrometer.tracing.ScopedSpan;
+import io.micrometer.tracing.Tracer;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
+import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.context.ApplicationContext;
-import org.springframework.jms.core.JmsTemplate;
-import org.springframework.test.util.ReflectionTestUtils;
+import org.springframework.jms.core.JmsClient;
+import org.springframework.messaging.Message;
 
 /** The empty URL selects the embedded broker, whatever the application's configuration says. */
 @SpringBootTest(properties = "epona.url=")
 class ShippingTest {
-    @Test
-    void shouldShipAnOrder(@Autowired JmsTemplate template) {
-        template.convertAndSend("orders", "one saddle");
+    @Autowired
+    private JmsClient client;
 
-        assertThat(template.receiveAndConvert("shipments")).isEqualTo("shipped one saddle");
+    @Test
+    void shouldShipAnOrder() {
+        client.destination("orders").send("one saddle");
+
+        assertThat(client.destination("shipments").receive(String.class)).contains("shipped one saddle");
     }
 
-    /** By bean name, because {@code HealthEndpoint} is in different packages in Boot 3 and 4. */
     @Test
-    void shouldBeHealthy(@Autowired ApplicationContext context) {
-        Object health = ReflectionTestUtils.invokeMethod(context.getBean("healthEndpoint"), "health");
+    void shouldCarryTheTraceFromTheOrderToItsShipment(@Autowired Tracer tracer) {
+        ScopedSpan checkout = tracer.startScopedSpan("checkout");
+        client.destination("orders").send("one bridle");
+        checkout.end();
 
-        assertThat(health)
-                .extracting("components.jms")
-                .extracting("status.code", "details.url")
-                .satisfiesExactly(
-                        status -> assertThat(status).isEqualTo("UP"),
-                        url -> assertThat(url).asString().startsWith("vm://"));
+        Message<?> shipment = client.destination("shipments").receive().orElseThrow();
+        assertThat(shipment.getHeaders().get("traceparent", String.class))
+                .contains(checkout.context().traceId());
+    }
+
+    @Test
+    void shouldBeHealthy(@Autowired HealthEndpoint health) {
+        assertThat(health.healthForPath("jms").getStatus()).isEqualTo(Status.UP);
     }
 }
