@@ -99,14 +99,14 @@
         <aeron.version>1.51.0</aeron.version>
         <!-- Agrona must be the version that Aeron requires. -->
         <agrona.version>2.4.1</agrona.version>
-        <archunit.version>1.5.0</archunit.version>
+        <archunit.version>1.5.1</archunit.version>
         <asm.version>9.9.1</asm.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <jackson.version>2.22.3</jackson.version>
+        <jackson.version>2.22.4</jackson.version>
         <jms-api.version>3.1.0</jms-api.version>
-        <junit.version>5.14.4</junit.version>
+        <junit.version>5.14.5</junit.version>
         <lz4.version>1.16.0</lz4.version>
-        <logback.version>1.6.8</logback.version>
+        <logback.version>1.6.10</logback.version>
         <netty.version>4.2.22.Final</netty.version>
         <spring-jms.version>6.2.19</spring-jms.version>
         <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
@@ -116,7 +116,7 @@
         <qpid-jms.version>2.10.0</qpid-jms.version>
         <sbe.version>1.37.1</sbe.version>
         <slf4j.version>2.0.20</slf4j.version>
-        <unboundid-ldapsdk.version>7.0.6</unboundid-ldapsdk.version>
+        <unboundid-ldapsdk.version>7.0.7</unboundid-ldapsdk.version>
         <uplot.version>1.6.30</uplot.version>
 
         <checkstyle.version>12.3.1</checkstyle.version>
@@ -288,7 +288,7 @@
             <dependency>
                 <groupId>org.postgresql</groupId>
                 <artifactId>postgresql</artifactId>
-                <version>42.7.13</version>
+                <version>42.7.15</version>
                 <scope>test</scope>
                 <exclusions>
                     <exclusion>
@@ -327,7 +327,7 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-clean-plugin</artifactId>
-                    <version>3.4.0</version>
+                    <version>3.4.1</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -357,12 +357,12 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-install-plugin</artifactId>
-                    <version>3.1.3</version>
+                    <version>3.1.4</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-deploy-plugin</artifactId>
-                    <version>3.1.3</version>
+                    <version>3.1.4</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -377,12 +377,12 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-shade-plugin</artifactId>
-                    <version>3.6.1</version>
+                    <version>3.6.2</version>
                 </plugin>
                 <plugin>
                     <groupId>org.codehaus.mojo</groupId>
                     <artifactId>build-helper-maven-plugin</artifactId>
-                    <version>3.6.1</version>
+                    <version>3.6.2</version>
                 </plugin>
                 <!-- Generates SBE codecs from src/main/resources/sbe/*.xml. A module that owns a schema declares this plugin
                      and sets epona.sbe.schema. sbe-tool runs in a forked JVM because Agrona needs a JVM flag there. -->
@@ -482,7 +482,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <version>3.14.0</version>
+                <version>3.14.1</version>
                 <configuration>
                     <showWarnings>true</showWarnings>
                     <compilerArgs>
@@ -847,7 +847,7 @@
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-javadoc-plugin</artifactId>
-                        <version>3.11.2</version>
+                        <version>3.11.3</version>
                         <configuration>
                             <skip>${maven.deploy.skip}</skip>
                             <!-- Modules that are not deployed have no Javadoc to link to. -->

@@ -16,7 +16,7 @@
     <properties>
         <epona.api>io/epona/spring/*.java</epona.api>
         <spring-boot.version>3.5.16</spring-boot.version>
-        <spring-boot4.version>4.2.0</spring-boot4.version>
+        <spring-boot4.version>4.2.1</spring-boot4.version>
     </properties>
 
     <dependencyManagement>

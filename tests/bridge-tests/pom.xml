@@ -21,7 +21,7 @@
         <skipTests>false</skipTests>
         <activemq.version>6.3.3</activemq.version>
         <!-- A release for JMS 1.1. Its one jar includes that API, and a logging library. -->
-        <activemq5.version>5.16.7</activemq5.version>
+        <activemq5.version>5.16.8</activemq5.version>
         <artemis.version>2.57.0</artemis.version>
     </properties>
 

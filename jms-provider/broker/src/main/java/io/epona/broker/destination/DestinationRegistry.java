@@ -344,7 +344,8 @@ public final class DestinationRegistry {
 
     private DurableSubscription addSubscription(
             SubscriptionKey key, SubscriptionDefinition definition, String creator) {
-        DurableSubscription subscription = tables.addSubscription(Math.incrementExact(lastNumber()), key, definition, 0);
+        DurableSubscription subscription =
+                tables.addSubscription(Math.incrementExact(lastNumber()), key, definition, 0);
         creators().set(subscription.queue().number(), creator);
         records.record(subscription, effects);
         return subscription;

@@ -1,34 +1,16 @@
 package io.epona.broker.destination;
 
-import io.epona.broker.destination.policy.DeadLetterRoutes;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
-import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
-import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueMemory;
 import io.epona.broker.message.queue.QueueName;
-import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DestinationProperties;
-import io.epona.broker.settings.NamePattern;
 import io.epona.broker.settings.pattern.NameTable;
 import io.epona.broker.storage.effect.DestinationOrigin;
-import io.epona.broker.storage.effect.JournalEffectWriter;
-import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
-import io.epona.broker.storage.effect.JournaledState;
-import io.epona.broker.storage.effect.RecordGroup;
 import io.epona.broker.storage.producer.DuplicateIdStore;
-import io.epona.protocol.ErrorCode;
-import io.epona.protocol.shard.ShardMap;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.List;
-import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Adds queues, topics and durable subscriptions to the tables in memory, and removes them. It checks no rule, writes no

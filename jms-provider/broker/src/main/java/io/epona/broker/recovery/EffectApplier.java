@@ -363,7 +363,8 @@ final class EffectApplier implements EffectHandler {
             SubscriptionDefinition definition =
                     new SubscriptionDefinition(topic, SelectorTextParser.restore(selector), isShared, isNoLocal);
             adoptPlaceholder(destinations
-                    .tables().addSubscription(number, key, definition, position)
+                    .tables()
+                    .addSubscription(number, key, definition, position)
                     .queue());
             destinations.creators().set(number, effect.creator());
         }
