@@ -82,7 +82,7 @@ build_release() {
     case $? in
         0) ;;
         3) echo 'WARNING: the release is not in the Git history, so the tests that need it are skipped' >&2 ;;
-        *) echo 'the earlier release cannot be built' >&2 && return 1 ;;
+        *) echo 'the earlier build cannot be built' >&2 && return 1 ;;
     esac
 }
 

@@ -24,7 +24,7 @@ class NodeFileModesTest {
             for (ClusterMember member : cluster.settings(0).members()) {
                 memories.add(Path.of(member.endpoints().aeronDirectory()));
             }
-            // A killed node of an earlier release leaves its shared memory open.
+            // A killed node of an earlier build leaves its shared memory open.
             Files.setPosixFilePermissions(
                     Files.createDirectories(memories.get(0)), PosixFilePermissions.fromString("rwxr-xr-x"));
             cluster.start(0, 1, 2);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestFactory;
  * A store that reclaims, writes checkpoints and mixes levels, against a model, through crashes. The seed decides every
  * step of the owner and where the disk stops, counted in changes; how the journal's threads take turns it does not.
  *
- * <p>{@code -Depona.seed=n} runs one seed, {@code -Depona.seeds=n} that many, {@code -Depona.minutes=n} as many as fit.
+ * <p>{@code -Depona.seed=n} runs one seed, and {@code -Depona.minutes=n} as many as fit.
  */
 class ModelTest {
     private static final int CRASHES_PER_SEED = 6;
@@ -22,7 +22,7 @@ class ModelTest {
     @TestFactory
     Stream<DynamicTest> shouldKeepConfirmedDataAcrossCrashesDuringCompactionAndCheckpoints() {
         ModelTrial.Totals totals = new ModelTrial.Totals();
-        LongStream seeds = Seeds.soakOr(Seeds.series(10, Long.getLong("epona.seeds", SEED_COUNT)));
+        LongStream seeds = Seeds.soakOr(Seeds.series(10, SEED_COUNT));
         return SeedTests.withCoverage(
                 SeedTests.of(seeds, seed -> new ModelTrial(seed, totals).run(CRASHES_PER_SEED)), () -> {
                     System.out.println("model: " + totals);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The configurations in the last release's manual work with this adapter. They are in {@code resources/released},
+ * The configurations in the previous build's manual work with this adapter. They are in {@code resources/released},
  * without the sample's database. That for WildFly is the demo's, which {@code WildFlyIT} runs.
  */
 @Full

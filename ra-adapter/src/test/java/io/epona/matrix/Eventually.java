@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 /** Polls the state of other processes. */
 public final class Eventually {
     /** The deadline of every wait. It covers a server's start, or several of its recovery passes, on a busy machine. */
-    public static final long TIMEOUT_MS = Long.getLong("epona.server.timeoutMs", 300_000);
+    public static final long TIMEOUT_MS = 300_000;
 
     private static final long MIN_PAUSE_NS = TimeUnit.MILLISECONDS.toNanos(50);
 

@@ -23,7 +23,7 @@ public final class PeerClockPoller implements AutoCloseable {
     private static final Logger LOGGER = LoggerFactory.getLogger(PeerClockPoller.class);
     private static final long INTERVAL_MS = 250;
 
-    /** An earlier release closes the connection after each request. */
+    /** An earlier build closes the connection after each request. */
     private static final long EARLIER_RELEASE_INTERVAL_MS = 5_000;
 
     /** A measurement is wrong by at most half of its round trip. */
@@ -44,7 +44,7 @@ public final class PeerClockPoller implements AutoCloseable {
 
     /** A connection to a member. */
     public interface Connection extends AutoCloseable {
-        /** Requests its wall clock; empty from an earlier release. Blocks for a bounded time. */
+        /** Requests its wall clock; empty from an earlier build. Blocks for a bounded time. */
         OptionalLong timeMs() throws IOException;
 
         @Override

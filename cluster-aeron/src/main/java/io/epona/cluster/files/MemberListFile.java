@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The file with a node's {@link RecordedMembers}. Earlier releases neither write nor read it. */
+/** The file with a node's {@link RecordedMembers}. Earlier builds neither write nor read it. */
 public final class MemberListFile {
     private static final Logger LOGGER = LoggerFactory.getLogger(MemberListFile.class);
     private static final String FILE_NAME = "members";

@@ -48,7 +48,7 @@ public final class NodeDataDirectories {
     /** Contains the node's number, once it was admitted. */
     private static final String OWNER = "node";
 
-    /** Contains the {@link NodeResyncReason}; earlier releases leave it empty. */
+    /** Contains the {@link NodeResyncReason}; earlier builds leave it empty. */
     private static final String RESYNC = "left-behind";
 
     /** Exists if the node's cluster has started from a journal, whose messages are in no Raft log. */
@@ -130,7 +130,7 @@ public final class NodeDataDirectories {
         return identity.clusterId();
     }
 
-    /** Empty before the node's first admission, and in a directory of an earlier release. */
+    /** Empty before the node's first admission, and in a directory of an earlier build. */
     public Optional<RecordedMembers> members() {
         return isMember() ? Optional.ofNullable(members) : Optional.empty();
     }

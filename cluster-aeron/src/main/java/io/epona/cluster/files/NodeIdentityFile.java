@@ -23,7 +23,7 @@ record NodeIdentityFile(int node, long journalId, long clusterId, boolean isCopy
     private static final Pattern CONTENT =
             Pattern.compile("(node=(\\d) journal=(-?\\d+) cluster=(-?\\d+) inode=(-?\\d+)) checksum=(\\d+)\n");
 
-    /** Empty if there is none, as in the directory of an earlier release, or if it is damaged. */
+    /** Empty if there is none, as in the directory of an earlier build, or if it is damaged. */
     static Optional<NodeIdentityFile> read(Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
         Matcher found = CONTENT.matcher(Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");

@@ -19,7 +19,7 @@ import java.util.regex.Pattern;
 /** Judges by the settings that members advertise whether they could serve the leader's clients. */
 public final class FitnessRule {
     /**
-     * Earlier releases read no further field, so a port is sent as the key of a setting. With a hash of 0, it is no
+     * Earlier builds read no further field, so a port is sent as the key of a setting. With a hash of 0, it is no
      * difference.
      */
     private static final Pattern PORT = Pattern.compile("clientPort (\\d+):(.*)");

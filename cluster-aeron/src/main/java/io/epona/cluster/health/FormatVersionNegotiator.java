@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the highest effects version that all members support. Only the responses of one round count: a member that is
- * down may come back with an older release than it advertised before. For one thread.
+ * down may come back with an older build than it advertised before. For one thread.
  */
 final class FormatVersionNegotiator {
     private static final Logger LOGGER = LoggerFactory.getLogger(FormatVersionNegotiator.class);

@@ -47,7 +47,7 @@ final class ClusterBootstrap {
     /** How far a node without a journal has come. */
     enum Outcome {
         /**
-         * This bootstrap does not apply: either no node has a journal, or the origin runs an earlier release, whose
+         * This bootstrap does not apply: either no node has a journal, or the origin runs an earlier build, whose
          * journal can only be copied in one piece.
          */
         UNUSED,

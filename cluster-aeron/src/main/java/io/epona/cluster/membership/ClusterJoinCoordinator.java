@@ -169,7 +169,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     }
 
     /**
-     * Pins the journal from which a new cluster starts, so that nodes of an earlier release can copy it in one piece.
+     * Pins the journal from which a new cluster starts, so that nodes of an earlier build can copy it in one piece.
      * Any thread.
      */
     public ResyncPinnedFiles pinOrigin() throws IOException {

@@ -81,7 +81,7 @@ final class LeaderConfirmation {
     }
 
     /**
-     * Whether a node is healthy and in the leader's term. A follower of an earlier release reports no term, and is
+     * Whether a node is healthy and in the leader's term. A follower of an earlier build reports no term, and is
      * assumed to be in it.
      */
     private boolean isInTerm(NodeStatusReport other) {

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class MemberChangeRule {
     /**
-     * The first effects version that allows online changes of the members. Earlier releases ignore memberships, and
+     * The first effects version that allows online changes of the members. Earlier builds ignore memberships, and
      * cannot join once this version is active.
      */
     private static final int MIN_EFFECTS_VERSION = 21;
@@ -250,7 +250,7 @@ public final class MemberChangeRule {
     }
 
     /**
-     * Returns a reason to wait in a growth without learners, which an earlier release has begun. Such members catch up
+     * Returns a reason to wait in a growth without learners, which an earlier build has begun. Such members catch up
      * only after they are added, so the last one must be healthy and the next must have a recent copy.
      */
     private Optional<String> lag(MembershipReports known) {

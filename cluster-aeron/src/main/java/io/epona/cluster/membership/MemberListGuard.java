@@ -155,7 +155,7 @@ public final class MemberListGuard {
     }
 
     /**
-     * Asks the other nodes for the member list of a directory in which an earlier release has recorded none. If nobody
+     * Asks the other nodes for the member list of a directory in which an earlier build has recorded none. If nobody
      * knows it, the node starts without a record, since a cluster could otherwise not be upgraded. Returns false if the
      * node must wait.
      */

@@ -151,7 +151,7 @@ final class Resync implements AutoCloseable {
     }
 
     /**
-     * Copies the whole journal from which a new cluster starts, if the node that has it runs an earlier release. The
+     * Copies the whole journal from which a new cluster starts, if the node that has it runs an earlier build. The
      * handler learns whether the copy has succeeded.
      */
     void copyOrigin(NodeStatusReport origin, Handler<Boolean> handler) {
@@ -182,7 +182,7 @@ final class Resync implements AutoCloseable {
     }
 
     /**
-     * Whether a node is up to date with the leader, and so can be the source. A node of an earlier release qualifies
+     * Whether a node is up to date with the leader, and so can be the source. A node of an earlier build qualifies
      * only as a follower, where it reports no term, because it serves no files as the leader.
      */
     private static boolean keepsUp(NodeStatusReport other, NodeStatusReport leader) {

@@ -40,7 +40,7 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
     private PeerConnection connection;
 
     /**
-     * The files that the source has pinned; empty until it has listed them, and always if it runs an earlier release.
+     * The files that the source has pinned; empty until it has listed them, and always if it runs an earlier build.
      */
     private Optional<PeerConnection.PinnedFiles> pinned = Optional.empty();
 
@@ -95,7 +95,7 @@ final class ResyncCopy implements FileCopier.Source<String>, AutoCloseable {
     }
 
     /**
-     * Releases the source's files. A source of an earlier release has listed none, so all its files are fetched here,
+     * Releases the source's files. A source of an earlier build has listed none, so all its files are fetched here,
      * in one response.
      */
     @Override

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param problem why its last attempt to copy has failed, or an empty string
  */
 public record BootstrapStatus(Stage stage, long incarnation, long position, String problem) {
-    /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
+    /** Starts the response. It tells this format from that of an earlier build, which starts with a node number. */
     private static final int MAGIC = 0x53454544;
 
     /** The node's stage in the bootstrap. The ordinals are sent to other nodes. */
@@ -38,7 +38,7 @@ public record BootstrapStatus(Stage stage, long incarnation, long position, Stri
         out.writeUTF(problem);
     }
 
-    /** Decodes a status. Returns empty if the peer runs an earlier release, which has none. */
+    /** Decodes a status. Returns empty if the peer runs an earlier build, which has none. */
     static Optional<BootstrapStatus> read(DataInput in) throws IOException {
         if (in.readInt() != MAGIC) {
             return Optional.empty();

@@ -31,16 +31,16 @@ public record ClusterNodeHealth(
     /** For a node that reports no health; it is assumed to be healthy. */
     public static final ClusterNodeHealth UNKNOWN = new ClusterNodeHealth(false, 0, 0, Map.of(), "", "", "");
 
-    /** Distinguishes this response from an earlier release's, which starts with a node number. */
+    /** Distinguishes this response from an earlier build's, which starts with a node number. */
     private static final int MAGIC = 0x4845414C;
 
     /**
-     * Earlier releases read no further field, so the error is sent as the key of a setting. They log it as a
+     * Earlier builds read no further field, so the error is sent as the key of a setting. They log it as a
      * difference.
      */
     private static final String RELOAD_ERROR = "reloadError: ";
 
-    /** Likewise starts a key. With a hash of 0, earlier releases see no difference. */
+    /** Likewise starts a key. With a hash of 0, earlier builds see no difference. */
     private static final String SYNC_MICROS = "syncMicros ";
 
     /** Likewise. */

@@ -13,7 +13,7 @@ import java.io.IOException;
  *
  * @param clusterId 0 if it is not known
  * @param isParticipating whether Aeron runs there
- * @param recorded null if it has no record: it is empty, or its directory is of an earlier release
+ * @param recorded null if it has no record: it is empty, or its directory is of an earlier build
  * @param log null if it is not known
  * @param vote the latest term in which it has voted; known with the log of a node that does not participate
  */
@@ -26,7 +26,7 @@ public record MemberListReport(
         RaftState raftState,
         RaftLogExtent log,
         long vote) {
-    /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
+    /** Starts the response. It tells this format from that of an earlier build, which starts with a node number. */
     private static final int MAGIC = 0x4D454D42;
 
     /** How far a node's Raft log and vote can be trusted. */
@@ -77,7 +77,7 @@ public record MemberListReport(
     }
 
     /**
-     * Builds the report for a node of an earlier release. It counts as participating if it has data, because it starts
+     * Builds the report for a node of an earlier build. It counts as participating if it has data, because it starts
      * with any member list.
      */
     public static MemberListReport ofEarlierRelease(NodeJoinState state) {

@@ -25,7 +25,7 @@ public record MembershipReport(
         int effectsVersion,
         MemberList configured,
         StorageReport storage) {
-    /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
+    /** Starts the response. It tells this format from that of an earlier build, which starts with a node number. */
     private static final int MAGIC = 0x45504F43;
 
     /** All that the node has for the present and the future members. */

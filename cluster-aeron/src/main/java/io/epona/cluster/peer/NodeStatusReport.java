@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.stream.Stream;
 
 /**
- * The status that a node reports to its peers. For a node of an earlier release it is assembled from three responses.
+ * The status that a node reports to its peers. For a node of an earlier build it is assembled from three responses.
  *
  * @param role as Raft has it, so never {@link Role#LAGGING}
  * @param clusterId 0 if it has none yet
@@ -26,7 +26,7 @@ public record NodeStatusReport(
         String alarm,
         Details details,
         ReplicationStatus replication) {
-    /** Starts the response. It tells this format from that of an earlier release, which starts with a node number. */
+    /** Starts the response. It tells this format from that of an earlier build, which starts with a node number. */
     static final int MAGIC = 0x52455054;
 
     /**

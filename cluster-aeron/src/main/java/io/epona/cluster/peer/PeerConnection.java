@@ -101,7 +101,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
     }
 
     /**
-     * Asks for the replication status in all reports. False from an earlier release, which has closed the connection.
+     * Asks for the replication status in all reports. False from an earlier build, which has closed the connection.
      */
     boolean requestReplication() throws IOException {
         hasReplication = isReportMagic(request(PeerRequestServer.ASK_REPLICATION));
@@ -116,12 +116,12 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         try {
             return response.readInt() == NodeStatusReport.MAGIC;
         } catch (SocketException e) {
-            // An earlier release does not read the query, so its close resets the connection.
+            // An earlier build does not read the query, so its close resets the connection.
             return false;
         }
     }
 
-    /** Empty from an earlier release, which has closed the connection. Otherwise {@link #readKey} must follow. */
+    /** Empty from an earlier build, which has closed the connection. Otherwise {@link #readKey} must follow. */
     Optional<NodeStatusReport> report(NodeStatusReport.Query query, Optional<ClusterDatagramCipher> protection)
             throws IOException {
         begin(PeerRequestServer.ASK_REPORT);
@@ -145,7 +145,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return isKnown ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
     }
 
-    /** See {@link PeerRequestServer#ASK_ENTRY}. False from an earlier release. */
+    /** See {@link PeerRequestServer#ASK_ENTRY}. False from an earlier build. */
     boolean lacksEntryEndingAt(long position) throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
         begin(PeerRequestServer.ASK_ENTRY);
@@ -155,7 +155,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
     }
 
     /**
-     * Pins the node's files until {@link #release} or the close. Empty from an earlier release, which has closed the
+     * Pins the node's files until {@link #release} or the close. Empty from an earlier build, which has closed the
      * connection.
      */
     public Optional<PinnedFiles> pin() throws IOException {
@@ -187,7 +187,7 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         requireUnchanged();
     }
 
-    /** Copies all files of an earlier release from their start, and returns how far they reach in the Raft log. */
+    /** Copies all files of an earlier build from their start, and returns how far they reach in the Raft log. */
     public long fetchAll(CopyTarget<String> target, CopyProgress progress) throws IOException {
         socket.setSoTimeout(FILES_TIMEOUT_MS);
         request(PeerRequestServer.ASK_FILES);
@@ -222,13 +222,13 @@ public final class PeerConnection implements PeerClockPoller.Connection {
         return name;
     }
 
-    /** Empty from an earlier release. */
+    /** Empty from an earlier build. */
     public Optional<BootstrapStatus> bootstrapStatus() throws IOException {
         return BootstrapStatus.read(request(PeerRequestServer.ASK_BOOTSTRAP));
     }
 
     /**
-     * Makes the node echo on its UDP ports until the close. False from an earlier release.
+     * Makes the node echo on its UDP ports until the close. False from an earlier build.
      *
      * @throws IOException if it cannot open them
      */

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The TCP port on which a node reports its state to the others and gives them its files. A request is {@link #MAGIC},
- * {@link #VERSION} and its code. Earlier releases respond to a code that they do not know as to {@link #ASK_STATE}.
+ * {@link #VERSION} and its code. Earlier builds respond to a code that they do not know as to {@link #ASK_STATE}.
  * Thread-safe.
  */
 public final class PeerRequestServer implements AutoCloseable {
@@ -67,7 +67,7 @@ public final class PeerRequestServer implements AutoCloseable {
 
     /**
      * Pins the node's files while the connection stays open. The response is {@link #PIN_MAGIC}, their count, the end
-     * of the Raft log, and each name and length. Earlier releases know only {@link #ASK_FILES}, which cannot resume.
+     * of the Raft log, and each name and length. Earlier builds know only {@link #ASK_FILES}, which cannot resume.
      */
     static final int ASK_PIN = 14;
 
@@ -97,7 +97,7 @@ public final class PeerRequestServer implements AutoCloseable {
     static final int PIN_MAGIC = 0x50494E53;
 
     /**
-     * Starts the clock response. It tells this format from the response of an earlier release, which starts with a node
+     * Starts the clock response. It tells this format from the response of an earlier build, which starts with a node
      * number.
      */
     static final int CLOCK_MAGIC = 0x434C434B;

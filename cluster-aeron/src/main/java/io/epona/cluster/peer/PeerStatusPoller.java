@@ -280,7 +280,7 @@ public final class PeerStatusPoller implements AutoCloseable {
     }
 
     /**
-     * Like {@link #pollMemberLists}, at every other address that this node knows. A node of an earlier release does not
+     * Like {@link #pollMemberLists}, at every other address that this node knows. A node of an earlier build does not
      * respond.
      */
     public Map<MemberEndpoints, MembershipReport> pollMemberships() {
@@ -399,7 +399,7 @@ public final class PeerStatusPoller implements AutoCloseable {
         return probeSupport(node) != ProbeSupport.NONE;
     }
 
-    /** For a {@link Membership#id}. A member that does not respond may come back with an earlier release. */
+    /** For a {@link Membership#id}. A member that does not respond may come back with an earlier build. */
     public ProbeSupport probeSupport(int id) {
         List<MemberEndpoints> members = settings.members();
         Peer peer = id < members.size() ? byAddress.get(members.get(id)) : null;

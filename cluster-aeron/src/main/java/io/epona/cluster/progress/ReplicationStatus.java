@@ -20,7 +20,7 @@ import java.util.stream.Collectors;
  * @param echoAgesMs see {@link ClusterView.Member#echoAgesMs}
  */
 public record ReplicationStatus(Map<Integer, Long> lagsMs, Map<Integer, Long> echoAgesMs) {
-    /** The status of a node on which Aeron is not running, or that runs an earlier release. */
+    /** The status of a node on which Aeron is not running, or that runs an earlier build. */
     public static final ReplicationStatus NONE = new ReplicationStatus(Map.of(), Map.of());
 
     /** @param echoesProbes by member; the links to the others are assumed to work */

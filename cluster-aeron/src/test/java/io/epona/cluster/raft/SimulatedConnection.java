@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
 final class SimulatedConnection extends Socket {
     private static final int REQUEST_CODE_OFFSET = 5;
 
-    /** The code of the last request that earlier releases know. */
+    /** The code of the last request that earlier builds know. */
     private static final int LAST_EARLIER_REQUEST = 13;
 
     private final Conditions conditions;

@@ -322,7 +322,7 @@ final class SimulatedMembers {
         }
     }
 
-    /** Some changes have no learners, as if an earlier release had begun them. */
+    /** Some changes have no learners, as if an earlier build had begun them. */
     private Membership begin(Membership current, MemberChangeRule rule, MemberList target) {
         return random.nextInt(5) == 0
                 ? current.withTarget(target, SimulatedMachine.CLUSTER_ID)

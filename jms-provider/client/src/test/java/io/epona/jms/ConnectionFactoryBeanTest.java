@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The connection factories as JavaBeans. */
 class ConnectionFactoryBeanTest {
-    /** Serialized by the first release, for {@code epona://a:1?clientId=me}. */
+    /** Serialized by the first build, for {@code epona://a:1?clientId=me}. */
     private static final String RELEASED =
             "rO0ABXNyACNpby5lcG9uYS5qbXMuRXBvbmFDb25uZWN0aW9uRmFjdG9yeQAAAAAAAAABAgABTAADdXJpdAASTGphdmEvbGFu"
                     + "Zy9TdHJpbmc7eHB0ABdlcG9uYTovL2E6MT9jbGllbnRJZD1tZQ==";

@@ -7,7 +7,7 @@ public final class Protocol {
     /** The highest protocol version that this build speaks. */
     public static final int VERSION = 30;
 
-    /** The lowest one: that of the first release. */
+    /** The lowest one: that of the first build. */
     public static final int MIN_VERSION = 7;
     /** The prefix reserved for the names of temporary destinations. */
     public static final String TEMPORARY_PREFIX = "$temp.";

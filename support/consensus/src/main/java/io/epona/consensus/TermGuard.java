@@ -18,7 +18,7 @@ final class TermGuard {
         this.context = context;
     }
 
-    /** Earlier releases record only the terms of votes, so the log may have a later one. */
+    /** Earlier builds record only the terms of votes, so the log may have a later one. */
     private long currentTerm() {
         return Math.max(context.nodeStateFile().candidateTerm().candidateTermId(), agent.leaderTerm());
     }

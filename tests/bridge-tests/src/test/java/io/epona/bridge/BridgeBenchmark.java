@@ -28,7 +28,7 @@ import java.util.Map;
  * number of messages.
  */
 final class BridgeBenchmark {
-    private static final int BATCH_SIZE = Integer.getInteger("epona.batchSize", 2_000);
+    private static final int BATCH_SIZE = 2_000;
     private static final int BODY_LENGTH = 1024;
     /** After one for the warm-up. */
     private static final int ROUNDS = 3;
@@ -38,7 +38,7 @@ final class BridgeBenchmark {
     private BridgeBenchmark() {}
 
     public static void main(String[] arguments) throws Exception {
-        for (String name : System.getProperty("epona.peers", "ARTEMIS,CLASSIC").split(",")) {
+        for (String name : List.of("ARTEMIS", "CLASSIC")) {
             Peer peer = Peer.valueOf(name);
             Path directory = Files.createDirectories(Path.of(arguments[0], peer.name()));
             int peerPort = Ports.next();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Full
 class ClientDisconnectSystemTest {
-    private static final int CUTS = Integer.getInteger("epona.cuts", Boolean.getBoolean("epona.soak") ? 200 : 10);
+    private static final int CUTS = Boolean.getBoolean("epona.soak") ? 200 : 10;
     private static final int GRACE_MS = 200;
     private static final int MAX_CUT_MS = 3 * GRACE_MS;
     private static final int CONSUMERS = 3;

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes in processes of their own start on the directories of a past release's cluster. */
+/** Three nodes in processes of their own start on the directories of a past build's cluster. */
 @Extended
 class ClusterUpgradeSystemTest {
     private static final int TIMEOUT_MS = 60_000;

@@ -11,7 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 
-/** Loads the client of a past release: its own classes, and the test class path for all others. */
+/** Loads the client of a past build: its own classes, and the test class path for all others. */
 public final class ReleasedClient extends URLClassLoader {
     private static final String CLASSES = "client-of-protocol-7.jar.gz";
     private static final String OWN = "io.epona.";

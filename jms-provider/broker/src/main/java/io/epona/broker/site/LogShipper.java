@@ -158,7 +158,7 @@ final class LogShipper {
         }
         progress.forget();
         long last = store.lastMark().sequence();
-        // An earlier release that ran without site settings may have started the sequence again.
+        // An earlier build that ran without site settings may have started the sequence again.
         boolean predatesLog = timeMs
                 < store.marks().after(0).orElse(MarkIndex.Entry.NONE).mark().timeMs();
         boolean isDiverged = !predatesLog && (found.isPresent() || mark.sequence() > last);

@@ -180,7 +180,7 @@ final class SiteStartup {
 
     /**
      * Whether this journal has changes that the standby lacks, although its last mark has a lower sequence. Either an
-     * older copy has served on purpose, or an earlier release has dropped all marks while it ran without site settings.
+     * older copy has served on purpose, or an earlier build has dropped all marks while it ran without site settings.
      */
     private boolean hasServedSince(SiteStatus standby) {
         SiteMark mark = store.lastMark();

@@ -396,7 +396,7 @@ public final class Users {
      */
     public int accessHash() {
         int hash = Objects.hash(isConfigured, isAnonymousAllowed, hasRights(), namesAndRoles(), ruleTexts());
-        // Without verified senders and quotas, the hash is that of older releases.
+        // Without verified senders and quotas, the hash is that of older builds.
         return (verifiesSenders ? ~hash : hash)
                 + (quotaTexts().isEmpty() ? 0 : quotaTexts().hashCode());
     }

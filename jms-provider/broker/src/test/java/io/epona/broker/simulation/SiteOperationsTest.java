@@ -223,7 +223,7 @@ class SiteOperationsTest {
     void shouldReplicateButNotSwitchOverWhileTheUsersDiffer(boolean isCluster) {
         startBoth(isCluster);
         primary.setUsersHash(1);
-        // The standby reports no hashes yet, like an earlier release.
+        // The standby reports no hashes yet, like an earlier build.
         sites.catchUp(primary);
 
         standby.setUsersHash(2);

@@ -2,7 +2,7 @@ package io.epona.protocol.shard;
 
 /**
  * A drain or cancellation, which takes several moves or versions of the map. Shard 0 journals it, so that any client or
- * the supervisor can finish it. It is kept outside the map, which older releases must be able to parse. Frames and the
+ * the supervisor can finish it. It is kept outside the map, which older builds must be able to parse. Frames and the
  * journal carry it as the text of {@code toString()}.
  */
 public sealed interface ShardTask {

@@ -23,7 +23,7 @@ public record SupervisorState(Kind kind, String cause) {
 
     /** The states of a supervisor. Only a connected one does all of its work. */
     public enum Kind {
-        /** The broker is embedded, or of an older release. */
+        /** The broker is embedded, or of an older build. */
         ABSENT,
         /** The first attempt has not ended. */
         CONNECTING,

@@ -74,7 +74,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
     private static final Set<ConfigKey> FILES = EnumSet.of(ConfigKey.USERS, ConfigKey.RIGHTS, ConfigKey.QUOTAS);
 
     /**
-     * Older releases lack these. They are left out at their defaults, or every rolling upgrade would log a difference.
+     * Older builds lack these. They are left out at their defaults, or every rolling upgrade would log a difference.
      */
     private static final Set<ConfigKey> ADDED = EnumSet.of(
             ConfigKey.STOMP_ORIGINS,

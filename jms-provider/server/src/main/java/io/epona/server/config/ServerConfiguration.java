@@ -123,7 +123,7 @@ public final class ServerConfiguration {
         rules.get(pattern).put(key.get(), value);
     }
 
-    /** Earlier releases took paths literally. Reading one differently now would leave the broker's messages behind. */
+    /** Earlier builds took paths literally. Reading one differently now would leave the broker's messages behind. */
     private String path(ConfigEntry entry) {
         String meant = SettingText.expandHome(entry.value());
         if (meant.equals(entry.literal()) || entry.literal().isEmpty() || !new File(entry.literal()).exists()) {

@@ -35,7 +35,7 @@ final class ClusterCheck {
     private static final int CONNECT_TIMEOUT_MS = 1_000;
     private static final int EXPIRY_WARNING_DAYS = 14;
 
-    /** Port offsets on which a follower receives the Raft log. Earlier releases echo no probe on them. */
+    /** Port offsets on which a follower receives the Raft log. Earlier builds echo no probe on them. */
     private static final Set<Integer> UNPROBED_PORT_OFFSETS = Set.of(2, 3);
 
     private final Path root;
@@ -174,7 +174,7 @@ final class ClusterCheck {
         return "start it, or open that TCP port between the nodes";
     }
 
-    /** An earlier release answers no padded probe, however short, so its silence says nothing about the network. */
+    /** An earlier build answers no padded probe, however short, so its silence says nothing about the network. */
     private static boolean dropsLargeDatagrams(InetSocketAddress address, int length) throws IOException {
         return UdpReachabilityProbe.reaches(address, UdpReachabilityProbe.MIN_LENGTH + 1)
                 && !UdpReachabilityProbe.reaches(address, length);

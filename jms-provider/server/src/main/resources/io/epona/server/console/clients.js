@@ -19,7 +19,7 @@ function connectionState(row) {
 
 const destinationColumn = { title: "Destination", name: true, show: (row) => link(row.destination) };
 
-// A shard of an older release reports no protocol.
+// A shard of an older build reports no protocol.
 const protocolColumn = { title: "Protocol", show: (row) => row.protocol ?? "epona" };
 
 const deliveryColumns = [
@@ -73,7 +73,7 @@ export function clients() {
     return { root, refresh: async () => {
         const connections = await callApi("connections");
         const consumers = await callApi("consumers");
-        // A shard of an older release has no such report.
+        // A shard of an older build has no such report.
         const quotas = (await callApi("quotas").catch((error) => error.status === 400 ? { rows: [] } : Promise.reject(error))).rows;
         const slow = consumers.rows.filter((row) => row.slow);
         render(root,

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ClusterSettingHashesTest {
-    /** What the first release with clusters advertises. A leader logs an error for any key that only one side has. */
+    /** What the first build with clusters advertises. A leader logs an error for any key that only one side has. */
     private static final Set<String> RELEASED_KEYS = Set.of(
             "memory",
             "durability",

@@ -58,7 +58,7 @@ public final class RestoredShardAmender {
      * Flags a shard that is restored alone, so that it serves no client until it has been reconciled with the others.
      *
      * @param timeMs the time of the backup
-     * @return false if the backup is of an older release, whose nodes could not read the flag
+     * @return false if the backup is of an older build, whose nodes could not read the flag
      */
     public static boolean markRestored(Path directory, long timeMs) throws IOException {
         ShardMembership shards = new ShardMembership();

@@ -32,9 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Full
 class DelayBacklogSystemTest {
-    private static final int COUNT =
-            Integer.getInteger("epona.delayed", Boolean.getBoolean("epona.soak") ? 100_000 : 50_000);
-    private static final String HEAP = System.getProperty("epona.delayedHeap", "128m");
+    private static final int COUNT = Boolean.getBoolean("epona.soak") ? 100_000 : 50_000;
+    private static final String HEAP = "128m";
     private static final int WINDOW = 1024;
     private static final long TIMEOUT_MS = 60_000;
     /** Long enough to send everything and restart the broker before the first message is due. */

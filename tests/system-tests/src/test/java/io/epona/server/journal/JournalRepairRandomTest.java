@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Repairs after damage at random places: whatever it is, the copy reads, and the original is as it was. */
 class JournalRepairRandomTest {
-    private static final int RUNS = Integer.getInteger("epona.test.runs", 12);
+    private static final int RUNS = 12;
     private static final int MAX_DAMAGES = 3;
     private static final int SECTOR_LENGTH = 4096;
 

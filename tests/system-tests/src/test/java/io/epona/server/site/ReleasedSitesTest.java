@@ -9,7 +9,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The data directories of a past release's primary and standby keep their roles and their content. */
+/** The data directories of a past build's primary and standby keep their roles and their content. */
 class ReleasedSitesTest {
     @ParameterizedTest
     @ValueSource(strings = {"a9438020-sites", "454e9b0d-sites", "0088d3ff-sites"})

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades two sites of an earlier release as the manual says: the standby first, and then the primary. */
+/** Upgrades two sites of an earlier build as the manual says: the standby first, and then the primary. */
 @Extended
 class SiteUpgradeSystemTest {
     @Test

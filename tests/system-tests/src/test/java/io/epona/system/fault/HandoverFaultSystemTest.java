@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Hands a backlog between an embedded shard 0 and a shard 1 of real processes, which is full, fails over, or has an
- * older release.
+ * older build.
  */
 @Extended
 class HandoverFaultSystemTest {

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Upgrades a cluster of an earlier release node by node, while clients of both releases are at work. */
+/** Upgrades a cluster of an earlier build node by node, while clients of both builds are at work. */
 @Extended
 class RollingUpgradeSystemTest {
     /** More than lies between two snapshots, so that each release takes one for the other. */

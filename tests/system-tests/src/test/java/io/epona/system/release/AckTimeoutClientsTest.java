@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The acknowledgement timeout over real sockets, for clients that do not apply it themselves: the first release, and
+ * The acknowledgement timeout over real sockets, for clients that do not apply it themselves: the first build, and
  * Qpid JMS.
  */
 @Extended

@@ -23,7 +23,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compressed messages as consumers of this and the first release, and the tools, see them. */
+/** Compressed messages as consumers of this and the first build, and the tools, see them. */
 class CompressionTest {
     private static final long DEADLINE_MS = 30_000;
     private static final String TEXT = "an order; ".repeat(10_000);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The server of an earlier release, with the versions that its own classes state. */
+/** The server of an earlier build, with the versions that its own classes state. */
 public record ReleasedBuild(List<Path> jars, int wireVersion, int effectsVersion) {
     /**
      * Returns the build that {@code epona.upgradeFrom} names, or skips the test. The property names the directory of

@@ -36,7 +36,7 @@ import java.util.zip.ZipInputStream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
-/** Unpacks the data of a past release, and checks that a broker serves what {@link ReleasedDataWriter} put there. */
+/** Unpacks the data of a past build, and checks that a broker serves what {@link ReleasedDataWriter} put there. */
 public final class ReleasedData {
     private static final int TIMEOUT_MS = 30_000;
     private static final int BLOCK_LENGTH = 65_536;

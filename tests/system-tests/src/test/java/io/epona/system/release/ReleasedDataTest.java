@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The data directories and export files of past releases open whole. */
+/** The data directories and export files of past builds open whole. */
 @Extended
 class ReleasedDataTest {
     private static final String FIRST = "315fe54-single";

@@ -20,7 +20,7 @@ import javax.transaction.xa.Xid;
 /**
  * Fills a broker with one of everything that it stores. To add the fixture of a release, run this class on that
  * release's class path against its broker, as {@code README.md} beside the fixtures describes. It uses only the API of
- * the first release.
+ * the first build.
  */
 final class ReleasedDataWriter {
     static final Xid SMALL_BRANCH = BranchXid.of(1, new byte[] {1}, new byte[] {1});

@@ -84,7 +84,7 @@ public final class DestinationLookup {
         if (candidates.size() == all.size()) {
             return all;
         }
-        // Another shard, or an earlier release, may have decided otherwise about a message than its selector does now.
+        // Another shard, or an earlier build, may have decided otherwise about a message than its selector does now.
         Set<MessageQueue> holders = new LinkedHashSet<>(candidates);
         MessageTargets targets = record.targets();
         for (int i = 0; i < targets.count(); i++) {

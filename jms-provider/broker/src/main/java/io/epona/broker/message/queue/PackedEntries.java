@@ -27,7 +27,7 @@ public final class PackedEntries {
     /** The lowest bits of the traits are not stored. */
     private static final int TRAITS_SHIFT = 2;
 
-    /** The flag of the {@link DeliveryHistory} is stored above the traits, where older releases ignore it. */
+    /** The flag of the {@link DeliveryHistory} is stored above the traits, where older builds ignore it. */
     private static final long FIRST_UNCOUNTED = 1L << Integer.SIZE;
 
     private static final int CONTINUES = 0x80;

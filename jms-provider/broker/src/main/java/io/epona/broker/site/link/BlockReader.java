@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decodes what a {@link BlockWriter} has encoded. The fields that an older release has not sent read as zero or empty.
+ * Decodes what a {@link BlockWriter} has encoded. The fields that an older build has not sent read as zero or empty.
  */
 final class BlockReader {
     private final ByteBuffer buffer;

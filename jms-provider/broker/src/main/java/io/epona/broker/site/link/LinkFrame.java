@@ -25,7 +25,7 @@ record LinkFrame(FrameType type, BlockReader body) {
     /** The maximum size of a response, which allows for a chunk that ends with the largest record. */
     static final int MAX_RESPONSE_LENGTH = JournalRecordFormat.MAX_BODY_LENGTH + MAX_REQUEST_LENGTH;
 
-    /** The version of the link's protocol. It rises only with a change that older releases cannot ignore. */
+    /** The version of the link's protocol. It rises only with a change that older builds cannot ignore. */
     private static final short VERSION = 1;
 
     private static final short PROTOCOL_ID = 0x5345;

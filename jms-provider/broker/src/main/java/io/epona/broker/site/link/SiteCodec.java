@@ -59,7 +59,7 @@ final class SiteCodec {
     }
 
     static BlockWriter encode(SiteStatus status) {
-        // Earlier releases reject a phase that they do not know.
+        // Earlier builds reject a phase that they do not know.
         SitePhase phase = status.phase() == SitePhase.DRAINING ? SitePhase.STOPPING : status.phase();
         return new BlockWriter()
                 .block(encode(status.state()))
@@ -197,7 +197,7 @@ final class SiteCodec {
     }
 
     /**
-     * Encodes a problem. A kind that older releases lack is preceded by a substitute with the same message, which those
+     * Encodes a problem. A kind that older builds lack is preceded by a substitute with the same message, which those
      * releases read instead.
      */
     private static BlockWriter encode(SiteProblem problem) {

@@ -56,7 +56,7 @@ public final class MessageHistoryMetadata implements JournaledState, EffectHandl
      * A committed large transaction.
      *
      * @param lastMessage its highest message number; if the destinations are unknown, the number before its lowest
-     * @param destinations the sorted numbers of its destinations; null if an older release recorded it
+     * @param destinations the sorted numbers of its destinations; null if an older build recorded it
      */
     public record CommittedLargeTransaction(long lastMessage, int[] destinations) {
         /** Whether it may have messages of the destination with this number. */

@@ -59,7 +59,7 @@ final class EnqueueRecordEncoder {
             IntArrayList histories,
             LongArrayList duesMs,
             StoredMessage message) {
-        // Without a flag, the copy of an older release's record is no larger than that, as a full disk requires.
+        // Without a flag, the copy of an older build's record is no larger than that, as a full disk requires.
         boolean hasFlag = false;
         for (int i = 0; i < targets.size(); i++) {
             hasFlag |= DeliveryHistory.isFirstUncounted(histories.getInt(i));

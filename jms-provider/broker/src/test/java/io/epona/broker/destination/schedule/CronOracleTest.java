@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
  */
 class CronOracleTest {
     private static final long SEED = Seeds.any();
-    private static final int LINES = Integer.getInteger("epona.cron.lines", 200);
+    private static final int LINES = 200;
     private static final List<String> MONTHS = List.of("jan feb mar apr may jun jul aug sep oct nov dec".split(" "));
     private static final List<String> DAYS = List.of("sun mon tue wed thu fri sat sun".split(" "));
     /** Clocks change at midnight, before it, by half an hour, by two hours, or never. */

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * only if all earlier ones of its group are committed or its own.
  */
 class GroupBranchRandomTest extends XaTest {
-    private static final int STEPS = Integer.getInteger("epona.steps", 400);
+    private static final int STEPS = 400;
     private static final int GROUPS = 5;
     private static final int EACH = STEPS / 8;
 

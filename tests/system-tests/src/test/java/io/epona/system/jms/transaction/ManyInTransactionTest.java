@@ -30,11 +30,11 @@ import org.junit.jupiter.api.Test;
 
 /**
  * One consumer that has more messages in flight than one frame can name, while its connection is lost and the broker is
- * started again. {@code -Depona.manyMessages} says how many.
+ * started again.
  */
 @Full
 class ManyInTransactionTest extends XaTest {
-    private static final int COUNT = Integer.getInteger("epona.manyMessages", 200_000);
+    private static final int COUNT = 200_000;
     private static final int SENT_TOGETHER = 10_000;
     private static final int CUT_BEHIND = 7;
     private static final int PROTOCOL_VERSION =
