@@ -37,6 +37,7 @@ import java.util.concurrent.TimeoutException;
 final class BenchmarkRunner {
     private static final long DISK_PROBE_MS = 500;
     private static final int DISK_PROBE_LENGTH = 1024;
+    private static final long SHORT_TICK_MS = 500;
 
     /** Longer than Epona's default time for keeping the unacknowledged messages of a disconnected client. */
     private static final int CUT_S = 7;
@@ -123,10 +124,17 @@ final class BenchmarkRunner {
             // CPU steal may have sent the measurement back to its warm-up.
             seconds.clear();
         } else if (tick.sends().getTotalCount() + tick.deliveries().getTotalCount() > 0) {
-            seconds.add(new LatencySecond(
+            LatencySecond second = new LatencySecond(
                     tick.sends().getEndTimeStamp(),
                     tick.sends().getMaxValue(),
-                    tick.deliveries().getMaxValue()));
+                    tick.deliveries().getMaxValue());
+            int last = seconds.size() - 1;
+            // The ticks at the end of a measurement follow each other at once.
+            if (last >= 0 && second.endMs() - seconds.get(last).endMs() < SHORT_TICK_MS) {
+                seconds.set(last, seconds.get(last).extendedBy(second));
+            } else {
+                seconds.add(second);
+            }
         }
     }
 

@@ -32,10 +32,8 @@ public final class LatencyTimePlot {
                 .max(Comparator.comparingLong(LatencyTimePlot::longestNs))
                 .ifPresent(worst -> lines.add(curve.name() + ": the longest latency, "
                         + NumberFormat.ms(longestNs(worst))
-                        + " ms, ended in the second before "
-                        + Instant.ofEpochMilli(worst.endMs())
-                                .plusMillis(SECOND_MS - 1)
-                                .truncatedTo(ChronoUnit.SECONDS) + ".")));
+                        + " ms, ended at about "
+                        + Instant.ofEpochMilli(worst.endMs()).truncatedTo(ChronoUnit.SECONDS) + ".")));
         lines.addAll(caption);
         LongStream latencies = curves.stream()
                 .flatMap(LatencyTimePlot::secondsOf)

@@ -9,6 +9,12 @@ import java.util.Map;
  * @param endMs the end of that second, in milliseconds since the epoch
  */
 public record LatencySecond(long endMs, long sendMaxNs, long endToEndMaxNs) {
+    /** Returns this second together with the moment that follows it. */
+    public LatencySecond extendedBy(LatencySecond next) {
+        return new LatencySecond(
+                next.endMs, Math.max(sendMaxNs, next.sendMaxNs), Math.max(endToEndMaxNs, next.endToEndMaxNs));
+    }
+
     Map<String, Object> toMap() {
         Map<String, Object> map = new LinkedHashMap<>();
         map.put("endMs", endMs);

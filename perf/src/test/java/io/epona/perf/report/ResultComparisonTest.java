@@ -98,9 +98,7 @@ class ResultComparisonTest {
     void shouldSayWhenTheLongestLatencyEnded() {
         String svg = LatencyTimePlot.svg(List.of(LatencyCurve.empty("peer").add(baseline)), List.of());
 
-        assertTrue(
-                svg.contains("peer: the longest latency, 4.00 ms, ended in the second before 1970-01-01T00:00:01Z."),
-                svg);
+        assertTrue(svg.contains("peer: the longest latency, 4.00 ms, ended at about 1970-01-01T00:00:01Z."), svg);
     }
 
     @Test
