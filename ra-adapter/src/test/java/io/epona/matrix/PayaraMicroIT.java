@@ -89,7 +89,7 @@ class PayaraMicroIT {
                 assertFalse(server.out().text().contains(Login.PASSWORD), "the log has the password");
                 for (Map<String, Object> connection : cluster.serverConnections()) {
                     assertTrue(
-                            connection.get("name").toString().matches("(shop|recovery|Jakarta EE server).*"),
+                            connection.get("name").toString().matches(".*shop.*|recovery|Jakarta EE server"),
                             connection::toString);
                 }
             }
