@@ -97,6 +97,7 @@ nav:
           - operations/init.md
           - operations/checklist.md
           - operations/sizing.md
+          - operations/measure.md
           - operations/clocks.md
       - Containers and Kubernetes:
           - operations/containers.md
