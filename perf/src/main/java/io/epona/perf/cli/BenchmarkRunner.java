@@ -113,6 +113,15 @@ final class BenchmarkRunner {
         BenchmarkDriver driver = target.driver(context.workload());
         try {
             return driver.confirmsEarly(context);
+        } catch (UnsupportedOperationException e) {
+            if (producers.window() == 0) {
+                return false;
+            }
+            throw new PerfCommandException(
+                    PerfExitCode.FAILED,
+                    "the client lacks a call; if it has no asynchronous sends, use --window 0: problem="
+                            + e.getMessage(),
+                    e);
         } catch (JMSException | JMSRuntimeException | ExecutionException | TimeoutException e) {
             // The provider may lack transactions. The measurement meets any other cause too, and reports it.
             return false;

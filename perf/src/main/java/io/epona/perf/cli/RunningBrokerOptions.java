@@ -40,7 +40,7 @@ final class RunningBrokerOptions {
             names = "--url",
             paramLabel = "URL",
             arity = "0..1",
-            fallbackValue = "",
+            fallbackValue = URL_VARIABLE,
             description = "URL of a running broker; without a value, that of the environment variable EPONA_URL."
                     + " The command latency takes several.")
     private List<String> urls = new ArrayList<>();
@@ -156,7 +156,8 @@ final class RunningBrokerOptions {
     /** Null without {@code --url}. */
     private String url(int index) throws PerfCommandException {
         String url = urls.isEmpty() ? null : urls.get(index);
-        String chosen = "".equals(url) ? LoginOptions.variable(URL_VARIABLE) : url;
+        // The option has the variable's name if it has no value, since picocli adds no empty fallback to a list.
+        String chosen = "".equals(url) || URL_VARIABLE.equals(url) ? LoginOptions.variable(URL_VARIABLE) : url;
         if ("".equals(chosen)) {
             throw new PerfCommandException(
                     PerfExitCode.USAGE, "--url needs a value, or the environment variable " + URL_VARIABLE, null);

@@ -217,7 +217,7 @@ public final class LoadMeasurement {
         try {
             producer.run(pace, timeline);
         } catch (Exception e) {
-            errors.add("producer", e);
+            errors.add(ErrorCollector.PRODUCER, e);
         } finally {
             left.countDown();
         }
@@ -297,7 +297,7 @@ public final class LoadMeasurement {
             } else if (!isComplete && now.received() >= clients.expectedCount()) {
                 isComplete = true;
             }
-            if (!errors.isEmpty()) {
+            if (!errors.canReceive()) {
                 break;
             }
         }

@@ -12,7 +12,8 @@ import org.HdrHistogram.Histogram;
 public final class TextReport {
     private static final String EARLY_CONFIRMATIONS = BenchmarkResult.EARLY_CONFIRMATIONS
             + ": the client confirms a send before the broker has, so the send latencies leave out the broker and its"
-            + " pauses; make the client wait, on Artemis with confirmationWindowSize=10485760 in the URL";
+            + " pauses; make the client wait: Artemis needs confirmationWindowSize=10485760 and blockOnDurableSend=true,"
+            + " and ActiveMQ Classic useAsyncSend=false";
 
     private TextReport() {}
 

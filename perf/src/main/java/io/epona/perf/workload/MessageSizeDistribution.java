@@ -93,7 +93,7 @@ public final class MessageSizeDistribution {
         try {
             return Integer.parseInt(word);
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException("not a size, range or weight: size=" + word, e);
+            throw new IllegalArgumentException("not a size, range or weight: size=" + word + " examples=100,64k", e);
         }
     }
 }

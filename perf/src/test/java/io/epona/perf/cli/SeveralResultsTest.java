@@ -3,6 +3,7 @@ package io.epona.perf.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.perf.result.BenchmarkResult;
@@ -15,6 +16,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands that put several measurements side by side. */
 @Extended
@@ -83,6 +86,28 @@ class SeveralResultsTest {
             assertEquals("64k", result.workload().get("sizes"));
             assertFalse(result.seconds().isEmpty());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"run --url --messages 1", "latency --url", "latency --url --url epona://127.0.0.1:1"})
+    void shouldNotStartABrokerForAUrlWithoutAValue(String words) {
+        assumeTrue(System.getenv("EPONA_URL") == null, "EPONA_URL is set");
+
+        assertEquals(
+                PerfExitCode.USAGE,
+                perf(words + " --data " + directory + (words.startsWith("run") ? "" : " --out " + directory)),
+                output::toString);
+        assertTrue(output.toString().contains("--url needs a value"), output::toString);
+    }
+
+    @Test
+    void shouldNotCallMessagesLostThatWereSentBeforeAFailure() {
+        int code = perf("run --factory " + InMemoryDriver.class.getName()
+                + " --url pause:5:0:fail --backlog --messages 20 --warmup 0" + " --data " + directory + " --json "
+                + directory + "/run.json");
+
+        assertEquals(PerfExitCode.NOT_VERIFIED, code, output::toString);
+        assertTrue(output.toString().contains("received=5 lost=0"), output::toString);
     }
 
     @Test

@@ -50,6 +50,11 @@ final class ConfirmationProbe {
         MessageProducer producer = plain.createProducer(destination);
         MessageProducer inTransaction = transacted.createProducer(destination);
         MessageConsumer consumer = plain.createConsumer(destination);
+        if (isAsynchronous) {
+            // First, so that a client without such sends fails before there is any message.
+            sendAndAwait(producer);
+            consume(consumer, 1);
+        }
         long endNs = System.nanoTime() + DURATION_NS;
         for (int round = 0; round < MIN_ROUNDS || round < ROUNDS && System.nanoTime() - endNs < 0; round++) {
             // The first call after a pause may be faster, since some brokers delay a sync that follows another.
@@ -63,8 +68,11 @@ final class ConfirmationProbe {
             time(committed, () -> commitOne(inTransaction));
             consume(consumer, isAsynchronous ? 5 : 4);
         }
-        long sendNs = median(isAsynchronous ? asynchronous : blocking);
-        return sendNs * BLOCKING_FACTOR < median(blocking) || sendNs * COMMIT_FACTOR < median(committed);
+        boolean isBlockingEarly = median(blocking) * COMMIT_FACTOR < median(committed);
+        if (!isAsynchronous) {
+            return isBlockingEarly;
+        }
+        return median(asynchronous) * BLOCKING_FACTOR < median(isBlockingEarly ? committed : blocking);
     }
 
     private interface Call {
