@@ -252,7 +252,9 @@ final class JmsClients implements ClientDriver {
         JmsCall.run(() -> {
             try (QueueBrowser browser = session.createBrowser(session.createQueue(queue.name()), selector.text())) {
                 for (Enumeration<?> all = browser.getEnumeration(); all.hasMoreElements(); ) {
-                    browsed.add(messages.delivery(0, browsed.size(), (jakarta.jms.Message) all.nextElement()));
+                    browsed.add(
+                            messages.delivery(0, ObservedDelivery.DELIVERY_ORDER + browsed.size(), (jakarta.jms.Message)
+                                    all.nextElement()));
                 }
             }
         });

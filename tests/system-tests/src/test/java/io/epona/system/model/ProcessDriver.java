@@ -1,5 +1,6 @@
 package io.epona.system.model;
 
+import io.epona.broker.recovery.compaction.LogLengthLimit;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Shards;
 import io.epona.testing.driver.AdminDriver;
@@ -183,7 +184,7 @@ public final class ProcessDriver implements BrokerDriver, FaultDriver {
     public void checkLogIsBounded(long retainedLength) {
         long deadlineNs = System.nanoTime() + DEADLINE_NS;
         while (status("journalBytes")
-                > 2 * (status("journalNeededBytes") + retainedLength)
+                > LogLengthLimit.DEFAULT_AMPLE_FACTOR * (status("journalNeededBytes") + retainedLength)
                         + SPARE_SEGMENTS * status("journalSegmentBytes")) {
             ModelViolation.unless(
                     System.nanoTime() < deadlineNs, "log does not shrink", admin.rows("status", "")::toString);

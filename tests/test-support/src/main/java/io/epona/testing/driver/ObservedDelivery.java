@@ -7,7 +7,8 @@ import java.util.Map;
  * A message as delivered to a consumer or browser.
  *
  * @param consumer 0 for a browser
- * @param tag identifies the delivery to the driver; for a browsed message, its rank in the order of arrival
+ * @param tag identifies the delivery to the driver; for a browsed message, its rank in the order of arrival,
+ *     or {@link #DELIVERY_ORDER} plus its position if the driver knows only the order of delivery
  * @param count 1 for the first delivery
  * @param properties all properties, as text
  */
@@ -19,6 +20,8 @@ public record ObservedDelivery(
         Headers headers,
         Map<String, String> properties,
         byte[] body) {
+    /** Makes the tag of a browsed message negative. */
+    public static final long DELIVERY_ORDER = Integer.MIN_VALUE;
 
     /** The header fields that the model predicts. */
     public record Headers(boolean isPersistent, int priority, boolean expires) {}

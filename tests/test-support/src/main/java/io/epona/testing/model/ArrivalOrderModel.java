@@ -122,7 +122,24 @@ final class ArrivalOrderModel {
                     .findFirst()
                     .ifPresent(copy -> ranks.put(copy, seen.tag()));
         }
+        if (ranks.values().stream().anyMatch(rank -> rank < 0)) {
+            interleavePriorities(ranks);
+        }
         copies.forEach(copy -> ranks.putIfAbsent(copy, UNSEEN));
         return ranks;
+    }
+
+    /** The order of delivery shows that of arrival only within a priority. Between priorities, the model's order stays. */
+    private static void interleavePriorities(Map<ModelMessageCopy, Long> ranks) {
+        Map<Integer, Deque<ModelMessageCopy>> byPriority = ranks.keySet().stream()
+                .sorted(Comparator.comparingLong(ranks::get))
+                .collect(Collectors.groupingBy(
+                        copy -> copy.message().priority(), Collectors.toCollection(ArrayDeque::new)));
+        List<ModelMessageCopy> inModelOrder =
+                ranks.keySet().stream().sorted(ModelMessageCopy.ARRIVAL_ORDER).toList();
+        long rank = 0;
+        for (ModelMessageCopy place : inModelOrder) {
+            ranks.put(byPriority.get(place.message().priority()).remove(), rank++);
+        }
     }
 }
