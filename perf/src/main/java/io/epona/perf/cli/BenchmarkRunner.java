@@ -107,7 +107,7 @@ final class BenchmarkRunner {
     /** The presets configure the clients of their own brokers. A commit is never confirmed early. */
     private boolean confirmsEarly(MeasurementContext context) throws Exception {
         ProducerSettings producers = context.workload().producerSettings();
-        if (target.broker().isPresent() || !producers.isPersistent() || producers.batch() > 0) {
+        if (!target.isBorrowed() || !producers.isPersistent() || producers.batch() > 0) {
             return false;
         }
         BenchmarkDriver driver = target.driver(context.workload());

@@ -134,6 +134,11 @@ public final class BenchmarkTarget implements AutoCloseable {
         Runtime.getRuntime().addShutdownHook(new Thread(this::interrupt, "perf-destinations-end"));
     }
 
+    /** Whether the user has named this broker, so that the harness knows neither its settings nor its client's. */
+    public synchronized boolean isBorrowed() {
+        return borrowed != null;
+    }
+
     private void interrupt() {
         isInterrupted = true;
         close();
