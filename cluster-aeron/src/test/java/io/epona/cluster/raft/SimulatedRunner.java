@@ -56,6 +56,10 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
     private long roundDueNs;
     private boolean isDead;
     private boolean hasLaunched;
+    /** Whether the node has opened its journal anew, as after a resync, and has not started Aeron since. */
+    private boolean isReopened;
+    /** The disk error of such a start, or null. */
+    private IOException firstStartFailure;
 
     /** Null while the journal is closed. */
     private BatchProposer broker;
@@ -176,10 +180,15 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
     }
 
     private void onEnded() throws IOException {
-        if (broker.failure().isPresent()) {
+        if (broker.failure().isPresent() && broker.failure().get() == firstStartFailure) {
+            // As at the start of its process, a node does not retry the first start on a journal that it has opened.
+            cluster.trace(machine.id, "exits: its disk fails");
+            machine.kill();
+        } else if (broker.failure().isPresent()) {
             machine.onExit(broker.failure().get());
         } else {
             broker = null;
+            isReopened = true;
             node.reopen(budget);
             node.lifecycle().listen(machine::onEntered);
         }
@@ -237,9 +246,12 @@ final class SimulatedRunner implements NodeLifecycle.Host, ClusterNode.Environme
             RaftLogStartupRepair.Recovered log, Runnable onChange, Consumer<BatchId> onCommitted) throws IOException {
         if (hasLaunched && machine.diskHealth.isFailing()) {
             // Recovery syncs the Raft log's files before each start. The disk fails only after the first.
-            throw new IOException("Input/output error");
+            IOException failure = new IOException("Input/output error");
+            firstStartFailure = isReopened ? failure : null;
+            throw failure;
         }
         hasLaunched = true;
+        isReopened = false;
         Set<Correction> corrections = machine.onLaunch();
         aeron = new SimulatedProcess(cluster, machine.id, cluster.addresses().of(machine.id), machine.diskHealth);
         assertDoesNotThrow(
