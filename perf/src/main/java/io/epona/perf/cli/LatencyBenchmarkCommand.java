@@ -34,7 +34,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The {@code latency} command: plots latency by percentile and over time at a fixed rate, beside the machine's floor. */
+/**
+ * The {@code latency} command: plots latency by percentile and over time at a fixed rate, beside the machine's floor.
+ */
 @Command(
         name = "latency",
         sortOptions = false,

@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 
 /**
  * Adds queues, topics and durable subscriptions to the tables in memory, and removes them. It checks no rule, writes no
- * record and calls no listener. Recovery applies the journal's records here, and {@link DestinationRegistry} applies the
- * changes that it journals, so both arrive at the same state. Event loop only.
+ * record and calls no listener. Recovery applies the journal's records here, and {@link DestinationRegistry} applies
+ * the changes that it journals, so both arrive at the same state. Event loop only.
  */
 public final class DestinationTables {
     private static final int NO_NUMBER = 0;

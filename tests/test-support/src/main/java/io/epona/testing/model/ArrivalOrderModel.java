@@ -129,7 +129,9 @@ final class ArrivalOrderModel {
         return ranks;
     }
 
-    /** The order of delivery shows that of arrival only within a priority. Between priorities, the model's order stays. */
+    /**
+     * The order of delivery shows that of arrival only within a priority. Between priorities, the model's order stays.
+     */
     private static void interleavePriorities(Map<ModelMessageCopy, Long> ranks) {
         Map<Integer, Deque<ModelMessageCopy>> byPriority = ranks.keySet().stream()
                 .sorted(Comparator.comparingLong(ranks::get))
