@@ -23,7 +23,7 @@ public final class ObjectSizeEstimates {
     public static final int SESSION = 1536;
 
     /** A consumer with its dispatch state. */
-    public static final int CONSUMER = 1024;
+    public static final int CONSUMER = 1152;
 
     /** An XA branch without its messages. */
     public static final int BRANCH = 1536;
