@@ -335,7 +335,10 @@ public final class InMemoryConsensus {
 
         @Override
         public void propose(Place place, byte[] batch) {
-            InMemoryConsensus.this.propose(place.batchId(), batch);
+            // A stopping leader leaves the cluster first, and its last duty cycles may still propose.
+            if (!isClosed) {
+                InMemoryConsensus.this.propose(place.batchId(), batch);
+            }
         }
 
         @Override

@@ -27,6 +27,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A leader and a follower in one process, which stand in for the broker of a test on another subject. At the end both
@@ -59,7 +60,7 @@ public final class LeaderFollowerPair {
         leader = BrokerNode.start(builder.dataDirectory(data), cluster.node(0), broker -> {});
         follower = BrokerNode.start(same.dataDirectory(sameData), cluster.node(1), broker -> {});
         cluster.elect(0);
-        await(() -> leader.serving().isPresent() || leader.failure().isPresent(), "node serves");
+        await(() -> leader.serving().isPresent() || leader.failure().isPresent(), () -> "node serves");
         return leader.serving().orElseThrow();
     }
 
@@ -69,11 +70,11 @@ public final class LeaderFollowerPair {
         await(
                 () -> follower.batchId().equals(leader.batchId())
                         || follower.failure().isPresent(),
-                "twin has heard all");
+                () -> "twin has heard all: leader=" + leader.batchId() + " twin=" + follower.batchId());
         assertEquals(List.of(), follower.failure().stream().toList());
         awaitSame(() -> String.join("\n", content(leaderData)), () -> String.join("\n", content(followerData)));
         cluster.elect(1);
-        await(() -> follower.serving().isPresent() || follower.failure().isPresent(), "twin serves");
+        await(() -> follower.serving().isPresent() || follower.failure().isPresent(), () -> "twin serves");
         EponaBroker broker = follower.serving().orElseThrow();
         try (EponaAdmin admin = EponaAdmin.connect(broker.uri())) {
             awaitSame(this::onDisk, () -> inMemory(admin));
@@ -94,11 +95,11 @@ public final class LeaderFollowerPair {
         assertEquals(expected.call(), actual.call());
     }
 
-    private static void await(BooleanSupplier condition, String what) {
+    private static void await(BooleanSupplier condition, Supplier<String> what) {
         long startNs = System.nanoTime();
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - startNs > LIMIT_NS) {
-                throw new AssertionError("not in time: " + what);
+                throw new AssertionError("not in time: " + what.get());
             }
             LockSupport.parkNanos(PAUSE_NS);
         }
