@@ -99,7 +99,8 @@ class MessageDrivenBeanIT {
 
             orders.assertBalanced();
             String output = testbed.server().output().substring(offset);
-            assertTrue(output.lines().count() < 100, output);
+            // A stack trace counts once: TomEE's pool of database connections fails a delivery now and then.
+            assertTrue(output.lines().filter(line -> !line.startsWith("\t")).count() < 100, output);
         }
     }
 
