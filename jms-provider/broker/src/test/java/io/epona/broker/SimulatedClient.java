@@ -150,6 +150,28 @@ final class SimulatedClient {
         }
     }
 
+    /**
+     * Called when the broker has read some of this client's frames. A new client's consumer takes the place of those
+     * that are disconnected, unless it has a live competitor.
+     */
+    void succeed(List<SimulatedClient> clients) {
+        if (isResumed || isOpen) {
+            return;
+        }
+        for (SimulatedSession session : sessions) {
+            List<SimulatedClient> others = clients.stream()
+                    .filter(other -> other != this && other.consumes(session.source()))
+                    .toList();
+            if (others.stream().noneMatch(SimulatedClient::isOpen)) {
+                others.forEach(other -> other.keptUntilMs = Math.min(other.keptUntilMs, broker.nowMs()));
+            }
+        }
+    }
+
+    private boolean consumes(Source source) {
+        return sessions.stream().anyMatch(session -> session.source().equals(source));
+    }
+
     /** Passes some of the client's frames to the broker. */
     void carry() {
         for (int i = random.nextInt(10); i > 0 && socket.carry(); i--) {

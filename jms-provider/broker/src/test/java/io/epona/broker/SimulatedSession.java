@@ -57,6 +57,10 @@ final class SimulatedSession {
         return client;
     }
 
+    Source source() {
+        return source;
+    }
+
     SessionScript script() {
         return script;
     }

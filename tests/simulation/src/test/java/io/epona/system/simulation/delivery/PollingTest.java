@@ -178,7 +178,8 @@ class PollingTest {
             }
 
             session.commit();
-            world.slowDown(1_000_000);
+            // A timed receive is at most a second late, so the socket's buffers must drain within that time.
+            world.slowDown(timeoutMs < 0 ? 1_000_000 : 4_000_000);
 
             for (MessageConsumer subscriber : subscribers) {
                 assertNotNull(subscriber.receive(timeoutMs), "subscriber=" + subscribers.indexOf(subscriber));
