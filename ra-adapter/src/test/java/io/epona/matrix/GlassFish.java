@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** GlassFish, or its derivative Payara. */
@@ -64,6 +65,12 @@ final class GlassFish implements ServerProduct {
     @Override
     public String deployments() {
         return "glassfish/domains/domain1/autodeploy";
+    }
+
+    /** The manual describes this fault of the server, {@code JTS5043}. */
+    @Override
+    public Optional<String> recoveryThread() {
+        return Optional.of("Recovery Helper Thread");
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -123,6 +124,14 @@ public final class InstalledServer implements Closeable {
     public void start() throws Exception {
         process = shell(product.startCommand(), log);
         awaitOutput(0, product.logPatterns().started());
+    }
+
+    /** Blocks until it is safe to deploy an application to a server that has just started. */
+    void awaitRecovery() throws Exception {
+        Optional<String> thread = product.recoveryThread();
+        if (thread.isPresent()) {
+            Eventually.await("end of recovery", () -> diagnose("Thread.print"), dump -> !dump.contains(thread.get()));
+        }
     }
 
     /** The output since the last start. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The differences between application servers, other than the setup on their pages. */
@@ -48,6 +49,11 @@ interface ServerProduct {
     String deployments();
 
     LogPatterns logPatterns();
+
+    /** The name of the thread that recovers transactions after a start, if a deployment must not overlap with it. */
+    default Optional<String> recoveryThread() {
+        return Optional.empty();
+    }
 
     static void edit(Path file, UnaryOperator<String> change) throws IOException {
         Files.writeString(file, change.apply(Files.readString(file)));

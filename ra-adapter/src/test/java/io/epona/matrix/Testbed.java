@@ -55,6 +55,7 @@ public final class Testbed implements Closeable {
         server.setUp(server.commands("Setup") + server.commands("Database"));
         cluster.awaitLeader();
         server.start();
+        server.awaitRecovery();
         server.deploy(sample());
     }
 
