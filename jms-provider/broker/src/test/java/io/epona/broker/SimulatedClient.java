@@ -37,8 +37,8 @@ final class SimulatedClient {
     private boolean isOpen;
     private boolean isResumed;
     private int requestCount = 1_000;
-    private long keptUntilMs;
-    private boolean isLate;
+    /** Whether the running broker may have read the client's {@code Hello}. */
+    private boolean hasMetBroker;
 
     SimulatedClient(SimulatedCore broker, MessageLedger ledger, Random random, long id) {
         this.broker = broker;
@@ -87,11 +87,6 @@ final class SimulatedClient {
         return ++requestCount;
     }
 
-    /** Whether the broker must still reserve the client's messages at this time. */
-    boolean isSureAt(long ms) {
-        return ms < keptUntilMs;
-    }
-
     long nowMs() {
         return broker.nowMs();
     }
@@ -115,26 +110,16 @@ final class SimulatedClient {
         }
     }
 
-    /** Called when the client resumed after its reservation had expired. */
-    void onLate() {
-        isLate = true;
-    }
-
-    boolean isLate() {
-        return isLate;
-    }
-
     /** Called when a request made after the resume is durable, which implies that the resume is too. */
     void onRemembered() {
-        isLate = false;
+        sessions.forEach(SimulatedSession::onRemembered);
     }
 
-    /** Called when the broker crashes. The resume of a late client may not be durable. */
+    /** Called when the broker crashes. The resume of a late session may not be durable. */
     void loseBroker() {
         lose();
-        if (isLate) {
-            keptUntilMs = broker.nowMs();
-        }
+        hasMetBroker = false;
+        sessions.stream().filter(SimulatedSession::isLate).forEach(SimulatedSession::endGracePeriod);
     }
 
     /** Breaks the connection, as a network fault or a broker crash would. */
@@ -144,36 +129,36 @@ final class SimulatedClient {
             socket = null;
             isResumed = true;
             if (isOpen) {
-                keptUntilMs = broker.nowMs() + SimulatedCore.GRACE_MS;
+                sessions.forEach(session -> session.keepUntil(broker.nowMs() + SimulatedCore.GRACE_MS));
             }
             isOpen = false;
         }
     }
 
     /**
-     * Called when the broker has read some of this client's frames. A new client's consumer takes the place of those
-     * that are disconnected, unless it has a live competitor.
+     * Called when the broker has read some of this client's frames. A new client's consumer ends the grace period of
+     * the disconnected sessions that have its source, unless it has a live competitor. Their clients' other sessions
+     * keep their messages, and so does a client that has yet to resume after a restart.
      */
     void succeed(List<SimulatedClient> clients) {
         if (isResumed || isOpen) {
             return;
         }
         for (SimulatedSession session : sessions) {
-            List<SimulatedClient> others = clients.stream()
-                    .filter(other -> other != this && other.consumes(session.source()))
+            List<SimulatedSession> others = clients.stream()
+                    .filter(other -> other != this && other.hasMetBroker)
+                    .flatMap(other -> other.sessions.stream())
+                    .filter(other -> other.source().equals(session.source()))
                     .toList();
-            if (others.stream().noneMatch(SimulatedClient::isOpen)) {
-                others.forEach(other -> other.keptUntilMs = Math.min(other.keptUntilMs, broker.nowMs()));
+            if (others.stream().noneMatch(SimulatedSession::isServed)) {
+                others.forEach(SimulatedSession::endGracePeriod);
             }
         }
     }
 
-    private boolean consumes(Source source) {
-        return sessions.stream().anyMatch(session -> session.source().equals(source));
-    }
-
     /** Passes some of the client's frames to the broker. */
     void carry() {
+        hasMetBroker = true;
         for (int i = random.nextInt(10); i > 0 && socket.carry(); i--) {
             // Continue with the next frame.
         }
@@ -201,8 +186,8 @@ final class SimulatedClient {
         }
         if (!isOpen && sessions.stream().allMatch(SimulatedSession::isOpen)) {
             isOpen = true;
-            keptUntilMs = Long.MAX_VALUE;
             for (SimulatedSession session : sessions) {
+                session.keepUntil(Long.MAX_VALUE);
                 session.script().repeat();
             }
             wire.resumeComplete();
@@ -221,7 +206,7 @@ final class SimulatedClient {
             }
             case ConsumerOpenedDecoder.TEMPLATE_ID -> {
                 ConsumerOpenedDecoder opened = new ConsumerOpenedDecoder().wrap(frame.buffer(), body, length, version);
-                session(opened.consumer()).onConsumerOpened(opened);
+                session(opened.consumer()).onConsumerOpened(opened, sentMs);
             }
             case DeliveryDecoder.TEMPLATE_ID -> {
                 DeliveryDecoder delivery = new DeliveryDecoder().wrap(frame.buffer(), body, length, version);
@@ -268,6 +253,6 @@ final class SimulatedClient {
 
     @Override
     public String toString() {
-        return "client " + id + " keptUntilMs=" + keptUntilMs;
+        return "client " + id;
     }
 }

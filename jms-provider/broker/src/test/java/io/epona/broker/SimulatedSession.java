@@ -38,6 +38,8 @@ final class SimulatedSession {
     private int credit;
     private long sentCount;
     private long lastDelivery;
+    private long keptUntilMs;
+    private boolean isLate;
     private final TreeMap<Long, Held> held = new TreeMap<>();
 
     /** A delivery, and by which acknowledgement, commit or branch it is settled; 0 for none. */
@@ -79,7 +81,24 @@ final class SimulatedSession {
 
     /** Whether the broker must still reserve the session's messages. */
     boolean isSureAt(long ms) {
-        return client.isSureAt(ms);
+        return ms < keptUntilMs;
+    }
+
+    void keepUntil(long ms) {
+        keptUntilMs = ms;
+    }
+
+    void endGracePeriod() {
+        keptUntilMs = Math.min(keptUntilMs, client.nowMs());
+    }
+
+    /** Whether the session has resumed after its grace period, and the broker may yet forget that it has. */
+    boolean isLate() {
+        return isLate;
+    }
+
+    void onRemembered() {
+        isLate = false;
     }
 
     /** Whether the session has learned which messages it still holds. */
@@ -114,9 +133,12 @@ final class SimulatedSession {
         responsesAwaited--;
     }
 
-    void onConsumerOpened(ConsumerOpenedDecoder opened) {
+    void onConsumerOpened(ConsumerOpenedDecoder opened, long sentMs) {
         if (opened.holdEnded() != 0) {
-            client.onLate();
+            if (!isLate && !held.isEmpty() && isSureAt(sentMs)) {
+                throw new AssertionError("grace period ended early: keptUntilMs=" + keptUntilMs + " session=" + this);
+            }
+            isLate = true;
         }
         for (ConsumerOpenedDecoder.RefusedDecoder refused : opened.refused()) {
             Held lost = held.remove(refused.deliveryId());

@@ -21,6 +21,8 @@ final class XaSessionScript implements SessionScript {
     private SimulatedBranch branch;
     private int branchCount;
     private int request;
+    /** The last request that was sent as part of a resume. Its response does not prove that the resume is durable. */
+    private int repeatedRequest;
     /** Whether a message that the branch consumed has been reassigned. */
     private boolean isDoomed;
     /** Whether the broker may have rolled the branch back because the client was disconnected for too long. */
@@ -88,7 +90,7 @@ final class XaSessionScript implements SessionScript {
         if (branch == null) {
             return;
         }
-        isInDanger |= client.isLate();
+        isInDanger |= session.isLate();
         Phase phase = branch.phase();
         if (phase == Phase.COMMITTING_AT_ONCE) {
             session.settleAgain();
@@ -104,6 +106,7 @@ final class XaSessionScript implements SessionScript {
         }
         if (phase.isAsking()) {
             askAgain();
+            repeatedRequest = request;
         }
     }
 
@@ -117,7 +120,9 @@ final class XaSessionScript implements SessionScript {
         if (respondedRequest != request) {
             return;
         }
-        client.onRemembered();
+        if (request != repeatedRequest) {
+            client.onRemembered();
+        }
         branch.onResponse(code);
         if (branch.phase() == Phase.ROLLED_BACK) {
             branch.consumed().forEach(each -> each.requeue(session));

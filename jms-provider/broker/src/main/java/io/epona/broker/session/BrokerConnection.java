@@ -501,21 +501,16 @@ public final class BrokerConnection implements SendingClient {
 
     /**
      * Ends the grace period of a detached connection for one queue, and discards the open work of the sessions that
-     * consume it. The journal records a reservation by connection and queue, so nothing of the connection may go on
-     * holding that queue's messages. An XA branch may hold those of any queue, and so ends them all. Temporary
-     * destinations and non-durable subscriptions stay, since their messages would be lost.
+     * consume it or hold its messages in an XA branch. The journal records a reservation by connection and queue, so
+     * nothing of the connection may go on holding that queue's messages. Its consumers of other sources stay.
      */
     void abandon(MessageQueue queue) {
         assert clientSocket() == null;
-        boolean hasBranches = sessions.values().stream().anyMatch(BrokerSession::hasStartedBranch);
         beginRelease(false);
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
-            List<BrokerConsumer> ending = session.consumers().values().stream()
-                    .filter(each -> each.queue() == queue || hasBranches && each.isSharing())
-                    .filter(each -> !each.isNonDurableSubscriber())
-                    .toList();
+            List<BrokerConsumer> ending = session.consumersOf(queue);
             ending.forEach(consumer -> consumers.closeAndRequeue(consumer, true));
-            if (ending.isEmpty() && !session.hasStartedBranch()) {
+            if (ending.isEmpty() && !session.acknowledger().holdsInBranch(queue)) {
                 continue;
             } else if (session.consumers().isEmpty()) {
                 releaseSession(session, true);

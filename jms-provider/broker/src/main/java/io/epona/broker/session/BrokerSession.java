@@ -4,6 +4,7 @@ import io.epona.broker.destination.SendingConnectionIdentity;
 import io.epona.broker.destination.delivery.ConsumerProgress;
 import io.epona.broker.destination.flow.BlockedSendQueue;
 import io.epona.broker.destination.flow.ProducerCredit;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
@@ -13,6 +14,7 @@ import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaParticipantSession;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -145,6 +147,13 @@ public final class BrokerSession implements XaParticipantSession {
 
     public Int2ObjectHashMap<BrokerConsumer> consumers() {
         return acknowledger.consumers();
+    }
+
+    /** Returns the consumers of one queue, including closed ones that have unsettled deliveries. */
+    List<BrokerConsumer> consumersOf(MessageQueue queue) {
+        return consumers().values().stream()
+                .filter(each -> each.queue() == queue)
+                .toList();
     }
 
     /** Opens the session, or reopens it after a resume. The client then resends everything unconfirmed. */

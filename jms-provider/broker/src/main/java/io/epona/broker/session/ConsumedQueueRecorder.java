@@ -181,11 +181,6 @@ public final class ConsumedQueueRecorder {
         }
     }
 
-    /** Whether a consumer or an unprepared XA branch may hold messages of a durable queue. */
-    boolean hasHolder(MessageQueue queue) {
-        return queue.isDurable() && holdersByQueue.get(queue.number()) > 0;
-    }
-
     void addHolder(MessageQueue queue) {
         holdersByQueue.incrementAndGet(queue.number());
     }

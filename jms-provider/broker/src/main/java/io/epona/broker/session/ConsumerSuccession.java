@@ -3,6 +3,7 @@ package io.epona.broker.session;
 import io.epona.broker.message.queue.MessageQueue;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Ends a disconnected client's grace period when a new consumer takes its place, so that a restarted application
@@ -21,7 +22,11 @@ final class ConsumerSuccession {
                 && !opened.isNonDurableSubscriber()
                 && !connection.consumedQueues().expectsNextConsumer(queue)) {
             for (BrokerConnection lost : detached) {
-                if (selectorsOf(lost, queue).stream().anyMatch(selector -> isReplacedBy(opened, selector))) {
+                // A queue that awaits the client after a restart would deliver nothing to its successor anyway.
+                if (!queue.awaitedHolders().contains(lost.id())
+                        && lost.sessions().stream()
+                                .flatMap(session -> selectorsOf(session, queue))
+                                .anyMatch(selector -> isReplacedBy(opened, selector))) {
                     lost.abandon(queue);
                 }
             }
@@ -29,22 +34,18 @@ final class ConsumerSuccession {
     }
 
     /**
-     * The selectors of the client's consumers that keep others from messages. An XA branch whose consumer has closed
+     * The selectors of the session's consumers that keep others from messages. An XA branch whose consumer has closed
      * counts as one without a selector.
      */
-    private static List<String> selectorsOf(BrokerConnection lost, MessageQueue queue) {
-        List<BrokerConsumer> consumers = lost.consumers().all().stream()
-                .filter(each -> each.queue() == queue)
-                .toList();
-        if (consumers.isEmpty()) {
-            return lost.consumedQueues().hasHolder(queue) ? List.of("") : List.of();
+    private static Stream<String> selectorsOf(BrokerSession lost, MessageQueue queue) {
+        List<BrokerConsumer> consumers = lost.consumersOf(queue);
+        boolean holdsInBranch = lost.acknowledger().holdsInBranch(queue);
+        if (holdsInBranch && consumers.isEmpty()) {
+            return Stream.of("");
         }
-        boolean mayHoldInBranch = queue.lockedCount() > 0
-                && consumers.stream().anyMatch(each -> each.session().hasStartedBranch());
         return consumers.stream()
-                .filter(each -> each.unacknowledgedCount() > 0 || mayHoldInBranch || queue.isExclusive())
-                .map(BrokerConsumer::selector)
-                .toList();
+                .filter(each -> each.unacknowledgedCount() > 0 || holdsInBranch || queue.isExclusive())
+                .map(BrokerConsumer::selector);
     }
 
     private static boolean isReplacedBy(BrokerConsumer opened, String lostSelector) {

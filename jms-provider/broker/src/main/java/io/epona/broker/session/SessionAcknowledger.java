@@ -12,6 +12,8 @@ import io.epona.broker.transaction.XaBranchWork;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Settles the deliveries of one session: acknowledges them, requeues them or moves them to an XA branch. Event loop
@@ -24,6 +26,9 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     private final JournalEffectWriter effects;
     private final MessageRemover removal;
     private final LongArrayList removed = new LongArrayList();
+    /** By queue: the number of delivery ranges that the session has moved to branches that are still unprepared. */
+    private final Map<MessageQueue, Integer> rangesInBranches = new HashMap<>();
+
     /** Counts for the range that a transaction is removing. */
     private long nonPersistentCount;
 
@@ -120,8 +125,15 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
             }
             consumer.takeInFlight(range.from(), range.to(), (chunk, index) -> work.addConsumed(queue, chunk, index));
             work.addAttachment(connectionConsumers.keepAttached(queue));
+            rangesInBranches.merge(queue, 1, Integer::sum);
+            work.addAttachment(() -> rangesInBranches.compute(queue, (key, count) -> count == 1 ? null : count - 1));
             connectionConsumers.removeIfSettled(consumer);
         }
+    }
+
+    /** Whether an unprepared XA branch holds messages that the session has received from this queue. */
+    boolean holdsInBranch(MessageQueue queue) {
+        return rangesInBranches.containsKey(queue);
     }
 
     /** Requeues messages that were delivered to the application. */

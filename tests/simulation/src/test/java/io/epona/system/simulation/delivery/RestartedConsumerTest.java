@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.DeliveryFixture;
@@ -19,14 +20,18 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
+import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A new consumer ends the grace period of a disconnected one, unless a live consumer competes with that. */
@@ -69,6 +74,27 @@ class RestartedConsumerTest {
 
     private static MessageConsumer open(Session session, String selector) throws JMSException {
         return session.createConsumer(session.createQueue(Jobs.NAME), selector);
+    }
+
+    private record Branch(XAResource resource, Xid xid) {
+        void commit() throws XAException {
+            resource.commit(xid, true);
+        }
+    }
+
+    /** Receives one message in a new session, and ends its branch without preparing it. */
+    private static Branch receiveInBranch(XAConnection connection, String queue, boolean closesConsumer)
+            throws JMSException {
+        XASession session = connection.createXASession();
+        Xid xid = BranchXid.of(1, queue.getBytes(StandardCharsets.UTF_8), new byte[] {1});
+        assertDoesNotThrow(() -> session.getXAResource().start(xid, XAResource.TMNOFLAGS));
+        MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
+        consumer.receive();
+        if (closesConsumer) {
+            consumer.close();
+        }
+        assertDoesNotThrow(() -> session.getXAResource().end(xid, XAResource.TMSUCCESS));
+        return new Branch(session.getXAResource(), xid);
     }
 
     private Session newSession() throws JMSException {
@@ -171,19 +197,43 @@ class RestartedConsumerTest {
     void shouldBeginAtOnceWithTheMessageOfAnUnpreparedBranch() {
         world.run(() -> {
             Jobs.send(world, 3, 0);
-            inWorker(() -> {
-                XASession session = world.xaConnection(worker, NO_PREFETCH).createXASession();
-                Xid xid = BranchXid.of(1, new byte[] {118}, new byte[] {1});
-                assertDoesNotThrow(() -> session.getXAResource().start(xid, XAResource.TMNOFLAGS));
-                try (MessageConsumer consumer = Jobs.open(session)) {
-                    consumer.receive();
-                }
-                assertDoesNotThrow(() -> session.getXAResource().end(xid, XAResource.TMSUCCESS));
-            });
+            inWorker(() -> receiveInBranch(world.xaConnection(worker, NO_PREFETCH), Jobs.NAME, true));
             pass(500);
             killWorker();
 
             assertEquals("0#2", describe(Jobs.open(world, "").receiveNoWait()));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void shouldRollBackOnlyTheBranchThatHoldsItsMessages(boolean closesConsumers, boolean isBrokerRestarted) {
+        world.run(() -> {
+            Jobs.send(world, 3, 0);
+            world.fill("other", 1);
+            List<Branch> branches = new ArrayList<>();
+            inWorker(() -> {
+                XAConnection shared = world.xaConnection(worker, NO_PREFETCH);
+                branches.add(receiveInBranch(shared, Jobs.NAME, closesConsumers));
+                branches.add(receiveInBranch(shared, "other", closesConsumers));
+            });
+            pass(500);
+            Session session = newSession();
+            MessageConsumer competitor = session.createConsumer(session.createQueue("other"));
+            cutOffWorker();
+
+            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
+            assertNull(competitor.receive(200));
+            if (isBrokerRestarted) {
+                world.restartBroker();
+            }
+
+            inWorker(() -> {
+                XAException failure = assertThrows(XAException.class, branches.get(0)::commit);
+                assertTrue(failure.errorCode >= XAException.XA_RBBASE, "code=" + failure.errorCode);
+                assertDoesNotThrow(branches.get(1)::commit);
+            });
+            assertNull(competitor.receive(200));
         });
     }
 
