@@ -76,12 +76,12 @@ find_jdk25() {
     echo 'WARNING: no JDK 25 was found, so its checks are skipped; set JAVA25_HOME' >&2
 }
 
-# Builds the given release, or the last one, out of the reach of mvn clean. Prints the value for -Depona.upgradeFrom.
+# Builds the given commit, or that of the previous build, out of the reach of mvn clean. Prints the value for -Depona.upgradeFrom.
 build_release() {
     .ci/build-release "$(mktemp -d "$scratch/release.XXXXXX")" "$@"
     case $? in
         0) ;;
-        3) echo 'WARNING: the release is not in the Git history, so the tests that need it are skipped' >&2 ;;
+        3) echo 'WARNING: the earlier build is not in the Git history, so the tests that need it are skipped' >&2 ;;
         *) echo 'the earlier build cannot be built' >&2 && return 1 ;;
     esac
 }

@@ -74,7 +74,7 @@ final class FrameDowngrader extends FilterOutputStream {
                 .order(ByteOrder.LITTLE_ENDIAN)
                 .put(bytes, 0, BLOCK_OFFSET + olderLength)
                 .put(rest);
-        // The release of protocol 7 has schema version 5. The two are equal from protocol 8 on.
+        // The build with protocol 7 has schema version 5. The two are equal from protocol 8 on.
         return older.putInt(0, older.capacity() - Integer.BYTES)
                 .putShort(BLOCK_LENGTH_OFFSET, (short) olderLength)
                 .putShort(VERSION_OFFSET, (short) (version == 7 ? 5 : version))

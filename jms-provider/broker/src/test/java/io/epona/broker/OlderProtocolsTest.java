@@ -43,7 +43,7 @@ class OlderProtocolsTest {
     }
 
     /**
-     * The releases have 7 (315fe54), 12 (7c3f67c2), 15 (6b6f2173), 20 (ca7401f4), 27 (a9438020), 28 (454e9b0d) and 29
+     * Earlier builds have 7 (315fe54), 12 (7c3f67c2), 15 (6b6f2173), 20 (ca7401f4), 27 (a9438020), 28 (454e9b0d) and 29
      * (0088d3ff).
      */
     static IntStream versions() {

@@ -54,7 +54,7 @@ public final class ShardConnections {
                 }
                 connection.write(socket -> frames.shardMapChanged(socket, shards.shard(), shards.durableMap()));
             } else if (connection.revokeConsumers(queue -> !access.mayConsume(queue))) {
-                // Released clients reconnect after this code, and are then told why their consumer is rejected.
+                // Older clients reconnect after this code, and are then told why their consumer is rejected.
                 connections.interrupt(
                         connection, ErrorCode.DESTINATION_DELETED, "a destination has moved to another shard");
             } else {

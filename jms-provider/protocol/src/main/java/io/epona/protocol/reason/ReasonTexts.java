@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The texts by which brokers tell reasons apart that have no field in a frame, and their only decoder. Released brokers
+ * The texts by which brokers tell reasons apart that have no field in a frame, and their only decoder. Older brokers
  * and clients depend on these texts, so they are part of the wire protocol and never change.
  *
  * <p>A text also contains names, which may be any text. The decoder therefore matches only at the start or the end.

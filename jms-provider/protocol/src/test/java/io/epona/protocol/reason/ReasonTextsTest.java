@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The texts are spelled out as released brokers send them, so that a changed constant fails here. */
+/** The texts are spelled out as older brokers send them, so that a changed constant fails here. */
 class ReasonTextsTest {
     private static final String COUNTS = " messages=3 delayed=0 consumers=1";
 

@@ -115,8 +115,8 @@ public final class EffectsSchemaVersions implements JournaledState {
     }
 
     /**
-     * Flags a journal that no broker has open as {@linkplain #isNewlyRestored restored}. The release of its backup can
-     * still read it.
+     * Flags a journal that no broker has open as {@linkplain #isNewlyRestored restored}. The build that made its backup
+     * can still read it.
      */
     public static void flagAsRestored(Journal journal) {
         EffectsSchemaVersions versions = new EffectsSchemaVersions();
