@@ -1,14 +1,19 @@
 package io.epona.perf.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.settings.DestinationSettings;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.perf.result.BenchmarkResult;
 import io.epona.testing.Extended;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -35,5 +40,21 @@ class EarlyConfirmationTest {
         }
         assertEquals(isHasty, output.toString().contains("EARLY CONFIRMATIONS"), output::toString);
         assertEquals(isHasty, BenchmarkResult.read(json).confirmsEarly());
+    }
+
+    @Test
+    void shouldLeaveNoMessageInAQueueThatHasLittleRoom() throws Exception {
+        DestinationLimits limits = new DestinationLimits(2, 0, 0, DestinationLimits.AtLimit.REFUSE);
+        DestinationSettings settings = DestinationSettings.DEFAULT.with("#", DeliveryPolicy.DEFAULT, limits);
+        StringWriter output = new StringWriter();
+        try (EponaBroker broker =
+                EponaBroker.builder().inMemory().destinations(settings).port(0).start()) {
+            String words = "run --url " + broker.uri() + " --messages 1 --warmup 0 --data " + directory;
+
+            int code = PerfCli.execute(new PrintWriter(output, true), new PrintWriter(output, true), words.split(" "));
+
+            assertEquals(PerfExitCode.DONE, code, output::toString);
+        }
+        assertFalse(output.toString().contains("foreign messages"), output::toString);
     }
 }

@@ -50,23 +50,13 @@ final class ConfirmationProbe {
         MessageProducer producer = plain.createProducer(destination);
         MessageProducer inTransaction = transacted.createProducer(destination);
         MessageConsumer consumer = plain.createConsumer(destination);
-        if (isAsynchronous) {
-            // First, so that a client without such sends fails before there is any message.
-            sendAndAwait(producer);
-            consume(consumer, 1);
-        }
         long endNs = System.nanoTime() + DURATION_NS;
         for (int round = 0; round < MIN_ROUNDS || round < ROUNDS && System.nanoTime() - endNs < 0; round++) {
-            // The first call after a pause may be faster, since some brokers delay a sync that follows another.
-            commitOne(inTransaction);
-            time(blocking, () -> producer.send(plain.createMessage()));
             if (isAsynchronous) {
-                time(asynchronous, () -> sendAndAwait(producer));
+                time(asynchronous, () -> sendAndAwait(producer), consumer);
             }
-            // The first commit also waits for sends that the client has confirmed early, so only the second is timed.
-            commitOne(inTransaction);
-            time(committed, () -> commitOne(inTransaction));
-            consume(consumer, isAsynchronous ? 5 : 4);
+            time(blocking, () -> producer.send(plain.createMessage()), consumer);
+            time(committed, () -> commitOne(inTransaction), consumer);
         }
         boolean isBlockingEarly = median(blocking) * COMMIT_FACTOR < median(committed);
         if (!isAsynchronous) {
@@ -79,10 +69,17 @@ final class ConfirmationProbe {
         void run() throws Exception;
     }
 
-    private static void time(Histogram times, Call call) throws Exception {
+    /**
+     * Times a call that sends one message, and then receives that message. The next call thus finds an empty queue, and
+     * need not wait for a send that the client has confirmed early.
+     */
+    private static void time(Histogram times, Call call, MessageConsumer consumer) throws Exception {
         long startNs = System.nanoTime();
         call.run();
         times.recordValue(System.nanoTime() - startNs);
+        if (consumer.receive(TIMEOUT_MS) == null) {
+            throw new TimeoutException("message has not arrived: waitedMs=" + TIMEOUT_MS);
+        }
     }
 
     private static long median(Histogram times) {
@@ -108,13 +105,5 @@ final class ConfirmationProbe {
             }
         });
         confirmed.get(TIMEOUT_MS, TimeUnit.MILLISECONDS);
-    }
-
-    private static void consume(MessageConsumer consumer, int count) throws JMSException, TimeoutException {
-        for (int i = 0; i < count; i++) {
-            if (consumer.receive(TIMEOUT_MS) == null) {
-                throw new TimeoutException("message has not arrived: waitedMs=" + TIMEOUT_MS);
-            }
-        }
     }
 }
