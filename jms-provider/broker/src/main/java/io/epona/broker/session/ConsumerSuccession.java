@@ -2,7 +2,6 @@ package io.epona.broker.session;
 
 import io.epona.broker.message.queue.MessageQueue;
 import java.util.Collection;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -33,19 +32,12 @@ final class ConsumerSuccession {
         }
     }
 
-    /**
-     * The selectors of the session's consumers that keep others from messages. An XA branch whose consumer has closed
-     * counts as one without a selector.
-     */
+    /** The selectors of the session's consumers that keep others from messages, also through an XA branch. */
     private static Stream<String> selectorsOf(BrokerSession lost, MessageQueue queue) {
-        List<BrokerConsumer> consumers = lost.consumersOf(queue);
-        boolean holdsInBranch = lost.acknowledger().holdsInBranch(queue);
-        if (holdsInBranch && consumers.isEmpty()) {
-            return Stream.of("");
-        }
-        return consumers.stream()
-                .filter(each -> each.unacknowledgedCount() > 0 || holdsInBranch || queue.isExclusive())
+        Stream<String> ofConsumers = lost.consumersOf(queue).stream()
+                .filter(each -> each.unacknowledgedCount() > 0 || queue.isExclusive())
                 .map(BrokerConsumer::selector);
+        return Stream.concat(ofConsumers, lost.acknowledger().selectorsInBranches(queue));
     }
 
     private static boolean isReplacedBy(BrokerConsumer opened, String lostSelector) {

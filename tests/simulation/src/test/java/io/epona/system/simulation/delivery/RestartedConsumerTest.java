@@ -83,12 +83,12 @@ class RestartedConsumerTest {
     }
 
     /** Receives one message in a new session, and ends its branch without preparing it. */
-    private static Branch receiveInBranch(XAConnection connection, String queue, boolean closesConsumer)
-            throws JMSException {
+    private static Branch receiveInBranch(
+            XAConnection connection, String queue, String selector, boolean closesConsumer) throws JMSException {
         XASession session = connection.createXASession();
         Xid xid = BranchXid.of(1, queue.getBytes(StandardCharsets.UTF_8), new byte[] {1});
         assertDoesNotThrow(() -> session.getXAResource().start(xid, XAResource.TMNOFLAGS));
-        MessageConsumer consumer = session.createConsumer(session.createQueue(queue));
+        MessageConsumer consumer = session.createConsumer(session.createQueue(queue), selector);
         consumer.receive();
         if (closesConsumer) {
             consumer.close();
@@ -197,7 +197,7 @@ class RestartedConsumerTest {
     void shouldBeginAtOnceWithTheMessageOfAnUnpreparedBranch() {
         world.run(() -> {
             Jobs.send(world, 3, 0);
-            inWorker(() -> receiveInBranch(world.xaConnection(worker, NO_PREFETCH), Jobs.NAME, true));
+            inWorker(() -> receiveInBranch(world.xaConnection(worker, NO_PREFETCH), Jobs.NAME, null, true));
             pass(500);
             killWorker();
 
@@ -214,8 +214,8 @@ class RestartedConsumerTest {
             List<Branch> branches = new ArrayList<>();
             inWorker(() -> {
                 XAConnection shared = world.xaConnection(worker, NO_PREFETCH);
-                branches.add(receiveInBranch(shared, Jobs.NAME, closesConsumers));
-                branches.add(receiveInBranch(shared, "other", closesConsumers));
+                branches.add(receiveInBranch(shared, Jobs.NAME, null, closesConsumers));
+                branches.add(receiveInBranch(shared, "other", null, closesConsumers));
             });
             pass(500);
             Session session = newSession();
@@ -344,6 +344,24 @@ class RestartedConsumerTest {
             assertEquals("2#1", describe(open(session, "number = 2").receiveNoWait()));
 
             inWorker(holding::commit);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotRollBackABranchWithAnotherSelector(boolean closesConsumer) {
+        world.run(() -> {
+            Jobs.send(world, 3, 0);
+            List<Branch> branches = new ArrayList<>();
+            inWorker(() -> branches.add(
+                    receiveInBranch(world.xaConnection(worker, NO_PREFETCH), Jobs.NAME, "number < 2", closesConsumer)));
+            pass(500);
+            Session session = newSession();
+            cutOffWorker();
+
+            assertEquals("2#1", describe(open(session, "number = 2").receiveNoWait()));
+
+            inWorker(() -> assertDoesNotThrow(branches.get(0)::commit));
         });
     }
 
