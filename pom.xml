@@ -102,7 +102,8 @@
         <archunit.version>1.5.1</archunit.version>
         <asm.version>9.9.1</asm.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <jackson.version>2.22.4</jackson.version>
+        <!-- 2.22.4 rejects a key with an unpaired surrogate, which an export may have: see JsonObjectParserTest. -->
+        <jackson.version>2.22.3</jackson.version>
         <jms-api.version>3.1.0</jms-api.version>
         <junit.version>5.14.5</junit.version>
         <lz4.version>1.16.0</lz4.version>
