@@ -137,7 +137,7 @@ final class RetainedSizeCounter {
         if (scanner == null || hasScanFailed || isDropped || scannedUpTo != archive.countedUpTo()) {
             hasScanFailed = false;
             scannedUpTo = archive.countedUpTo();
-            scanner = JournalMessageScanner.ofAllAppended(indexedJournal, history, scannedUpTo);
+            scanner = new JournalMessageScanner(indexedJournal, history, scannedUpTo, null);
         }
         boolean isComplete = false;
         try {

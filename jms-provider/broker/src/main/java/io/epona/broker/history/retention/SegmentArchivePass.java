@@ -79,7 +79,7 @@ final class SegmentArchivePass {
             first = Math.min(first, each.sizes().firstAfter(each.archivedUpTo()));
         }
         if (first <= last) {
-            scanner = JournalMessageScanner.ofAllAppended(indexedJournal, history, first - 1);
+            scanner = new JournalMessageScanner(indexedJournal, history, first - 1, null);
             scanner.close();
         }
     }

@@ -61,6 +61,9 @@ public final class JournalMessageScanner {
     /** The position at which the scan ends. */
     private long end;
 
+    /** From this position on, only copies are returned. */
+    private long originalsEnd = Long.MAX_VALUE;
+
     /**
      * The position of the last scanned message, or of its commit. The pin stays here, not at the read position: after a
      * restart, a reader knows only that message's number, and must be able to tell that nothing after it is missing.
@@ -86,7 +89,8 @@ public final class JournalMessageScanner {
     private long returnPosition;
 
     /**
-     * Creates a scanner that starts after a message number.
+     * Creates a scanner of all destinations that starts after a message number. It also reads records that are not
+     * durable yet.
      *
      * @param query an index query for the wanted messages, though others may be returned too; null for all
      */
@@ -108,14 +112,11 @@ public final class JournalMessageScanner {
         pin = indexedJournal.pins().newPin();
         number = after;
         firstNumber = after;
-        end = destination == ANY_DESTINATION ? journal.durablePosition() : journal.appendPosition();
+        end = journal.appendPosition();
         beginSeek();
     }
 
-    /**
-     * Creates a scanner that also reads records that are not durable yet, and fails rather than miss a message of this
-     * destination.
-     */
+    /** Creates a scanner that fails rather than miss a message of this destination. */
     static JournalMessageScanner ofDestination(
             IndexedJournal indexedJournal,
             MessageHistoryMetadata history,
@@ -125,18 +126,10 @@ public final class JournalMessageScanner {
         return new JournalMessageScanner(indexedJournal, history, after, query, destination);
     }
 
-    /** Creates a scanner of all destinations that also reads records that are not durable yet. */
-    public static JournalMessageScanner ofAllAppended(
-            IndexedJournal indexedJournal, MessageHistoryMetadata history, long after) {
-        JournalMessageScanner scanner = new JournalMessageScanner(indexedJournal, history, after, null);
-        scanner.end = scanner.journal.appendPosition();
-        scanner.scan.extend(scanner.end);
-        return scanner;
-    }
-
     /**
-     * Also returns messages that predate the oldest segment and survive as compaction copies, at the positions of those
-     * copies.
+     * Returns only durable messages, but also those that predate the oldest segment and survive as compaction copies,
+     * at the positions of those copies. A copy need not be durable, since compaction drops the original without waiting
+     * for that.
      *
      * @param after only messages with higher numbers are returned
      */
@@ -144,6 +137,7 @@ public final class JournalMessageScanner {
         long dropped = history.segments().dropped();
         // A transaction that began before the oldest segment may have lost messages with higher numbers.
         long last = history.lastNumberWithCommitsBegunBy(dropped);
+        originalsEnd = journal.durablePosition();
         copiesStart = after;
         copiesEnd = after < last ? last + 1 : 0;
         return this;
@@ -266,7 +260,10 @@ public final class JournalMessageScanner {
     }
 
     private boolean isWanted(long last) {
-        return message.isRelocated() ? copiesEnd != 0 && isWantedCopy(last) : pass(message.number(), last);
+        if (message.isRelocated()) {
+            return copiesEnd != 0 && isWantedCopy(last);
+        }
+        return recordPosition < originalsEnd && pass(message.number(), last);
     }
 
     private void leave() {
@@ -312,7 +309,7 @@ public final class JournalMessageScanner {
         committed();
         boolean isBehind = committed.shift() >= last;
         isAtEnd = isBehind && copiesEnd == 0;
-        if (!isBehind && isToBeRead(committed.transaction())) {
+        if (!isBehind && recordPosition < originalsEnd && isToBeRead(committed.transaction())) {
             transaction = committed.transaction();
             shift = committed.shift();
             returnPosition = scan.position();

@@ -55,6 +55,7 @@ public final class MessageTracer {
     private final Map<Long, Row> archived = new TreeMap<>();
 
     private final long end;
+    private final long durableEnd;
     private final JournalReadBudget budget = new JournalReadBudget();
     private final JournalRecordView record = new JournalRecordView();
     private final JournalMessageRecord message = new JournalMessageRecord();
@@ -100,7 +101,8 @@ public final class MessageTracer {
         this.destinations = destinations;
         this.statistics = statistics;
         this.id = messageId.getBytes(StandardCharsets.UTF_8);
-        this.end = journal.journal().durablePosition();
+        this.end = journal.journal().appendPosition();
+        this.durableEnd = journal.journal().durablePosition();
         this.query = MessageIndexQuery.messageId(messageId);
         this.archive = new ArchivedMessageSearch(journal, history, 0, query, each -> true);
         this.pin = journal.pins().newPin();
@@ -201,6 +203,10 @@ public final class MessageTracer {
     }
 
     private void add() {
+        // Compaction drops a message's original without waiting until the copy is durable.
+        if (record.position() >= durableEnd && !(message.wrap(record) && message.isRelocated())) {
+            return;
+        }
         Runnable step =
                 switch (EffectType.roleOf(record.type())) {
                     case QUEUED -> () -> forEachTraced(this::addStored);
