@@ -117,14 +117,15 @@ public final class SubscriptionSeekHandler {
 
         private void step() throws RequestRejectedException {
             try {
-                search = search == null
-                        ? new StoredMessageSearch(
-                                journal, metadata, after, 0, MessageIndexQuery.messageId(messageId), this::mayHaveIt)
-                        : search;
+                // A filling disk may have dropped the part that was being read, after its messages were copied.
+                if (search == null || search.isLost()) {
+                    search = new StoredMessageSearch(
+                            journal, metadata, after, 0, MessageIndexQuery.messageId(messageId), this::mayHaveIt);
+                }
                 long formerResume = Math.max(after, resumeAfter());
-                boolean isFound = !search.isLost() && find();
+                boolean isFound = find();
                 taskCount += search.isInRuns() || search.isAwaitingRead() ? 0 : 1;
-                boolean isComplete = isFound || search.isLost() || search.isAtEnd();
+                boolean isComplete = isFound || search.isAtEnd();
                 // Copies do not advance the number, so a request cannot end among them.
                 if (isComplete || hasReadEnough() && resumeAfter() > formerResume) {
                     search.close();

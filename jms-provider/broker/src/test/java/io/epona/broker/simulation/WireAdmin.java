@@ -388,19 +388,26 @@ final class WireAdmin implements AdminDriver {
 
     @Override
     public boolean isStored(ModelMessage message) {
+        return isStored(message, () -> {});
+    }
+
+    /** @param meanwhile runs after each request has been sent, and before its response is awaited */
+    boolean isStored(ModelMessage message, Runnable meanwhile) {
         // It needs the permission to receive, which the operator lacks. This client never uses a gateway.
         WireConnection application = simulation.client(2).wire;
         MessagesHandledDecoder response = null;
         while (response == null || response.complete() == 0 && response.count() == 0) {
             long afterMessage = response == null ? 0 : response.afterMessage();
-            response = handled(application.ask(request -> new LocateMessageEncoder()
+            long posted = application.post(request -> new LocateMessageEncoder()
                     .wrapAndApplyHeader(application.buffer(), 0, WireConnection.HEADER)
                     .request(request)
                     .kind(WireMessages.kind(message.destination()))
                     .afterMessage(afterMessage)
                     .destination(message.destination().name())
                     .messageId(WireMessages.messageId(message))
-                    .limit()));
+                    .limit());
+            meanwhile.run();
+            response = handled(application.response(posted));
         }
         return response.count() == 1;
     }
