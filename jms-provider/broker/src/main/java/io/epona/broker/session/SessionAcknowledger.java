@@ -36,7 +36,7 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     /** Whether the last commit has failed under backpressure, and its rollback is still to come. */
     private boolean isCommitBlocked;
 
-    /** What the consumer of a delivery range was reading. That consumer may have closed since. */
+    /** The queue and selector of the consumer that received a delivery range, which may have closed since. */
     private record RangeSource(MessageQueue queue, String selector) {}
 
     SessionAcknowledger(
