@@ -193,6 +193,12 @@ final class MonitoredDeployment {
         await("a broker serves", this::findServing, Boolean::booleanValue);
         resetHistory();
         Set<String> alerts = AlertRules.firing(baseline, baseline, "", directory);
+        if (alerts.contains("EponaQueueWithoutConsumer") && !alerts.contains("EponaQuarantine")) {
+            // The messages that earlier cases left behind raise this alert once they are five minutes old.
+            for (String queue : baseline.nonEmptyQueues()) {
+                System.out.println("purged leftover messages: " + tryRun("messages purge " + queue));
+            }
+        }
         if (alerts.equals(Set.of("EponaBackupTooOld"))) {
             // A restart or failover resets the time of the last backup.
             tryRun("backup " + Files.createTempDirectory(directory, "backup"));
