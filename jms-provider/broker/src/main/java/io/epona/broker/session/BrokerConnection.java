@@ -42,6 +42,7 @@ public final class BrokerConnection implements SendingClient {
     private final Int2ObjectHashMap<BrokerSession> sessions = new Int2ObjectHashMap<>();
     private final ConsumedQueueRecorder consumedQueues;
     private final ConsumerRegistry consumers;
+    private final ConsumerSuccession succession;
     private final Set<OwnedTemporaryDestination> temporaries = new LinkedHashSet<>();
 
     private final SessionPermits permits = new SessionPermits(this::admitInAdvance);
@@ -66,6 +67,7 @@ public final class BrokerConnection implements SendingClient {
             CurrentConnectionSocket socket,
             ConnectionAuthorizer authorizer,
             ConsumedQueueRecorder consumedQueues,
+            ConsumerSuccession succession,
             AllConnectionsTotals totals,
             SessionFactory sessionFactory,
             AbandonedSubscribers abandoned,
@@ -78,6 +80,7 @@ public final class BrokerConnection implements SendingClient {
         this.socket = socket;
         this.authorizer = authorizer;
         this.consumedQueues = consumedQueues;
+        this.succession = succession;
         this.totals = totals;
         this.sessionFactory = sessionFactory;
         this.subscriptionScope = sender.clientId();
@@ -232,6 +235,10 @@ public final class BrokerConnection implements SendingClient {
 
     public ConsumedQueueRecorder consumedQueues() {
         return consumedQueues;
+    }
+
+    public ConsumerSuccession succession() {
+        return succession;
     }
 
     /** Returns the client's permissions. */

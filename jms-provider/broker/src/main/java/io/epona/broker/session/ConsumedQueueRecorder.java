@@ -196,11 +196,6 @@ public final class ConsumedQueueRecorder {
         isAbandoned = false;
     }
 
-    /** Whether the connection has just had a short-lived consumer of the queue, and will probably open another. */
-    boolean expectsNextConsumer(MessageQueue queue) {
-        return lingering.containsKey(queue);
-    }
-
     /**
      * Called before all consumers of one durable queue, or of all, are closed.
      *

@@ -296,9 +296,12 @@ public final class ClientSocketHandler {
             connection = admission.connection();
             connection.setProtocolVersion(version);
             socket.setProtocolVersion(version);
-            acceptor.connections()
-                    .promotions()
-                    .onHello(hello.id(), version, hello.isResuming(), routing != null && routing.mapId() != 0);
+            boolean isShardLink = routing != null && routing.mapId() != 0;
+            acceptor.connections().promotions().onHello(hello.id(), version, hello.isResuming(), isShardLink);
+            // The first link to a further shard looks like a resume, too.
+            if (admission.isResumed() || hello.isResuming() && !isShardLink) {
+                connection.succession().onReconnected();
+            }
             connection.authorizer().shards().setRouting(routing != null, version);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
             lastSentNs = loop.nanoTime();

@@ -335,6 +335,78 @@ class RestartedConsumerTest {
     }
 
     @Test
+    void shouldNotRollBackForACompetitorWhoseLastPollFoundNothing() {
+        world.run(() -> {
+            Session session = newSession();
+            try (MessageConsumer competitor = Jobs.open(session)) {
+                assertNull(competitor.receiveNoWait());
+            }
+            holdFirstJob();
+            pass(2_000);
+            cutOffWorker();
+
+            assertEquals("1#1", describe(Jobs.open(session).receiveNoWait()));
+
+            inWorker(holding::commit);
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"jobs, 6000", "other, 0"})
+    void shouldBeginAtOnceUnlessItHasPolledTheSameQueueWithinTheGracePeriod(String polled, long pauseMs) {
+        world.run(() -> {
+            holdFirstJob();
+            Session session = newSession();
+            session.createConsumer(session.createQueue(polled)).close();
+            pass(pauseMs);
+            killWorker();
+
+            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldNotRedeliverAnAcknowledgedMessageToTheFirstClientThatReturnsFromAnOutage(boolean isBrokerRestarted) {
+        world.run(() -> {
+            Jobs.send(world, 2, 0);
+            Session session = newSession();
+            if (isBrokerRestarted) {
+                world.restartBroker();
+            }
+            inWorker(() -> {
+                holding = world.connection(worker, NO_PREFETCH).createSession(Session.DUPS_OK_ACKNOWLEDGE);
+                assertEquals("0#1", describe(Jobs.open(holding).receive()));
+            });
+            worker.pause(VirtualScheduler.ms(3_000));
+            world.cutOff(worker, 0);
+            if (!isBrokerRestarted) {
+                world.cutOff(world.process(), 0);
+            }
+            pass(1_000);
+
+            MessageConsumer consumer = Jobs.open(session);
+            assertEquals("1#1", describe(consumer.receiveNoWait()));
+
+            inWorker(holding::close);
+            assertNull(consumer.receive(10_000));
+        });
+    }
+
+    @Test
+    void shouldBeginAtOnceIfItsOwnReconnectIsLongerAgoThanTheGracePeriod() {
+        world.run(() -> {
+            Session session = newSession();
+            world.cutOff(world.process(), 0);
+            pass(6_000);
+            holdFirstJob();
+            killWorker();
+
+            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
+        });
+    }
+
+    @Test
     void shouldNotRollBackAConsumerWithAnotherSelector() {
         world.run(() -> {
             holdFirstJob("number < 2", false);
