@@ -44,6 +44,7 @@ class ClusterRunbooksSystemTest {
     @RegisterExtension
     private final ManualSections manual = new ManualSections();
 
+    @RegisterExtension
     private final PackagedCluster cluster = new PackagedCluster(template);
 
     /** The template's single broker leaves a journal in {@code /var/lib/epona/other}, which the cluster never had. */

@@ -6,9 +6,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /** Nodes of the Debian package, each on a machine of its own that has the runbooks' {@code $url} and {@code $node}. */
-final class PackagedCluster implements AutoCloseable {
+final class PackagedCluster implements AutoCloseable, TestExecutionExceptionHandler {
     static final String DATA = "/var/lib/epona/epona-data";
     static final String HTTP = "curl --fail --silent --max-time 10 http://127.0.0.1:7668";
 
@@ -106,6 +108,16 @@ final class PackagedCluster implements AutoCloseable {
         send();
         assertEquals(sent, node(0).run("epona receive queue://orders --url \"$url\" --count " + sent.size()));
         sent.clear();
+    }
+
+    /** Adds the logs of all nodes, since the cause of a failure is often not on the machine that ran the command. */
+    @Override
+    public void handleTestExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
+        for (int node = 0; node < nodes.size(); node++) {
+            String log = node(node).log();
+            failure.addSuppressed(new AssertionError("log of node " + node + ":" + log));
+        }
+        throw failure;
     }
 
     @Override
