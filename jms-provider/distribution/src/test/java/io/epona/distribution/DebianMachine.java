@@ -28,11 +28,16 @@ final class DebianMachine implements AutoCloseable {
             podman create --tty --systemd=always --uidmap 0:200000:65536 --gidmap 0:200000:65536 \\
                 --cap-add SYS_ADMIN,NET_ADMIN --network none "$1" /sbin/init""";
 
+    /**
+     * Unclosed TCP connections keep a stopped machine's network namespace for minutes, and it would go on answering for
+     * its address. The link is therefore named after the address, and replaces any former one.
+     */
     private static final String BOOT = """
             podman init "$1"
             chown -R 200000:200000 "/sys/fs/cgroup/libpod_parent/libpod-$1"
             pid=$(podman inspect --format '{{.State.Pid}}' "$1")
-            ip link add "v$pid" up master lan type veth peer name eth0 netns "$pid"
+            ip link delete "v$2" 2>/dev/null || true
+            ip link add "v$2" up master lan type veth peer name eth0 netns "$pid"
             nsenter --target "$pid" --net sh -ec "ip address add $2/24 dev eth0; ip link set eth0 up"
             podman start "$1"
             """;
