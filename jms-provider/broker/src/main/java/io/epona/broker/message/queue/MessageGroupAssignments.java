@@ -515,15 +515,16 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         closedOwners.removeIf(former -> former.inFlightCount() == 0);
         for (QueueConsumer former : closedOwners) {
             if (former.session() == consumer.session()) {
-                former.forEachInFlight((chunk, index) -> inherit(former, consumer, chunk.group(index)));
+                former.forEachInFlight((chunk, index) -> inherit(consumer, chunk.group(index)));
             }
         }
     }
 
-    private void inherit(QueueConsumer former, QueueConsumer heir, long group) {
+    /** The group's last owner may be another heir, which was closed before it received a message. */
+    private void inherit(QueueConsumer heir, long group) {
         long key = MessageGroupKey.key(group);
         int row = key == MessageGroupKey.NONE ? LongRowHashTable.NOT_FOUND : table.find(key);
-        if (row != LongRowHashTable.NOT_FOUND && owner(row) == former.groupOwner()) {
+        if (row != LongRowHashTable.NOT_FOUND && owner(row) != NOBODY && !owners.containsKey(owner(row))) {
             setOwner(row, numberOf(heir), generation);
             offer(key);
         }

@@ -284,6 +284,42 @@ class GroupedQueueTest {
     }
 
     @Test
+    void shouldLetASessionContinueAGroupAfterAConsumerThatReceivedNothing() {
+        Object session = new Object();
+        Reader closed = new Reader(10, session, null);
+        add(1);
+        dispatch(0);
+        queue.detach(closed.consumer);
+        queue.detach(new Reader(10, session, null).consumer);
+        add(1);
+
+        Reader other = new Reader(10);
+        dispatch(0);
+        assertEquals(List.of(), other.numbers());
+
+        Reader next = new Reader(10, session, null);
+        dispatch(0);
+        assertEquals(List.of(2L), next.numbers());
+    }
+
+    @Test
+    void shouldLeaveAnInheritedGroupWithItsOpenConsumer() {
+        Object session = new Object();
+        Reader closed = new Reader(10, session, null);
+        add(1);
+        dispatch(0);
+        queue.detach(closed.consumer);
+        Reader heir = new Reader(10, session, null);
+        Reader later = new Reader(10, session, null);
+
+        add(1);
+        dispatch(0);
+
+        assertEquals(List.of(2L), heir.numbers());
+        assertEquals(List.of(), later.numbers());
+    }
+
+    @Test
     void shouldLetAGroupWaitForTheBranchThatHasConsumedOneOfItsMessages() {
         Reader reader = new Reader(1);
         add(1, 1, 2);
