@@ -91,7 +91,6 @@ class CompetingWorkersSimulationTest {
             for (int number = 0; number < JOB_COUNT; number++) {
                 send(sending, number);
                 if (number % 30 == 29) {
-                    disturb();
                     startWorker(workers.size());
                     disturb();
                     disturb();
@@ -147,6 +146,8 @@ class CompetingWorkersSimulationTest {
                     world.admin().resumeQueue(Jobs.NAME);
                 }
                 case 5 -> {
+                    // A new client would take over from workers that are still reconnecting.
+                    pass(2_000);
                     SimulatedProcess crashing = new SimulatedProcess(world.scheduler());
                     List<Connection> connected = new ArrayList<>();
                     Coroutine.start(crashing, "main", () -> {
@@ -173,6 +174,8 @@ class CompetingWorkersSimulationTest {
                         case POLLING, BATCH -> world.session(Session.SESSION_TRANSACTED, options);
                         case XA -> world.xaSession();
                     };
+            // The worker shares this outage. If it connected afterwards, it could take over from the others.
+            disturb();
             String selector = random.nextInt(4) == 0 ? "number >= 0" : null;
             MessageConsumer consumer = session.createConsumer(session.createQueue(Jobs.NAME), selector);
             workers.add(style + options);
