@@ -34,7 +34,7 @@ class MixedReceiversTest {
     @TestFactory
     @Extended
     Stream<DynamicTest> shouldReceiveEachMessageOnceAndInOrder() {
-        return SeedTests.of(Seeds.series(2, 4), seed -> {
+        return SeedTests.of(Seeds.soakOr(Seeds.series(2, 4)), seed -> {
             try (DeliveryFixture world = new DeliveryFixture(seed)) {
                 world.run(() -> new Trial(world, seed).run());
             }
