@@ -42,7 +42,7 @@ public final class BrokerConnection implements SendingClient {
     private final Int2ObjectHashMap<BrokerSession> sessions = new Int2ObjectHashMap<>();
     private final ConsumedQueueRecorder consumedQueues;
     private final ConsumerRegistry consumers;
-    private final ConsumerSuccession succession;
+    private final NewcomerStatus newcomerStatus;
     private final Set<OwnedTemporaryDestination> temporaries = new LinkedHashSet<>();
 
     private final SessionPermits permits = new SessionPermits(this::admitInAdvance);
@@ -67,7 +67,7 @@ public final class BrokerConnection implements SendingClient {
             CurrentConnectionSocket socket,
             ConnectionAuthorizer authorizer,
             ConsumedQueueRecorder consumedQueues,
-            ConsumerSuccession succession,
+            NewcomerStatus newcomerStatus,
             AllConnectionsTotals totals,
             SessionFactory sessionFactory,
             AbandonedSubscribers abandoned,
@@ -80,7 +80,7 @@ public final class BrokerConnection implements SendingClient {
         this.socket = socket;
         this.authorizer = authorizer;
         this.consumedQueues = consumedQueues;
-        this.succession = succession;
+        this.newcomerStatus = newcomerStatus;
         this.totals = totals;
         this.sessionFactory = sessionFactory;
         this.subscriptionScope = sender.clientId();
@@ -237,8 +237,8 @@ public final class BrokerConnection implements SendingClient {
         return consumedQueues;
     }
 
-    public ConsumerSuccession succession() {
-        return succession;
+    public NewcomerStatus newcomerStatus() {
+        return newcomerStatus;
     }
 
     /** Returns the client's permissions. */

@@ -245,7 +245,7 @@ public final class ConnectionRegistry implements JournaledState {
                 new ConnectionAuthorizer(
                         access, heap, effects.reserve(), shards, destinations.addresses(), user, quotas, socket),
                 new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, flags, effects, destinations, loop),
-                new ConsumerSuccession(loop::nanoTime, settings.resumeGraceMs()),
+                new NewcomerStatus(loop::nanoTime, settings.resumeGraceMs()),
                 totals,
                 sessionFactory,
                 abandoned,

@@ -162,7 +162,7 @@ public final class ConsumerRegistry {
             connection.quotas().add(Quota.CONSUMERS, -1);
             if (consumer.queue().isDurable()) {
                 consumersByQueue.decrementAndGet(consumer.queue().number());
-                connection.succession().onClosed(consumer.queue());
+                connection.newcomerStatus().onConsumerClosed(consumer.queue());
             }
         }
         removeIfSettled(consumer);

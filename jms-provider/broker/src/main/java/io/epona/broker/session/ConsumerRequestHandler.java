@@ -296,7 +296,7 @@ public final class ConsumerRequestHandler {
         BrokerConsumer consumer = factory.create(connection, session, request.consumer(), source);
         connection.consumers().add(consumer, request.isResumed());
         if (!connection.isResuming() && destinations.shards().mayEndGracePeriodEarly()) {
-            connection.succession().onOpened(consumer, connections.detached());
+            ConsumerSuccession.onOpened(connection, consumer, connections.detached());
         }
         return consumer;
     }

@@ -2,51 +2,23 @@ package io.epona.broker.session;
 
 import io.epona.broker.message.queue.MessageQueue;
 import java.util.Collection;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /**
- * Ends a disconnected client's grace period when a new consumer of this connection takes its place, so that a restarted
- * application continues at once and in order. A client that was only reconnecting gets a rollback, as after a long
- * outage, and its last automatic acknowledgements come too late. Event loop only.
+ * Ends a disconnected client's grace period when a new consumer takes its place, so that a restarted application
+ * continues at once and in order. A client that was only reconnecting gets a rollback, as after a long outage, and its
+ * last automatic acknowledgements come too late. Event loop only.
  */
-public final class ConsumerSuccession {
-    private final LongSupplier nanoTime;
-    private final long graceNs;
-
-    /** By queue number: when the connection last closed a consumer, oldest first. */
-    private final Map<Integer, Long> closedNs = new LinkedHashMap<>();
-
-    private long reconnectedNs;
-
-    ConsumerSuccession(LongSupplier nanoTime, int graceMs) {
-        this.nanoTime = nanoTime;
-        graceNs = TimeUnit.MILLISECONDS.toNanos(graceMs);
-        reconnectedNs = nanoTime.getAsLong() - graceNs;
-    }
-
-    public void onReconnected() {
-        reconnectedNs = nanoTime.getAsLong();
-    }
-
-    /** Called for each closed consumer of a durable queue. */
-    void onClosed(MessageQueue queue) {
-        closedNs.remove(queue.number());
-        for (Iterator<Long> times = closedNs.values().iterator(); times.hasNext() && !isRecent(times.next()); ) {
-            times.remove();
-        }
-        closedNs.put(queue.number(), nanoTime.getAsLong());
-    }
+final class ConsumerSuccession {
+    private ConsumerSuccession() {}
 
     /** Called for each new consumer, unless its client is resuming. */
-    void onOpened(BrokerConsumer opened, Collection<BrokerConnection> detached) {
+    static void onOpened(BrokerConnection connection, BrokerConsumer opened, Collection<BrokerConnection> detached) {
         MessageQueue queue = opened.queue();
         boolean mayHavePredecessor = queue.consumerCount() > 1 || queue.lockedCount() > 0;
-        if (mayHavePredecessor && !opened.isNonDurableSubscriber() && isNewcomer(queue)) {
+        if (mayHavePredecessor
+                && !opened.isNonDurableSubscriber()
+                && connection.newcomerStatus().isNewTo(queue)) {
             for (BrokerConnection lost : detached) {
                 // A queue that awaits the client after a restart would deliver nothing to its successor anyway.
                 if (!queue.awaitedHolders().contains(lost.id())
@@ -57,19 +29,6 @@ public final class ConsumerSuccession {
                 }
             }
         }
-    }
-
-    /**
-     * A client that polls with a new consumer each time is a live competitor between two of them, too. One that has
-     * just reconnected is merely the first to return from an outage that the others probably share.
-     */
-    private boolean isNewcomer(MessageQueue queue) {
-        Long lastClosedNs = closedNs.get(queue.number());
-        return !isRecent(reconnectedNs) && (lastClosedNs == null || !isRecent(lastClosedNs));
-    }
-
-    private boolean isRecent(long timeNs) {
-        return nanoTime.getAsLong() - timeNs < graceNs;
     }
 
     /** The selectors of the session's consumers that keep others from messages, also through an XA branch. */

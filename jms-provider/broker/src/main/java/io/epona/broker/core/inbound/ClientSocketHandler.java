@@ -300,7 +300,7 @@ public final class ClientSocketHandler {
             acceptor.connections().promotions().onHello(hello.id(), version, hello.isResuming(), isShardLink);
             // The first link to a further shard looks like a resume, too.
             if (admission.isResumed() || hello.isResuming() && !isShardLink) {
-                connection.succession().onReconnected();
+                connection.newcomerStatus().onReconnected();
             }
             connection.authorizer().shards().setRouting(routing != null, version);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
