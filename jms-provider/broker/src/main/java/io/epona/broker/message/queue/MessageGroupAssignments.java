@@ -525,7 +525,8 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
         long key = MessageGroupKey.key(group);
         int row = key == MessageGroupKey.NONE ? LongRowHashTable.NOT_FOUND : table.find(key);
         if (row != LongRowHashTable.NOT_FOUND && owner(row) != NOBODY && !owners.containsKey(owner(row))) {
-            setOwner(row, numberOf(heir), generation);
+            // The sign says whether the next message starts the group again.
+            setOwner(row, numberOf(heir), Integer.signum(assignedGeneration(row)) * generation);
             offer(key);
         }
     }

@@ -302,6 +302,23 @@ class GroupedQueueTest {
         assertEquals(List.of(2L), next.numbers());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldMarkTheFirstMessageOfAnInheritedGroupOnlyIfTheGroupWasClosed(boolean isClosing) {
+        Object session = new Object();
+        Reader closed = new Reader(10, session, null);
+        add(1, isClosing);
+        dispatch(0);
+        queue.detach(closed.consumer);
+        Reader heir = new Reader(10, session, null);
+
+        add(1);
+        dispatch(0);
+
+        assertEquals(List.of(2L), heir.numbers());
+        assertEquals(isClosing ? List.of(2L) : List.of(), heir.firsts);
+    }
+
     @Test
     void shouldLeaveAnInheritedGroupWithItsOpenConsumer() {
         Object session = new Object();
