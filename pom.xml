@@ -66,6 +66,7 @@
     </modules>
 
     <properties>
+        <!-- The build needs JDK 25, but the artifacts run in applications and servers that are still on Java 17. -->
         <maven.compiler.release>17</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
@@ -100,28 +101,28 @@
         <!-- Agrona must be the version that Aeron requires. -->
         <agrona.version>2.4.1</agrona.version>
         <archunit.version>1.5.1</archunit.version>
-        <asm.version>9.9.1</asm.version>
+        <asm.version>9.11.1</asm.version>
         <hdrhistogram.version>2.2.2</hdrhistogram.version>
-        <!-- 2.22.4 rejects a key with an unpaired surrogate, which an export may have: see JsonObjectParserTest. -->
+        <!-- Later versions reject a key with an unpaired surrogate, which an export may have: see JsonObjectParserTest. -->
         <jackson.version>2.22.3</jackson.version>
         <jms-api.version>3.1.0</jms-api.version>
-        <junit.version>5.14.5</junit.version>
-        <lz4.version>1.16.0</lz4.version>
+        <junit.version>6.1.3</junit.version>
+        <lz4.version>1.17.1</lz4.version>
         <logback.version>1.6.10</logback.version>
         <netty.version>4.2.22.Final</netty.version>
-        <spring-jms.version>6.2.19</spring-jms.version>
-        <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
+        <spring-jms.version>7.1.1</spring-jms.version>
+        <nimbus-jose-jwt.version>10.11.2</nimbus-jose-jwt.version>
         <picocli.version>4.7.7</picocli.version>
         <prometheus.version>1.10.0</prometheus.version>
         <protonj2.version>1.5.0</protonj2.version>
-        <qpid-jms.version>2.10.0</qpid-jms.version>
-        <sbe.version>1.37.1</sbe.version>
+        <qpid-jms.version>2.11.0</qpid-jms.version>
+        <sbe.version>1.38.1</sbe.version>
         <slf4j.version>2.0.20</slf4j.version>
         <unboundid-ldapsdk.version>7.0.7</unboundid-ldapsdk.version>
         <uplot.version>1.6.30</uplot.version>
 
-        <checkstyle.version>12.3.1</checkstyle.version>
-        <palantir-java-format.version>2.90.0</palantir-java-format.version>
+        <checkstyle.version>14.6.0</checkstyle.version>
+        <palantir-java-format.version>2.103.0</palantir-java-format.version>
     </properties>
 
     <dependencyManagement>
@@ -328,12 +329,19 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-clean-plugin</artifactId>
-                    <version>3.4.1</version>
+                    <version>3.5.0</version>
+                    <configuration>
+                        <filesets>
+                            <fileset>
+                                <directory>.surefire-order</directory>
+                            </fileset>
+                        </filesets>
+                    </configuration>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-resources-plugin</artifactId>
-                    <version>3.3.1</version>
+                    <version>3.5.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -350,7 +358,7 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-failsafe-plugin</artifactId>
-                    <version>3.5.6</version>
+                    <version>3.7.0</version>
                     <configuration>
                         <forkedProcessTimeoutInSeconds>${surefire.timeout}</forkedProcessTimeoutInSeconds>
                     </configuration>
@@ -358,22 +366,22 @@
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-install-plugin</artifactId>
-                    <version>3.1.4</version>
+                    <version>3.2.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-deploy-plugin</artifactId>
-                    <version>3.1.4</version>
+                    <version>3.2.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-dependency-plugin</artifactId>
-                    <version>3.8.1</version>
+                    <version>3.11.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-assembly-plugin</artifactId>
-                    <version>3.7.1</version>
+                    <version>3.8.0</version>
                 </plugin>
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
@@ -383,14 +391,14 @@
                 <plugin>
                     <groupId>org.codehaus.mojo</groupId>
                     <artifactId>build-helper-maven-plugin</artifactId>
-                    <version>3.6.2</version>
+                    <version>3.9.1</version>
                 </plugin>
                 <!-- Generates SBE codecs from src/main/resources/sbe/*.xml. A module that owns a schema declares this plugin
                      and sets epona.sbe.schema. sbe-tool runs in a forked JVM because Agrona needs a JVM flag there. -->
                 <plugin>
                     <groupId>org.apache.maven.plugins</groupId>
                     <artifactId>maven-antrun-plugin</artifactId>
-                    <version>3.1.0</version>
+                    <version>3.2.0</version>
                     <dependencies>
                         <dependency>
                             <groupId>uk.co.real-logic</groupId>
@@ -458,7 +466,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-enforcer-plugin</artifactId>
-                <version>3.5.0</version>
+                <version>3.8.0</version>
                 <executions>
                     <execution>
                         <id>require-tools</id>
@@ -468,10 +476,10 @@
                         <configuration>
                             <rules>
                                 <requireMavenVersion>
-                                    <version>[3.8.7,)</version>
+                                    <version>[3.10.0,)</version>
                                 </requireMavenVersion>
                                 <requireJavaVersion>
-                                    <version>[17,)</version>
+                                    <version>[25,)</version>
                                 </requireJavaVersion>
                                 <dependencyConvergence />
                                 <banDuplicatePomDependencyVersions />
@@ -483,7 +491,8 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-compiler-plugin</artifactId>
-                <version>3.14.1</version>
+                <!-- 3.16.0 warns of an I/O error in each module that has only tests. -->
+                <version>3.15.0</version>
                 <configuration>
                     <showWarnings>true</showWarnings>
                     <compilerArgs>
@@ -508,8 +517,7 @@
                             <goal>copy-resources</goal>
                         </goals>
                         <configuration>
-                            <outputDirectory>${project.build.directory}/.surefire-order</outputDirectory>
-                            <overwrite>true</overwrite>
+                            <outputDirectory>${project.basedir}/.surefire-order</outputDirectory>
                             <resources>
                                 <resource>
                                     <directory>${epona.root}/support/config</directory>
@@ -525,7 +533,7 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-surefire-plugin</artifactId>
-                <version>3.5.6</version>
+                <version>3.7.0</version>
                 <configuration>
                     <argLine>${epona.test.jvm}</argLine>
                     <trimStackTrace>false</trimStackTrace>
@@ -534,8 +542,6 @@
                     <!-- The longest classes first. Surefire reads their times from BASEDIR/.surefire-CHECKSUM. -->
                     <runOrder>balanced</runOrder>
                     <runOrderStatisticsFileChecksum>order/test-times.csv</runOrderStatisticsFileChecksum>
-                    <basedir>${project.build.directory}</basedir>
-                    <workingDirectory>${project.basedir}</workingDirectory>
                     <systemPropertyVariables>
                         <epona.fewSeeds>${epona.fewSeeds}</epona.fewSeeds>
                         <epona.api>${epona.api}</epona.api>
@@ -546,7 +552,7 @@
             <plugin>
                 <groupId>com.diffplug.spotless</groupId>
                 <artifactId>spotless-maven-plugin</artifactId>
-                <version>3.0.0</version>
+                <version>3.12.0</version>
                 <configuration>
                     <java>
                         <includes>
@@ -791,7 +797,7 @@
                     <plugin>
                         <groupId>org.codehaus.mojo</groupId>
                         <artifactId>flatten-maven-plugin</artifactId>
-                        <version>1.7.3</version>
+                        <version>1.10.2</version>
                         <configuration>
                             <flattenMode>ossrh</flattenMode>
                             <outputDirectory>${project.build.directory}</outputDirectory>
@@ -810,7 +816,7 @@
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-source-plugin</artifactId>
-                        <version>3.3.1</version>
+                        <version>3.5.0</version>
                         <configuration>
                             <skipSource>${maven.deploy.skip}</skipSource>
                         </configuration>
@@ -848,7 +854,7 @@
                     <plugin>
                         <groupId>org.apache.maven.plugins</groupId>
                         <artifactId>maven-javadoc-plugin</artifactId>
-                        <version>3.11.3</version>
+                        <version>3.12.0</version>
                         <configuration>
                             <skip>${maven.deploy.skip}</skip>
                             <!-- Modules that are not deployed have no Javadoc to link to. -->

@@ -22,17 +22,17 @@ install_debian() {
 # Puts these conda-forge packages on the PATH for this run, if micromamba is installed.
 install_conda() {
     command -v micromamba >/dev/null || return 0
-    timeout 300 micromamba create -y -p "$scratch/$1" -c conda-forge "$@" </dev/null >/dev/null 2>&1 ||
+    local prefix=$scratch/${1%%[>=]*}
+    timeout 300 micromamba create -y -p "$prefix" -c conda-forge "$@" </dev/null >/dev/null 2>&1 ||
         echo "WARNING: tests need these packages, which cannot be installed: $*"
-    PATH=$PATH:$scratch/$1/bin
+    PATH=$PATH:$prefix/bin
 }
 
 # Installs the programs that docs/internals/testing.md lists.
 install_programs() {
     install_debian chromium nginx-light prometheus nftables iproute2 curl postgresql slapd python3-qpid-proton python3-stomp ruby-stomp libnet-stomp-perl
     install_debian mkdocs mkdocs-material
-    # Debian's npm would replace a Node.js from elsewhere.
-    command -v node >/dev/null || install_debian nodejs npm
+    command -v node >/dev/null || install_conda 'nodejs>=26'
     { command -v helm && command -v docker-compose; } >/dev/null || install_conda kubernetes-helm docker-compose
 }
 
@@ -64,16 +64,18 @@ install_disk_tools() {
     install_debian gcc libc6-dev libfuse3-dev mount e2fsprogs xfsprogs
 }
 
-# Prints the home of a JDK 25, or nothing.
-find_jdk25() {
+# Prints the java command of a JDK 17, the oldest that Epona runs on. Fails if there is none.
+find_java17() {
     local jdk
-    for jdk in "${JAVA25_HOME:-}" /usr/lib/jvm/*-25-*; do
+    [ -n "${JAVA17_HOME:-}" ] || install_debian openjdk-17-jdk-headless >&2
+    for jdk in "${JAVA17_HOME:-}" /usr/lib/jvm/*-17-*; do
         if [ -n "$jdk" ] && [ -x "$jdk/bin/javac" ]; then
-            echo "$jdk"
+            echo "$jdk/bin/java"
             return
         fi
     done
-    echo 'WARNING: no JDK 25 was found, so its checks are skipped; set JAVA25_HOME' >&2
+    echo 'no JDK 17 was found; set JAVA17_HOME' >&2
+    return 1
 }
 
 # Builds the given commit, or that of the previous build, out of the reach of mvn clean. Prints the value for -Depona.upgradeFrom.

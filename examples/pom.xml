@@ -27,6 +27,13 @@
         <!-- The examples can resolve these artifacts of Epona, and those that they depend on. -->
         <dependency>
             <groupId>io.epona</groupId>
+            <artifactId>epona-parent</artifactId>
+            <version>${project.version}</version>
+            <type>pom</type>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>io.epona</groupId>
             <artifactId>epona-bom</artifactId>
             <version>${project.version}</version>
             <type>pom</type>
@@ -97,7 +104,7 @@
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-clean-plugin</artifactId>
                 <configuration>
-                    <filesets>
+                    <filesets combine.children="append">
                         <fileset>
                             <directory>${project.basedir}</directory>
                             <includes>
@@ -155,7 +162,6 @@
                             <skip>${skipTests}</skip>
                             <includeGroupIds>io.epona</includeGroupIds>
                             <copyPom>true</copyPom>
-                            <addParentPoms>true</addParentPoms>
                             <useRepositoryLayout>true</useRepositoryLayout>
                             <overWriteSnapshots>true</overWriteSnapshots>
                             <overWriteReleases>true</overWriteReleases>

@@ -15,6 +15,8 @@
 
     <properties>
         <epona.testClasses>test-classes</epona.testClasses>
+        <!-- The version whose results docs/reference/conformance.md reports. -->
+        <qpid-jms.version>2.10.0</qpid-jms.version>
         <shard.tests>**/TransactionTest.java, **/*SubscriptionTest.java</shard.tests>
         <amqp.tests>**/AcknowledgementTest.java, **/HeaderFieldsTest.java, **/QueueBrowserTest.java, **/*SubscriptionTest.java, **/TemporaryDestinationTest.java, **/TransactionTest.java</amqp.tests>
         <!-- There is no jar that could be installed or deployed. -->

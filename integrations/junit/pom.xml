@@ -15,6 +15,8 @@
 
     <properties>
         <epona.api>io/epona/junit/*.java</epona.api>
+        <!-- The extension also serves JUnit 5, so it is built against that. examples/plain-jms runs it on JUnit 6. -->
+        <junit.version>5.14.5</junit.version>
     </properties>
 
     <dependencies>

@@ -93,7 +93,7 @@
         <dependency>
             <groupId>org.yaml</groupId>
             <artifactId>snakeyaml</artifactId>
-            <version>2.5</version>
+            <version>2.7</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -160,7 +160,7 @@
             <plugin>
                 <groupId>org.codehaus.mojo</groupId>
                 <artifactId>license-maven-plugin</artifactId>
-                <version>2.5.0</version>
+                <version>2.11.1</version>
                 <executions>
                     <execution>
                         <id>list-licenses</id>
@@ -296,7 +296,7 @@
                             <dependency>
                                 <groupId>org.cyclonedx</groupId>
                                 <artifactId>cyclonedx-core-java</artifactId>
-                                <version>12.2.0</version>
+                                <version>13.5.0</version>
                             </dependency>
                             <dependency>
                                 <groupId>org.slf4j</groupId>

@@ -35,27 +35,27 @@
         <dependency>
             <groupId>org.springframework</groupId>
             <artifactId>spring-messaging</artifactId>
-            <version>6.2.19</version>
+            <version>7.1.1</version>
             <scope>test</scope>
         </dependency>
         <dependency>
             <groupId>org.springframework</groupId>
             <artifactId>spring-context</artifactId>
-            <version>6.2.19</version>
+            <version>7.1.1</version>
             <scope>test</scope>
         </dependency>
         <!-- The TCP client of Spring's broker relay, which Spring detects by a class of the HTTP module. -->
         <dependency>
             <groupId>io.projectreactor.netty</groupId>
             <artifactId>reactor-netty-http</artifactId>
-            <version>1.2.18</version>
+            <version>1.4.1</version>
             <scope>test</scope>
         </dependency>
         <!-- The npm package @stomp/stompjs. -->
         <dependency>
             <groupId>org.webjars.npm</groupId>
             <artifactId>stomp__stompjs</artifactId>
-            <version>7.0.0</version>
+            <version>7.2.1</version>
             <scope>test</scope>
         </dependency>
     </dependencies>

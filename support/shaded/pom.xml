@@ -84,6 +84,8 @@
             <plugin>
                 <groupId>org.apache.maven.plugins</groupId>
                 <artifactId>maven-antrun-plugin</artifactId>
+                <!-- With exportAntProperties, 3.2.0 prints a warning for every Maven property. -->
+                <version>3.1.0</version>
                 <executions>
                     <execution>
                         <id>generate-sbe-codecs</id>

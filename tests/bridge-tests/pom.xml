@@ -19,10 +19,10 @@
         <maven.deploy.skip>true</maven.deploy.skip>
         <maven.install.skip>true</maven.install.skip>
         <skipTests>false</skipTests>
-        <activemq.version>6.3.3</activemq.version>
+        <activemq.version>6.4.1</activemq.version>
         <!-- A release for JMS 1.1. Its one jar includes that API, and a logging library. -->
         <activemq5.version>5.16.8</activemq5.version>
-        <artemis.version>2.57.0</artemis.version>
+        <artemis.version>2.58.0</artemis.version>
     </properties>
 
     <dependencies>

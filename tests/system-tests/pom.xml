@@ -56,7 +56,7 @@
         <dependency>
             <groupId>org.jboss.narayana.jta</groupId>
             <artifactId>narayana-jta</artifactId>
-            <version>7.2.2.Final</version>
+            <version>7.3.4.Final</version>
             <scope>test</scope>
             <exclusions>
                 <exclusion>
@@ -159,7 +159,7 @@
         <dependency>
             <groupId>com.h2database</groupId>
             <artifactId>h2</artifactId>
-            <version>2.3.232</version>
+            <version>2.6.260</version>
             <scope>test</scope>
         </dependency>
         <dependency>
@@ -295,11 +295,13 @@
                                     <goal>copy-resources</goal>
                                 </goals>
                                 <configuration>
-                                    <outputDirectory>${project.build.directory}/.surefire-heavy-order</outputDirectory>
-                                    <overwrite>true</overwrite>
+                                    <outputDirectory>${project.basedir}/.surefire-order/heavy</outputDirectory>
                                     <resources>
                                         <resource>
-                                            <directory>${project.build.directory}/.surefire-order</directory>
+                                            <directory>${epona.root}/support/config</directory>
+                                            <includes>
+                                                <include>test-times.csv</include>
+                                            </includes>
                                         </resource>
                                     </resources>
                                 </configuration>
@@ -329,7 +331,7 @@
                                     <includes>
                                         <include>${heavy.tests}</include>
                                     </includes>
-                                    <runOrderStatisticsFileChecksum>heavy-order/test-times.csv</runOrderStatisticsFileChecksum>
+                                    <runOrderStatisticsFileChecksum>order/heavy/test-times.csv</runOrderStatisticsFileChecksum>
                                 </configuration>
                             </execution>
                         </executions>

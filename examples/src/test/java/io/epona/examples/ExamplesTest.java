@@ -73,10 +73,6 @@ class ExamplesTest {
         String prerequisite =
                 PREREQUISITES.getOrDefault(command.example().getFileName().toString(), "true");
         assumeTrue(ExampleShell.succeeds(prerequisite), "client is not installed: check=" + prerequisite);
-        assumeTrue(
-                !command.script().contains("$JAVA25_HOME")
-                        || !System.getenv().getOrDefault("JAVA25_HOME", "").isEmpty(),
-                "JAVA25_HOME is not set");
         Path log = recreate(command.example().resolve("target")).resolve("example.log");
 
         int exitCode;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * A local Maven repository made of symbolic links: {@code io/epona} leads to the artifacts of this build, everything
  * else to the user's repository. So an example never sees or installs another Epona, and a library is downloaded once.
- * Maven 3.8 cannot chain local repositories itself.
+ * Maven's chained local repositories would neither hide an installed Epona nor keep the downloads.
  */
 final class RepositoryOverlay implements AutoCloseable {
     private static final Path EPONA = Path.of("io", "epona");

@@ -27,7 +27,7 @@ import org.jboss.shrinkwrap.api.exporter.ZipExporter;
 
 /**
  * A fresh copy of the application server that the system properties {@code epona.server} and {@code epona.server.home}
- * name, and its process. It runs on the JDK {@code epona.server.java}, by default the test's. Confined to one thread.
+ * name, and its process. It runs on the test's JDK. Confined to one thread.
  */
 public final class InstalledServer implements Closeable {
     public static final String NAME = System.getProperty("epona.server");
@@ -38,8 +38,7 @@ public final class InstalledServer implements Closeable {
     static final String QUICK_JVM = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
 
     private static final Path PAGES = Path.of("../docs/guide/servers");
-    private static final Path JAVA_HOME =
-            Path.of(System.getProperty("epona.server.java", System.getProperty("java.home")));
+    private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
 
     private final ServerProduct product = ServerProduct.named(NAME);
     private final int httpPort = Ports.next();

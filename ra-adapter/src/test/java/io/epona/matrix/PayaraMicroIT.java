@@ -3,7 +3,6 @@ package io.epona.matrix;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import io.epona.harness.ChildProcess;
 import io.epona.harness.Ports;
@@ -23,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A web archive with a message-driven bean in Payara Micro, started with the commands of the manual. */
 class PayaraMicroIT {
-    private static final String JAVA_HOME = System.getProperty("epona.server.java", "");
+    private static final String JAVA_HOME = System.getProperty("java.home");
 
     @TempDir
     private Path directory;
@@ -65,7 +64,6 @@ class PayaraMicroIT {
 
     @Test
     void shouldDeployReplyAndLog() throws Exception {
-        assumeFalse(JAVA_HOME.isEmpty(), "Payara 7 needs a JDK 21 or later in epona.server.java");
         Path logs = Files.createDirectories(Path.of(System.getProperty("epona.server.logs"), "payara-micro"));
         try (SecureCluster cluster = new SecureCluster(directory, logs)) {
             cluster.startStoppedNodes();

@@ -33,11 +33,13 @@ public final class ProviderUnderTest implements AutoCloseable {
     }
 
     /** Returns this JVM's provider, starting it on the first call. */
-    public static Provider of(ExtensionContext context) {
-        return context.getRoot()
-                .getStore(NAMESPACE)
-                .getOrComputeIfAbsent(ProviderUnderTest.class, key -> new ProviderUnderTest(), ProviderUnderTest.class)
-                .provider;
+    public static synchronized Provider of(ExtensionContext context) {
+        // The profile tck needs JUnit 5, which lacks computeIfAbsent.
+        ExtensionContext.Store store = context.getRoot().getStore(NAMESPACE);
+        if (store.get(ProviderUnderTest.class) == null) {
+            store.put(ProviderUnderTest.class, new ProviderUnderTest());
+        }
+        return store.get(ProviderUnderTest.class, ProviderUnderTest.class).provider;
     }
 
     @Override
