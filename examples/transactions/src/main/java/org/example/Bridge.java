@@ -12,12 +12,11 @@ public final class Bridge {
     private Bridge() {}
 
     public static void main(String[] arguments) throws Exception {
-        Class<?> sample =
-                switch (String.join(" ", arguments)) {
-                    case "atomikos" -> AtomikosSample.class;
-                    case "narayana" -> NarayanaSample.class;
-                    default -> throw new IllegalArgumentException("name a transaction manager: atomikos or narayana");
-                };
+        Class<?> sample = switch (String.join(" ", arguments)) {
+            case "atomikos" -> AtomikosSample.class;
+            case "narayana" -> NarayanaSample.class;
+            default -> throw new IllegalArgumentException("name a transaction manager: atomikos or narayana");
+        };
         try (EponaBroker from = EponaBroker.builder().inMemory().port(0).start();
                 EponaBroker to = EponaBroker.builder().inMemory().port(0).start();
                 JMSContext target = new EponaConnectionFactory(to.uri()).createContext()) {

@@ -48,13 +48,12 @@ class ReleasedConfigurationIT {
     /** There is no test for WildFly, or for TomEE, which that manual did not describe. */
     @TestFactory
     Stream<DynamicTest> shouldDeliverAndSend(@TempDir Path directory) {
-        String setup =
-                switch (InstalledServer.NAME) {
-                    case "liberty" -> LIBERTY;
-                    case "glassfish7", "glassfish8", "payara" -> GLASSFISH;
-                    case "wildfly26" -> WILDFLY_26;
-                    default -> null;
-                };
+        String setup = switch (InstalledServer.NAME) {
+            case "liberty" -> LIBERTY;
+            case "glassfish7", "glassfish8", "payara" -> GLASSFISH;
+            case "wildfly26" -> WILDFLY_26;
+            default -> null;
+        };
         return DynamicTest.stream(
                 Stream.ofNullable(setup), script -> InstalledServer.NAME, script -> assertAnswers(directory, script));
     }

@@ -52,12 +52,11 @@ public record NodeStatusReport(
 
     public static NodeStatusReport ofEarlierRelease(
             NodeJoinState state, ClusterNodeHealth health, NodeFormatVersions format) {
-        Role role =
-                switch (state.phase()) {
-                    case LEADS -> Role.LEADER;
-                    case FOLLOWS -> health.isFull() ? Role.DISK_FULL : Role.FOLLOWER;
-                    case NEW, READY -> Role.STARTING;
-                };
+        Role role = switch (state.phase()) {
+            case LEADS -> Role.LEADER;
+            case FOLLOWS -> health.isFull() ? Role.DISK_FULL : Role.FOLLOWER;
+            case NEW, READY -> Role.STARTING;
+        };
         return new NodeStatusReport(state, health, format, role, 0, null, "", Details.NONE, ReplicationStatus.NONE);
     }
 

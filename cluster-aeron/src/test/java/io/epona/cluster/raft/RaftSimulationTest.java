@@ -87,18 +87,17 @@ class RaftSimulationTest {
     void shouldFailWithoutEachCorrection(Correction correction) throws Exception {
         RaftSimulation simulation =
                 new RaftSimulation(RaftScenario.seedOf(correction), EnumSet.complementOf(EnumSet.of(correction)));
-        String harm =
-                switch (correction) {
-                    case OWN_TERM_ACKNOWLEDGEMENTS, TERM_BOUNDARIES, DELAYED_ANNOUNCEMENTS ->
-                        "no quorum holds a confirmed batch";
-                    case TERM_CHECK, TERM_BEFORE_ACKNOWLEDGEMENT, MONOTONIC_LOG_TERM ->
-                        "NodeResyncRequiredException: leader lacks entries that this node has seen committed";
-                    case ELECTION_TIMEOUTS, QUORUM_DURING_SNAPSHOT, MAJORITY_VOTE, ADAPTIVE_BALLOTS ->
-                        "cluster does not reach the scenario's next step";
-                    case REPLAYED_SNAPSHOTS -> "a node does not catch up";
-                    case STALE_SESSIONS -> "no leader confirms a new batch";
-                    case CATCH_UP_UNDER_LOAD -> "catch-up does not end: state=FOLLOWER_CATCHUP";
-                };
+        String harm = switch (correction) {
+            case OWN_TERM_ACKNOWLEDGEMENTS, TERM_BOUNDARIES, DELAYED_ANNOUNCEMENTS ->
+                "no quorum holds a confirmed batch";
+            case TERM_CHECK, TERM_BEFORE_ACKNOWLEDGEMENT, MONOTONIC_LOG_TERM ->
+                "NodeResyncRequiredException: leader lacks entries that this node has seen committed";
+            case ELECTION_TIMEOUTS, QUORUM_DURING_SNAPSHOT, MAJORITY_VOTE, ADAPTIVE_BALLOTS ->
+                "cluster does not reach the scenario's next step";
+            case REPLAYED_SNAPSHOTS -> "a node does not catch up";
+            case STALE_SESSIONS -> "no leader confirms a new batch";
+            case CATCH_UP_UNDER_LOAD -> "catch-up does not end: state=FOLLOWER_CATCHUP";
+        };
 
         AssertionError failure = assertThrows(AssertionError.class, () -> RaftScenario.run(correction, simulation));
 

@@ -38,13 +38,12 @@ final class SimulatedFirewall {
         cluster.trace(machine, "is behind a firewall: " + rule + " member=" + member);
         for (SimulatedNode other : cluster.nodes()) {
             for (int channel = 0; channel < MemberEndpoints.PORTS; channel++) {
-                boolean isBlocked =
-                        switch (rule) {
-                            case ALL_UDP -> true;
-                            case LOG_PORT -> channel == LOG;
-                            case ONE_MEMBER -> channel == CONSENSUS && other.id == member;
-                            case LOG_PORT_OF_ONE_MEMBER -> channel == LOG && other.id == member;
-                        };
+                boolean isBlocked = switch (rule) {
+                    case ALL_UDP -> true;
+                    case LOG_PORT -> channel == LOG;
+                    case ONE_MEMBER -> channel == CONSENSUS && other.id == member;
+                    case LOG_PORT_OF_ONE_MEMBER -> channel == LOG && other.id == member;
+                };
                 if (isBlocked) {
                     cluster.network().block(machine, other.id, channel);
                 }

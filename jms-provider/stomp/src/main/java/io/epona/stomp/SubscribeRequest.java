@@ -36,13 +36,12 @@ record SubscribeRequest(String id, String destination, AckMode mode, int prefetc
             // Ignoring the header would consume the messages.
             throw new StompException(ErrorCode.NOT_SUPPORTED, "STOMP clients cannot browse: header=browser");
         }
-        AckMode mode =
-                switch (frame.headers().getOrDefault("ack", "auto")) {
-                    case "auto" -> AckMode.AUTO;
-                    case "client" -> AckMode.CLIENT;
-                    case "client-individual" -> AckMode.CLIENT_INDIVIDUAL;
-                    default -> throw frame.invalid("ack", "auto,client,client-individual");
-                };
+        AckMode mode = switch (frame.headers().getOrDefault("ack", "auto")) {
+            case "auto" -> AckMode.AUTO;
+            case "client" -> AckMode.CLIENT;
+            case "client-individual" -> AckMode.CLIENT_INDIVIDUAL;
+            default -> throw frame.invalid("ack", "auto,client,client-individual");
+        };
         return new SubscribeRequest(id, frame.required("destination"), mode, prefetch(frame));
     }
 

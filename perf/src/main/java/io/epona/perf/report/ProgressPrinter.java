@@ -20,12 +20,11 @@ public final class ProgressPrinter implements BenchmarkProgressListener {
 
     @Override
     public void onTick(Tick tick) {
-        String stage =
-                switch (tick.stage()) {
-                    case WARM_UP -> "warm-up";
-                    case MEASURING -> "measure";
-                    case DRAINING -> "drain";
-                };
+        String stage = switch (tick.stage()) {
+            case WARM_UP -> "warm-up";
+            case MEASURING -> "measure";
+            case DRAINING -> "drain";
+        };
         out.println(String.format(
                 Locale.ROOT,
                 "%5.0f s %-7s  sent %9s/s  received %9s/s  underway %7d  send %s  end-to-end %s",

@@ -129,12 +129,11 @@ final class TableReport {
         List<String> contenders = result.contenders();
         boolean isVariant = !result.row().variants().isEmpty();
         String first = contenders.get(0);
-        String alone =
-                switch (goal.kind()) {
-                    case AT_MOST -> "-";
-                    case SYNC_AND_ROUND_TRIP, ROUND_TRIP -> "limit";
-                    case RATIO_AT_MOST, RATIO_AT_LEAST -> contenders.size() == 1 ? "nobody" : "";
-                };
+        String alone = switch (goal.kind()) {
+            case AT_MOST -> "-";
+            case SYNC_AND_ROUND_TRIP, ROUND_TRIP -> "limit";
+            case RATIO_AT_MOST, RATIO_AT_LEAST -> contenders.size() == 1 ? "nobody" : "";
+        };
         if (!alone.isEmpty()) {
             add(table, result, goal, List.of(first, alone));
             return;

@@ -26,14 +26,13 @@ enum BodySection {
             return DEFAULT;
         }
         BodyKind kind = message.bodyKind();
-        BodySection section =
-                switch (name) {
-                    case "data" -> kind == BodyKind.TEXT || isBinary(kind) ? DATA : DEFAULT;
-                    case "value" -> VALUE;
-                    case "encoded" -> kind == BodyKind.BYTES && isEncodedBody(body) ? ENCODED : DEFAULT;
-                    case "none" -> body.hasRemaining() ? DEFAULT : NONE;
-                    default -> DEFAULT;
-                };
+        BodySection section = switch (name) {
+            case "data" -> kind == BodyKind.TEXT || isBinary(kind) ? DATA : DEFAULT;
+            case "value" -> VALUE;
+            case "encoded" -> kind == BodyKind.BYTES && isEncodedBody(body) ? ENCODED : DEFAULT;
+            case "none" -> body.hasRemaining() ? DEFAULT : NONE;
+            default -> DEFAULT;
+        };
         if (section != DEFAULT) {
             message.properties().remove(PROPERTY);
         }

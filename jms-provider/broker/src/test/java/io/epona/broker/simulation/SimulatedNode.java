@@ -244,16 +244,14 @@ final class SimulatedNode {
             if (site.core() != core) {
                 throw new SiteLostException();
             }
-            boolean hasWorked =
-                    switch ((first + i) % actors) {
-                        case 0 -> carryFrames();
-                        case 1 -> runLoop();
-                        case 2 -> runWriter();
-                        case 3 ->
-                            cluster() != null && !areCommitsHeld && cluster().commitNext();
-                        case 4 -> deliverFrames();
-                        default -> sites.turn(site);
-                    };
+            boolean hasWorked = switch ((first + i) % actors) {
+                case 0 -> carryFrames();
+                case 1 -> runLoop();
+                case 2 -> runWriter();
+                case 3 -> cluster() != null && !areCommitsHeld && cluster().commitNext();
+                case 4 -> deliverFrames();
+                default -> sites.turn(site);
+            };
             if (hasWorked) {
                 return true;
             }

@@ -332,14 +332,13 @@ final class SimulatedSite implements DurabilityListener {
         int actors = 5;
         int first = random.nextInt(actors);
         for (int i = 0; i < actors && isUp(); i++) {
-            boolean hasWorked =
-                    switch ((first + i) % actors) {
-                        case 0 -> followPhase();
-                        case 1 -> runLoop();
-                        case 2 -> runWriter();
-                        case 3 -> cluster != null && cluster.commitNext();
-                        default -> runPipeline();
-                    };
+            boolean hasWorked = switch ((first + i) % actors) {
+                case 0 -> followPhase();
+                case 1 -> runLoop();
+                case 2 -> runWriter();
+                case 3 -> cluster != null && cluster.commitNext();
+                default -> runPipeline();
+            };
             if (hasWorked) {
                 return true;
             }

@@ -87,13 +87,12 @@ final class EponaXAResource implements XAResource {
 
     @Override
     public void start(Xid xid, int flags) throws XAException {
-        BranchStart kind =
-                switch (flags) {
-                    case TMNOFLAGS -> BranchStart.BEGIN;
-                    case TMJOIN -> BranchStart.JOIN;
-                    case TMRESUME -> BranchStart.RESUME;
-                    default -> throw invalid("invalid XA flags: method=start flags=" + flags);
-                };
+        BranchStart kind = switch (flags) {
+            case TMNOFLAGS -> BranchStart.BEGIN;
+            case TMJOIN -> BranchStart.JOIN;
+            case TMRESUME -> BranchStart.RESUME;
+            default -> throw invalid("invalid XA flags: method=start flags=" + flags);
+        };
         BranchXid branch = own(xid);
         call(() -> {
             state.checkOpen();
@@ -108,13 +107,12 @@ final class EponaXAResource implements XAResource {
 
     @Override
     public void end(Xid xid, int flags) throws XAException {
-        BranchEnd kind =
-                switch (flags) {
-                    case TMSUCCESS -> BranchEnd.SUCCESS;
-                    case TMSUSPEND -> BranchEnd.SUSPEND;
-                    case TMFAIL -> BranchEnd.FAIL;
-                    default -> throw invalid("invalid XA flags: method=end flags=" + flags);
-                };
+        BranchEnd kind = switch (flags) {
+            case TMSUCCESS -> BranchEnd.SUCCESS;
+            case TMSUSPEND -> BranchEnd.SUSPEND;
+            case TMFAIL -> BranchEnd.FAIL;
+            default -> throw invalid("invalid XA flags: method=end flags=" + flags);
+        };
         BranchXid branch = own(xid);
         call(() -> {
             branches.end(branch, kind);

@@ -70,13 +70,12 @@ final class ClientXaBranchCompleter {
 
     /** Returns {@link XAResource#XA_OK} or {@link XAResource#XA_RDONLY}. */
     int run(BranchVerb verb) throws JMSException, XAException {
-        XaResponse response =
-                switch (verb) {
-                    case PREPARE, COMMIT_ONE_PHASE -> requestWithParts(verb);
-                    case ROLLBACK -> rollBack();
-                    case COMMIT -> commit();
-                    default -> branches.requests().request(verb, xid, 0, shards);
-                };
+        XaResponse response = switch (verb) {
+            case PREPARE, COMMIT_ONE_PHASE -> requestWithParts(verb);
+            case ROLLBACK -> rollBack();
+            case COMMIT -> commit();
+            default -> branches.requests().request(verb, xid, 0, shards);
+        };
         boolean isPrepared = verb == BranchVerb.PREPARE && response.code() == XAResource.XA_OK;
         boolean isCommittedBefore = response.code() == XAException.XA_HEURCOM;
         boolean mayBeRolledBack = response.code() >= XAException.XA_RBBASE || response.code() == XAException.XA_HEURHAZ;

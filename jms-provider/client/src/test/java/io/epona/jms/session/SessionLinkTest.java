@@ -100,12 +100,11 @@ class SessionLinkTest {
     @ParameterizedTest(name = "{0} in {1}: {2}")
     @MethodSource("cells")
     void shouldFollowTheTable(LinkCall call, LinkState state, LinkAction action) {
-        ErrorCode error =
-                switch (state) {
-                    case FAILED -> FAILURE.code();
-                    case REMOVED -> ErrorCode.CLOSED;
-                    default -> ErrorCode.OUTCOME_UNKNOWN;
-                };
+        ErrorCode error = switch (state) {
+            case FAILED -> FAILURE.code();
+            case REMOVED -> ErrorCode.CLOSED;
+            default -> ErrorCode.OUTCOME_UNKNOWN;
+        };
         locked(() -> {
             SessionLink link = linkIn(state);
             link.setSharded();

@@ -329,12 +329,11 @@ final class CoreFrameWriter {
         int count = ranges.count();
         if (count > 0) {
             MutableDirectBuffer buffer = frames.begin(FIXED_LENGTH + RANGE_LENGTH * count);
-            int length =
-                    switch (settlement) {
-                        case ACKNOWLEDGE -> acknowledge(buffer, ++acknowledgementSequence);
-                        case RELEASE -> release(buffer);
-                        default -> failDeliveries(buffer);
-                    };
+            int length = switch (settlement) {
+                case ACKNOWLEDGE -> acknowledge(buffer, ++acknowledgementSequence);
+                case RELEASE -> release(buffer);
+                default -> failDeliveries(buffer);
+            };
             frames.end(Protocol.HEADER_LENGTH + length);
             ranges.clear();
         }

@@ -200,12 +200,11 @@ public final class MessageWriter {
      */
     public MessageWriter putValue(byte[] name, Object value) {
         ValueKind kind = TypedValueCodec.requireKindOf(value);
-        byte[] content =
-                switch (kind) {
-                    case TEXT -> out.encode((String) value);
-                    case BYTES -> (byte[]) value;
-                    default -> FieldWriter.NOTHING;
-                };
+        byte[] content = switch (kind) {
+            case TEXT -> out.encode((String) value);
+            case BYTES -> (byte[]) value;
+            default -> FieldWriter.NOTHING;
+        };
         out.putValue(kind.value(), TypedValueCodec.bitsOf(kind, value), name, content);
         return this;
     }

@@ -22,12 +22,11 @@ public record TypedValue(byte[] name, ValueKind kind, long bits, byte[] content)
     /** @throws UnencodableMessageException if {@link TypedValueCodec} does not support the value's class */
     public static TypedValue of(String name, Object value) {
         ValueKind kind = TypedValueCodec.requireKindOf(value);
-        byte[] content =
-                switch (kind) {
-                    case TEXT -> Utf8.encode((String) value);
-                    case BYTES -> (byte[]) value;
-                    default -> FieldWriter.NOTHING;
-                };
+        byte[] content = switch (kind) {
+            case TEXT -> Utf8.encode((String) value);
+            case BYTES -> (byte[]) value;
+            default -> FieldWriter.NOTHING;
+        };
         return new TypedValue(Utf8.encode(name), kind, TypedValueCodec.bitsOf(kind, value), content);
     }
 

@@ -65,12 +65,11 @@ public final class ReasonTexts {
         if (code == ErrorCode.WRONG_SHARD && text.startsWith(MAP_CHANGED)) {
             return RejectionKind.MAP_CHANGED;
         }
-        boolean isBackpressure =
-                switch (code) {
-                    case WRONG_SHARD -> text.startsWith(KEY_MOVED);
-                    case SEND_TIMED_OUT, RESOURCES_EXHAUSTED, QUOTA_EXCEEDED -> !text.startsWith(PERMANENT);
-                    default -> false;
-                };
+        boolean isBackpressure = switch (code) {
+            case WRONG_SHARD -> text.startsWith(KEY_MOVED);
+            case SEND_TIMED_OUT, RESOURCES_EXHAUSTED, QUOTA_EXCEEDED -> !text.startsWith(PERMANENT);
+            default -> false;
+        };
         return isBackpressure ? RejectionKind.BACKPRESSURE : RejectionKind.OTHER;
     }
 
@@ -119,15 +118,14 @@ public final class ReasonTexts {
 
     /** Decodes a row of a shard's backlog report. */
     public static MoveBlocker blockerOf(ShardBacklogRow row) {
-        Kind kind =
-                switch (row.kind()) {
-                    case ShardBacklogRow.TRANSACTION -> Kind.OPEN_TRANSACTION;
-                    case ShardBacklogRow.TEMPORARY -> Kind.TEMPORARY_DESTINATION;
-                    case ShardBacklogRow.BACKLOG -> row.subject().endsWith(CATCHING_UP) ? Kind.CATCHING_UP : Kind.OTHER;
-                    case ShardBacklogRow.HANDOVER ->
-                        row.subject().equals(ESTIMATED_LEFT + 0) ? Kind.FINISHING : Kind.IN_PROGRESS;
-                    default -> Kind.OTHER;
-                };
+        Kind kind = switch (row.kind()) {
+            case ShardBacklogRow.TRANSACTION -> Kind.OPEN_TRANSACTION;
+            case ShardBacklogRow.TEMPORARY -> Kind.TEMPORARY_DESTINATION;
+            case ShardBacklogRow.BACKLOG -> row.subject().endsWith(CATCHING_UP) ? Kind.CATCHING_UP : Kind.OTHER;
+            case ShardBacklogRow.HANDOVER ->
+                row.subject().equals(ESTIMATED_LEFT + 0) ? Kind.FINISHING : Kind.IN_PROGRESS;
+            default -> Kind.OTHER;
+        };
         return new MoveBlocker(kind, row.kind() + " " + row.subject());
     }
 }

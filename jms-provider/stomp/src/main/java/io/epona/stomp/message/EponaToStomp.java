@@ -53,22 +53,20 @@ public final class EponaToStomp {
     private static void writeBody(GatewayMessage message, FrameEncoder frame) throws InvalidMessageException {
         BodyKind kind = message.bodyKind();
         ByteBuffer stored = Objects.requireNonNullElse(message.body(), ByteBuffer.allocate(0));
-        ByteBuffer body =
-                switch (kind) {
-                    case MAP -> JsonBody.ofMap(stored);
-                    case STREAM -> JsonBody.ofStream(stored);
-                    default -> stored;
-                };
-        Object contentType =
-                switch (kind) {
-                    case MAP, STREAM -> "application/json";
-                    case OBJECT -> "application/x-java-serialized-object";
-                    default ->
-                        message.properties()
-                                .getOrDefault(
-                                        GatewayMessage.CONTENT_TYPE,
-                                        message.properties().get(StompToEpona.CONTENT_TYPE));
-                };
+        ByteBuffer body = switch (kind) {
+            case MAP -> JsonBody.ofMap(stored);
+            case STREAM -> JsonBody.ofStream(stored);
+            default -> stored;
+        };
+        Object contentType = switch (kind) {
+            case MAP, STREAM -> "application/json";
+            case OBJECT -> "application/x-java-serialized-object";
+            default ->
+                message.properties()
+                        .getOrDefault(
+                                GatewayMessage.CONTENT_TYPE,
+                                message.properties().get(StompToEpona.CONTENT_TYPE));
+        };
         // Without a content type, clients of ActiveMQ recognize text by the absence of a length.
         boolean isPlain = kind == BodyKind.TEXT
                 && contentType == null

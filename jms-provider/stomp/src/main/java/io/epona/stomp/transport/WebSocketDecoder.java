@@ -81,13 +81,12 @@ final class WebSocketDecoder {
     }
 
     private void beginFrame(int newOpcode, boolean isFinal) {
-        boolean isValid =
-                switch (newOpcode) {
-                    case CONTINUATION -> isInMessage;
-                    case TEXT, BINARY -> !isInMessage;
-                    case CLOSE, PING, PONG -> isFinal && length <= MAX_SHORT_LENGTH;
-                    default -> false;
-                };
+        boolean isValid = switch (newOpcode) {
+            case CONTINUATION -> isInMessage;
+            case TEXT, BINARY -> !isInMessage;
+            case CLOSE, PING, PONG -> isFinal && length <= MAX_SHORT_LENGTH;
+            default -> false;
+        };
         if (!isValid || length < 0) {
             throw StompException.malformed(
                     "invalid WebSocket frame: opcode=" + newOpcode + " final=" + isFinal + " length=" + length);

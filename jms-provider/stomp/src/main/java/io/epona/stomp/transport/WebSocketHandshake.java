@@ -115,15 +115,14 @@ final class WebSocketHandshake {
 
     /** The response that rejects the request. */
     static String refusal(CoreError error) {
-        String status =
-                switch (error.code()) {
-                    case NOT_AUTHORIZED -> "403 Forbidden";
-                    case HANDSHAKE_TIMEOUT -> "408 Request Timeout";
-                    case UNSUPPORTED_VERSION -> "426 Upgrade Required\r\nSec-WebSocket-Version: 13";
-                    case FRAME_TOO_LONG -> "431 Request Header Fields Too Large";
-                    case MALFORMED_FRAME, PROTOCOL_VIOLATION -> "400 Bad Request";
-                    default -> "503 Service Unavailable";
-                };
+        String status = switch (error.code()) {
+            case NOT_AUTHORIZED -> "403 Forbidden";
+            case HANDSHAKE_TIMEOUT -> "408 Request Timeout";
+            case UNSUPPORTED_VERSION -> "426 Upgrade Required\r\nSec-WebSocket-Version: 13";
+            case FRAME_TOO_LONG -> "431 Request Header Fields Too Large";
+            case MALFORMED_FRAME, PROTOCOL_VIOLATION -> "400 Bad Request";
+            default -> "503 Service Unavailable";
+        };
         String body = error.describe() + "\n";
         return "HTTP/1.1 " + status + "\r\nConnection: close\r\nContent-Type: text/plain\r\n"
                 + "X-Content-Type-Options: nosniff\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;

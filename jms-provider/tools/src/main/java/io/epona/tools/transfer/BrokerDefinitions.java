@@ -60,12 +60,11 @@ public final class BrokerDefinitions {
      * @param kind one of {@link #KINDS}
      */
     public BrokerDefinition add(String kind, ImportedFields fields) throws InvalidImportException {
-        BrokerDefinition definition =
-                switch (kind) {
-                    case "destination" -> DestinationDefinition.of(fields);
-                    case "subscription" -> DurableSubscriptionDefinition.of(fields);
-                    default -> ScheduleDefinition.of(fields);
-                };
+        BrokerDefinition definition = switch (kind) {
+            case "destination" -> DestinationDefinition.of(fields);
+            case "subscription" -> DurableSubscriptionDefinition.of(fields);
+            default -> ScheduleDefinition.of(fields);
+        };
         if (put(definition) != null) {
             throw new InvalidImportException(kind + " is defined twice: " + definition.describe());
         }

@@ -69,13 +69,12 @@ public final class RetainedMessageIndex {
 
     /** Reads the next record of the log. */
     public void onRecord(JournalRecordView view) {
-        Runnable step =
-                switch (EffectType.roleOf(view.type())) {
-                    case QUEUED, PENDING -> () -> addOriginals(view);
-                    case COMMIT -> () -> commit(view);
-                    case ARCHIVED -> () -> addRun(view);
-                    case REMOVAL, REQUEUE, NONE -> () -> {};
-                };
+        Runnable step = switch (EffectType.roleOf(view.type())) {
+            case QUEUED, PENDING -> () -> addOriginals(view);
+            case COMMIT -> () -> commit(view);
+            case ARCHIVED -> () -> addRun(view);
+            case REMOVAL, REQUEUE, NONE -> () -> {};
+        };
         step.run();
     }
 

@@ -116,13 +116,12 @@ final class FaultInjector {
     private long drawDurationNs() {
         long silenceMs = 3L * scenario.heartbeatMs();
         int kind = random.nextInt(10);
-        long ms =
-                switch (kind) {
-                    case 0, 1, 2, 8, 9 -> logUniform(1, silenceMs);
-                    case 3, 4 -> silenceMs + random.nextLong(silenceMs);
-                    case 5, 6 -> scenario.graceMs() + random.nextLong(3 * silenceMs);
-                    default -> scenario.resumeTimeoutMs() + random.nextLong(3 * silenceMs);
-                };
+        long ms = switch (kind) {
+            case 0, 1, 2, 8, 9 -> logUniform(1, silenceMs);
+            case 3, 4 -> silenceMs + random.nextLong(silenceMs);
+            case 5, 6 -> scenario.graceMs() + random.nextLong(3 * silenceMs);
+            default -> scenario.resumeTimeoutMs() + random.nextLong(3 * silenceMs);
+        };
         return VirtualScheduler.ms(ms);
     }
 

@@ -54,14 +54,13 @@ final class FeatureSelection {
         Set<ModelTestFeature> features = EnumSet.noneOf(ModelTestFeature.class);
         for (ModelTestFeature feature : ModelTestFeature.values()) {
             // Without a draw, so that the seeds in regression tests keep their scenarios.
-            boolean isDrawn =
-                    switch (feature) {
-                        case DUPLICATE_IDS -> seed % 4 == 3;
-                        case ROUTES -> seed % 5 == 3;
-                        case GATEWAYS -> seed % 7 == 5;
-                        case IDLE_DESTINATIONS -> seed % 9 == 4 && supported.contains(ModelTestFeature.VIRTUAL_TIME);
-                        default -> random.nextInt(100) < CHANCES.getOrDefault(feature, usualChance);
-                    };
+            boolean isDrawn = switch (feature) {
+                case DUPLICATE_IDS -> seed % 4 == 3;
+                case ROUTES -> seed % 5 == 3;
+                case GATEWAYS -> seed % 7 == 5;
+                case IDLE_DESTINATIONS -> seed % 9 == 4 && supported.contains(ModelTestFeature.VIRTUAL_TIME);
+                default -> random.nextInt(100) < CHANCES.getOrDefault(feature, usualChance);
+            };
             if (isDrawn && supported.contains(feature)) {
                 features.add(feature);
             }

@@ -359,14 +359,13 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
         ShardRule rule = map.moving();
         MovePhase phase = rule == null ? MovePhase.NONE : rule.phase();
         boolean isLosingSlots = rule != null && ShardSets.contains(rule.sources(), shards.shard());
-        boolean isSource =
-                switch (selection.scope()) {
-                    case ALL -> !ShardSets.contains(map.shardsWithSlots(), shards.shard());
-                    case SCHEDULES -> phase == MovePhase.NONE || phase == MovePhase.ASSIGNED;
-                    case DUPLICATE_IDS, REMAINING_KEYS -> isLosingSlots && phase != MovePhase.FENCED;
-                    case OTHER_QUEUE -> false;
-                    default -> isLosingSlots && phase == MovePhase.ASSIGNED;
-                };
+        boolean isSource = switch (selection.scope()) {
+            case ALL -> !ShardSets.contains(map.shardsWithSlots(), shards.shard());
+            case SCHEDULES -> phase == MovePhase.NONE || phase == MovePhase.ASSIGNED;
+            case DUPLICATE_IDS, REMAINING_KEYS -> isLosingSlots && phase != MovePhase.FENCED;
+            case OTHER_QUEUE -> false;
+            default -> isLosingSlots && phase == MovePhase.ASSIGNED;
+        };
         if (!isSource) {
             throw new RequestRejectedException(
                     ErrorCode.ILLEGAL_STATE, "shard has nothing to hand over: shard=" + shards.shard());

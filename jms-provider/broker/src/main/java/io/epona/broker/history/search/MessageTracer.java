@@ -207,16 +207,15 @@ public final class MessageTracer {
         if (record.position() >= durableEnd && !(message.wrap(record) && message.isRelocated())) {
             return;
         }
-        Runnable step =
-                switch (EffectType.roleOf(record.type())) {
-                    case QUEUED -> () -> forEachTraced(this::addStored);
-                    case PENDING -> () -> forEachTraced(this::addPending);
-                    case COMMIT -> this::addCommitted;
-                    case REMOVAL -> this::addRemoved;
-                    case REQUEUE -> this::addReturned;
-                    // The archive has been searched before the log.
-                    case ARCHIVED, NONE -> () -> {};
-                };
+        Runnable step = switch (EffectType.roleOf(record.type())) {
+            case QUEUED -> () -> forEachTraced(this::addStored);
+            case PENDING -> () -> forEachTraced(this::addPending);
+            case COMMIT -> this::addCommitted;
+            case REMOVAL -> this::addRemoved;
+            case REQUEUE -> this::addReturned;
+            // The archive has been searched before the log.
+            case ARCHIVED, NONE -> () -> {};
+        };
         step.run();
     }
 

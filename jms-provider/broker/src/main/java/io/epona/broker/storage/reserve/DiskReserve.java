@@ -122,19 +122,17 @@ public final class DiskReserve {
             return true;
         }
         long length = lengthOf(use, records, bytes, queueEntries);
-        boolean isAdmitted =
-                switch (use) {
-                    case MESSAGES -> !journal.isFull() && fitsOutsideReserve(records, length);
-                    case BODY -> !journal.isFull() && journal.hasRoomFor(length);
-                    case ACCEPTED_SENDS -> fitsOutsideReserve(records, length);
-                    case PREPARE ->
-                        !journal.isFull() && fitsOutsideReserve(PREPARE_FACTOR * records, PREPARE_FACTOR * length);
-                    case PREPARED_SENDS -> fitsOutsideReserve(records, length) || fitsAsPrepared(records, length);
-                    case DEFINITIONS -> !journal.isFull() || length <= roomAbove(DEFINITIONS_HEADROOM);
-                    case DELIVERY_COUNTS -> tryChargeDeliveryCounts(length);
-                    case SEGMENT_COPY -> !journal.isFull() || fitsAsSegmentCopy(records, bytes);
-                    case COPY, SITE_STATE -> fitsAsCopy(length);
-                };
+        boolean isAdmitted = switch (use) {
+            case MESSAGES -> !journal.isFull() && fitsOutsideReserve(records, length);
+            case BODY -> !journal.isFull() && journal.hasRoomFor(length);
+            case ACCEPTED_SENDS -> fitsOutsideReserve(records, length);
+            case PREPARE -> !journal.isFull() && fitsOutsideReserve(PREPARE_FACTOR * records, PREPARE_FACTOR * length);
+            case PREPARED_SENDS -> fitsOutsideReserve(records, length) || fitsAsPrepared(records, length);
+            case DEFINITIONS -> !journal.isFull() || length <= roomAbove(DEFINITIONS_HEADROOM);
+            case DELIVERY_COUNTS -> tryChargeDeliveryCounts(length);
+            case SEGMENT_COPY -> !journal.isFull() || fitsAsSegmentCopy(records, bytes);
+            case COPY, SITE_STATE -> fitsAsCopy(length);
+        };
         areMessagesAdmitted |= isAdmitted && use.hasMessages();
         return isAdmitted;
     }

@@ -85,31 +85,29 @@ enum XaVerb {
     }
 
     XaAction actionFor(XaRole role, XaBranch.XaBranchState state) {
-        int column =
-                switch (role) {
-                    case MANAGED ->
-                        switch (state) {
-                            case ACTIVE -> 0;
-                            case ROLLED_BACK -> 1;
-                            case PREPARED -> 2;
-                            case COMMITTING -> 3;
-                        };
-                    case COORDINATOR -> 4;
-                    case PARTICIPANT -> 5;
+        int column = switch (role) {
+            case MANAGED ->
+                switch (state) {
+                    case ACTIVE -> 0;
+                    case ROLLED_BACK -> 1;
+                    case PREPARED -> 2;
+                    case COMMITTING -> 3;
                 };
+            case COORDINATOR -> 4;
+            case PARTICIPANT -> 5;
+        };
         return actions.get(column);
     }
 
     /** The response where the verb is illegal. */
     XaBranchResult rejection(BranchXid xid) {
-        String reason =
-                switch (this) {
-                    case COMMIT_ONE_PHASE -> "branch is prepared";
-                    case COMMIT_SENDS -> "branch is not prepared by a transaction manager";
-                    case FORGET -> "branch is not completed";
-                    case DEAD_LETTER -> "branch awaits no transaction manager's decision, or has consumed messages";
-                    default -> "branch is not prepared";
-                };
+        String reason = switch (this) {
+            case COMMIT_ONE_PHASE -> "branch is prepared";
+            case COMMIT_SENDS -> "branch is not prepared by a transaction manager";
+            case FORGET -> "branch is not completed";
+            case DEAD_LETTER -> "branch awaits no transaction manager's decision, or has consumed messages";
+            default -> "branch is not prepared";
+        };
         return XaBranchResult.protocol(reason + ": xid=" + xid);
     }
 }

@@ -29,22 +29,20 @@ class RedeliveryCauseTest {
     }
 
     private static String row(RedeliveryCause cause) {
-        String count =
-                switch (cause.count()) {
-                    case NO -> "no";
-                    case WITH_ALLOWANCE -> "up to `maxDeliveries` + " + RedeliveryCause.ALLOWANCE;
-                    case YES -> "yes";
-                    case AS_LAST -> "dead-lettered at once";
-                };
-        String delay =
-                switch (cause.delay()) {
-                    case NO -> "no";
-                    case IF_REPEATED -> "from the third time: 1 s to 60 s";
-                    case BACKOFF -> "as configured, or else up to 5 s";
-                    case LONG_BACKOFF -> "1 s to 60 s, or longer if configured";
-                    case AT_LIMIT -> "from `maxDeliveries` on: 1 s to 16 s";
-                    case CONFIGURED -> "as configured";
-                };
+        String count = switch (cause.count()) {
+            case NO -> "no";
+            case WITH_ALLOWANCE -> "up to `maxDeliveries` + " + RedeliveryCause.ALLOWANCE;
+            case YES -> "yes";
+            case AS_LAST -> "dead-lettered at once";
+        };
+        String delay = switch (cause.delay()) {
+            case NO -> "no";
+            case IF_REPEATED -> "from the third time: 1 s to 60 s";
+            case BACKOFF -> "as configured, or else up to 5 s";
+            case LONG_BACKOFF -> "1 s to 60 s, or longer if configured";
+            case AT_LIMIT -> "from `maxDeliveries` on: 1 s to 16 s";
+            case CONFIGURED -> "as configured";
+        };
         return String.join(" | ", cause.name().toLowerCase(Locale.ROOT), cause.isFlagged() ? "yes" : "no", count, delay)
                 + " |";
     }

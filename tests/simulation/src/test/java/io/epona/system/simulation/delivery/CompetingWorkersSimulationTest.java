@@ -167,13 +167,12 @@ class CompetingWorkersSimulationTest {
             Style style = Style.values()[random.nextInt(Style.values().length)];
             String options =
                     "&prefetchMessages=" + List.of(0, 1, 5, 1_000, 1_000).get(random.nextInt(5));
-            Session session =
-                    switch (style) {
-                        case LISTENER -> world.session(Session.AUTO_ACKNOWLEDGE, options);
-                        case LAZY_LISTENER -> world.session(Session.DUPS_OK_ACKNOWLEDGE, options);
-                        case POLLING, BATCH -> world.session(Session.SESSION_TRANSACTED, options);
-                        case XA -> world.xaSession();
-                    };
+            Session session = switch (style) {
+                case LISTENER -> world.session(Session.AUTO_ACKNOWLEDGE, options);
+                case LAZY_LISTENER -> world.session(Session.DUPS_OK_ACKNOWLEDGE, options);
+                case POLLING, BATCH -> world.session(Session.SESSION_TRANSACTED, options);
+                case XA -> world.xaSession();
+            };
             // The worker shares this outage. If it connected afterwards, it could take over from the others.
             disturb();
             String selector = random.nextInt(4) == 0 ? "number >= 0" : null;

@@ -68,12 +68,11 @@ public final class StompClient implements ProtocolClient {
 
     @Override
     public void subscribe(String address, String durableName, AckMode mode, int prefetch) {
-        String ack =
-                switch (mode) {
-                    case AUTO -> "auto";
-                    case CUMULATIVE -> "client";
-                    case INDIVIDUAL -> "client-individual";
-                };
+        String ack = switch (mode) {
+            case AUTO -> "auto";
+            case CUMULATIVE -> "client";
+            case INDIVIDUAL -> "client-individual";
+        };
         List<String> headers = headers(
                 "id:" + ++subscriptionCount, "destination:" + address, "ack:" + ack, "prefetch-count:" + prefetch);
         if (durableName != null) {

@@ -487,12 +487,11 @@ class ShardCommitOrderTest extends ShardedJmsTest {
     }
 
     private void follow(Follower follower, XAConnection connection) throws Exception {
-        Session session =
-                switch (follower) {
-                    case SEND -> connection.createSession();
-                    case LOCAL_COMMIT, NEXT_WORKER -> connection.createSession(Session.SESSION_TRANSACTED);
-                    case ONE_PHASE, TWO_PHASES -> begin(connection, follower.name());
-                };
+        Session session = switch (follower) {
+            case SEND -> connection.createSession();
+            case LOCAL_COMMIT, NEXT_WORKER -> connection.createSession(Session.SESSION_TRANSACTED);
+            case ONE_PHASE, TWO_PHASES -> begin(connection, follower.name());
+        };
         if (follower == Follower.NEXT_WORKER) {
             takeInput(session, "second");
             send(session, LOCAL, null, "makes shard 0 the coordinator");
