@@ -103,7 +103,7 @@ class RealClientsTest {
     void shouldServeStompJsInChromium() throws Exception {
         Optional<Path> chromium = chromium();
         assumeTrue(chromium.isPresent(), "Chromium is not installed");
-        byte[] library = resource("/META-INF/resources/webjars/stomp__stompjs/7.0.0/bundles/stomp.umd.min.js");
+        byte[] library = resource("/META-INF/resources/webjars/stomp__stompjs/7.2.1/bundles/stomp.umd.min.js");
         byte[] page = resource("echo.html");
         HttpServer pages = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         pages.createContext("/", exchange -> {
