@@ -123,7 +123,8 @@ final class HostFaults {
             // A node has a larger reserve, and leaves its cluster if it has no space at all.
             broker.disk.setFreeSpace(broker.metric("epona_cluster_members") > 0 ? 100 << 20 : 0);
         }
-        deployment.tryRun("send queue://sink --count 60 --size 100000");
+        // A leader that notices its full disk before the others do steps down.
+        deployment.tryRun("send queue://sink --count 60 --size 100000 --url " + deployment.failoverUri());
     }
 
     static void failSegmentRemovals(MonitoredDeployment deployment) throws Exception {

@@ -131,6 +131,13 @@ final class MonitoredDeployment {
         return brokers.stream().filter(broker -> broker != serving).findFirst().orElse(serving);
     }
 
+    /** Like the serving broker's URI, but with all nodes of its cluster. */
+    String failoverUri() {
+        return serving.metric("epona_cluster_members") > 0
+                ? "epona://" + addresses(brokers, node -> node.port)
+                : serving.uri();
+    }
+
     /** Runs a command line as an administrator, against the serving broker unless it has a URL. */
     CliResult tryRun(String line) {
         List<String> words =
