@@ -66,6 +66,13 @@ class ClosingTest {
         });
     }
 
+    private static CompletableFuture<Object> startBlocked(Call call) {
+        return Await.startBlocked(() -> {
+            call.run();
+            return null;
+        });
+    }
+
     private Call close(String what) {
         return switch (what) {
             case "consumer" -> consumer::close;
@@ -135,10 +142,7 @@ class ClosingTest {
             awaitGo();
             receive(replies);
         });
-        CompletableFuture<Object> close = Await.startBlocked(() -> {
-            close(what).run();
-            return null;
-        });
+        CompletableFuture<Object> close = startBlocked(close(what));
         mayGoOn.countDown();
 
         Await.result(close);
@@ -157,8 +161,9 @@ class ClosingTest {
             broker.deliver(2, 1);
             receive(replies);
         });
-        CompletableFuture<Object> first = start(close(what));
-        CompletableFuture<Object> second = start(close(what));
+        // A close that began only during the listener's receive would end that receive.
+        CompletableFuture<Object> first = startBlocked(close(what));
+        CompletableFuture<Object> second = startBlocked(close(what));
         assertFalse(first.isDone() || second.isDone());
         mayGoOn.countDown();
 
@@ -175,14 +180,8 @@ class ClosingTest {
             awaitGo();
             session.createProducer(REPLIES).send(session.createTextMessage("reply"));
         });
-        CompletableFuture<Object> first = Await.startBlocked(() -> {
-            session.close();
-            return null;
-        });
-        CompletableFuture<Object> second = Await.startBlocked(() -> {
-            connection.close();
-            return null;
-        });
+        CompletableFuture<Object> first = startBlocked(session::close);
+        CompletableFuture<Object> second = startBlocked(connection::close);
         assertFalse(first.isDone() || second.isDone());
         mayGoOn.countDown();
 
@@ -207,8 +206,8 @@ class ClosingTest {
             });
             broker.deliver(1, 1);
             isEntered.await();
-            CompletableFuture<Object> first = start(context::close);
-            CompletableFuture<Object> second = start(context::close);
+            CompletableFuture<Object> first = startBlocked(context::close);
+            CompletableFuture<Object> second = startBlocked(context::close);
             assertFalse(first.isDone() || second.isDone());
             mayGoOn.countDown();
 
