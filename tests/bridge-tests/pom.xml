@@ -111,6 +111,8 @@
                     <systemPropertyVariables>
                         <!-- Each bridge in a test's JVM loads its own copy of Artemis's Netty, whose arenas are never freed. -->
                         <io.netty.allocator.numDirectArenas>1</io.netty.allocator.numDirectArenas>
+                        <!-- Unloading such a copy would unregister the native methods of the test's own Netty. -->
+                        <io.netty.transport.noNative>true</io.netty.transport.noNative>
                     </systemPropertyVariables>
                 </configuration>
             </plugin>

@@ -107,7 +107,7 @@ class ArtemisParkingSystemTest extends ArtemisCoreFixture {
 
     @ParameterizedTest
     @CsvSource({
-        "missing,duplicate-id,no such queue",
+        "missing,duplicate-id,no queue with name PARKED",
         "denied,xa,does not have permission",
         "filtered,at-least-once,has a filter",
         "elsewhere,duplicate-id,would drop",
