@@ -299,6 +299,11 @@
                                 <version>13.5.0</version>
                             </dependency>
                             <dependency>
+                                <groupId>com.github.package-url</groupId>
+                                <artifactId>packageurl-java</artifactId>
+                                <version>1.5.0</version>
+                            </dependency>
+                            <dependency>
                                 <groupId>org.slf4j</groupId>
                                 <artifactId>slf4j-nop</artifactId>
                                 <version>${slf4j.version}</version>

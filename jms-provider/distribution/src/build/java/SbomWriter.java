@@ -191,8 +191,9 @@ final class SbomWriter {
     private static License license(String name) {
         LicenseChoice known = LicenseResolver.resolve(name, false);
         License license = new License();
-        if (known != null && known.getLicenses() != null) {
-            license.setId(known.getLicenses().get(0).getId());
+        License spdx = known == null ? null : known.getItems().get(0).getLicense();
+        if (spdx != null) {
+            license.setId(spdx.getId());
         } else {
             license.setName(name);
         }
