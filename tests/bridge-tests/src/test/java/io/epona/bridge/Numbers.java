@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
@@ -44,6 +45,9 @@ public final class Numbers {
         try (QueueBrowser browser = session.createBrowser(session.createQueue(queue))) {
             Enumeration<?> messages = browser.getEnumeration();
             return Collections.list(messages).size();
+        } catch (InvalidDestinationException e) {
+            // Artemis deletes an empty queue that it has created automatically, even just after createBrowser.
+            return 0;
         }
     }
 
