@@ -2,6 +2,7 @@ package io.epona.system.jms;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.EponaConnectionFactory;
@@ -14,6 +15,7 @@ import java.lang.ref.WeakReference;
 import java.net.MalformedURLException;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.LongBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -98,9 +100,18 @@ class ClassLoaderTest extends JmsTest {
         return trace;
     }
 
+    /**
+     * Collects garbage as a JVM does before it runs out of memory. JDK 25 refers softly to the class of the last record
+     * whose {@code equals} it has linked, which is no leak.
+     */
+    private static void clearSoftReferences() {
+        int wholeHeap = Math.toIntExact(Runtime.getRuntime().maxMemory() / Long.BYTES);
+        assertThrows(OutOfMemoryError.class, () -> LongBuffer.allocate(wholeHeap));
+    }
+
     private static void assertGone(WeakReference<ClassLoader> trace) throws InterruptedException {
         for (int i = 0; i < 100 && trace.get() != null; i++) {
-            System.gc();
+            clearSoftReferences();
             TimeUnit.MILLISECONDS.sleep(50);
         }
         assertNull(trace.get(), "something refers to the class loader");
