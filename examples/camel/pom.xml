@@ -18,7 +18,7 @@
             <dependency>
                 <groupId>org.apache.camel</groupId>
                 <artifactId>camel-bom</artifactId>
-                <version>4.23.0</version>
+                <version>4.22.3</version>
                 <type>pom</type>
                 <scope>import</scope>
             </dependency>
