@@ -20,7 +20,7 @@
         <epona.sbe.schema>epona-journal.xml</epona.sbe.schema>
         <jmh.version>1.37</jmh.version>
         <!-- Jazzer loads an agent and native code; these flags suppress the JVM's warnings about that. -->
-        <epona.fuzz.flags>-Xshare:off -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</epona.fuzz.flags>
+        <epona.fuzz.flags>-Xshare:off -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</epona.fuzz.flags>
     </properties>
 
     <dependencies>
@@ -131,15 +131,6 @@
     </build>
 
     <profiles>
-        <profile>
-            <id>fuzz-flags-of-later-jdks</id>
-            <activation>
-                <jdk>[24,)</jdk>
-            </activation>
-            <properties>
-                <epona.fuzz.flags>-Xshare:off -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</epona.fuzz.flags>
-            </properties>
-        </profile>
         <!-- mvn -Psoak -pl journal -am verify: runs the model test for epona.minutes. -->
         <profile>
             <id>soak</id>
