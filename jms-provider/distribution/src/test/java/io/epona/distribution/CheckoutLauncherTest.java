@@ -111,6 +111,19 @@ class CheckoutLauncherTest {
     }
 
     @Test
+    void shouldKeepTheLastBuildIfTheJdkIsTooOldForAnother() throws Exception {
+        install("java", "#!/bin/sh\nexit 1\n");
+
+        String output = build("""
+                cp bin/java bin/javac; echo 'JAVA_VERSION="24"' >release; JAVA_HOME=$PWD
+                mkdir -p jms-provider/server/target/lib
+                """);
+
+        assertTrue(output.startsWith("epona: needs a JDK 25 or later to build itself: found Java 24 in "), output);
+        assertTrue(Files.exists(checkout.resolve("jms-provider/server/target/lib")));
+    }
+
+    @Test
     void shouldReportAColonInItsPath() throws Exception {
         String output = build("mkdir a:b; cp -R epona jms-provider a:b; cd a:b");
 
