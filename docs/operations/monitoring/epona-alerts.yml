@@ -154,7 +154,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.destination }} is stalled: it has consumers, but no message is being acknowledged"
-      # Exclude your own dead-letter queues too, and the queues that a job drains only at times.
+      # Exclude your own dead-letter queues too, and the queues that a job drains only occasionally.
       - alert: EponaQueueWithoutConsumer
         expr: >-
           epona_destination_oldest_message_age_seconds{destination=~"queue://.*", destination!~"queue://(DLQ([.].*)?|epona[.]quarantine)"} > 300

@@ -110,10 +110,10 @@ public record HealthFinding(
                 .map(row -> new HealthFinding(
                         row.destination(),
                         "has no consumer: messages=" + row.messages() + " oldest=" + time(row.oldestMs()),
-                        "check its application, unless that runs only at times",
+                        "check its application, unless it runs only occasionally",
                         row.destination() + " has no consumer. It holds " + count(row.messages(), "message")
                                 + ", and the oldest has waited " + duration(row.oldestMs())
-                                + ". Check its application, unless that runs only at times."))
+                                + ". Check its application, unless it runs only occasionally."))
                 .toList();
     }
 

@@ -36,7 +36,7 @@ class HealthFindingTest {
 
         assertEquals(
                 List.of(
-                        "! queue://orders has no consumer: messages=3 oldest=6m; check its application, unless that runs only at times"),
+                        "! queue://orders has no consumer: messages=3 oldest=6m; check its application, unless it runs only occasionally"),
                 HealthFinding.queuesWithoutConsumers(snapshot(normal)).stream()
                         .map(HealthFinding::line)
                         .toList());

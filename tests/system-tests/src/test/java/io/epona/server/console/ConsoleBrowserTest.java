@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleBrowserTest {
     private static final Path PICTURES = Path.of("target/console");
     private static final int WIDE = 1200;
+    private static final int LAPTOP = 1280;
     private static final int PHONE = 360;
     private static final long TIMEOUT_MS = 10_000;
     private static final String NASTY = "<img src=x onerror=\"document.title='hacked'\"><b>bold</b>";
@@ -145,6 +146,27 @@ class ConsoleBrowserTest {
             // Once for the connection, and once for its consumer.
             browser.await(
                     "[...document.querySelectorAll('td')].filter((cell) => cell.innerText === 'amqp').length === 2");
+        }
+    }
+
+    @Test
+    void shouldShowAConsumersSelectorAndStateOnALaptopScreen() throws Exception {
+        String selector = "region IN ('north', 'south') AND amount > 100";
+        try (HttpBrokerFixture rig = HttpBrokerFixture.of(
+                                ServerConfiguration.defaults().override(ConfigKey.HTTP_PORT, 0))
+                        .start();
+                JMSContext context = new EponaConnectionFactory(rig.broker().uri()).createContext()) {
+            context.createConsumer(context.createQueue("orders"), selector);
+
+            browser.look(LAPTOP, false);
+            browser.open(rig.url() + "#/clients");
+            browser.awaitText(selector);
+            browser.photograph(PICTURES.resolve("consumers.png"));
+
+            assertEquals(
+                    0,
+                    browser.value("Math.max(...[...document.querySelectorAll('.scroll')]"
+                            + ".map((table) => table.scrollWidth - table.clientWidth))"));
         }
     }
 
