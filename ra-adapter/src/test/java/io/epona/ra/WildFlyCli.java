@@ -13,7 +13,8 @@ record WildFlyCli(int exitCode, String output) {
      *
      * @param homeProperty the system property that says where the server is
      */
-    static WildFlyCli run(String homeProperty, Path base, String script) throws IOException, InterruptedException {
+    static WildFlyCli run(String homeProperty, String javaHome, Path base, String script)
+            throws IOException, InterruptedException {
         Path home = Path.of(System.getProperty(homeProperty));
         Path configuration = Files.createDirectories(base.resolve("configuration"));
         Files.createDirectories(base.resolve("deployments"));
@@ -25,7 +26,7 @@ record WildFlyCli(int exitCode, String output) {
         ProcessBuilder builder = new ProcessBuilder(
                 home.resolve("bin/jboss-cli.sh").toString(),
                 "--file=" + Files.writeString(base.resolve("script.cli"), script));
-        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("JAVA_HOME", javaHome);
         builder.environment()
                 .put(
                         "JAVA_OPTS",

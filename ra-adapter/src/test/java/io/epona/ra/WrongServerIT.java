@@ -2,6 +2,7 @@ package io.epona.ra;
 
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ class WrongServerIT {
     void shouldNameTheRemedyInAJakartaServer() throws Exception {
         assertRejected(
                 "epona.wildfly",
+                System.getProperty("java.home"),
                 "epona.javaxAdapter",
                 "epona-ra-javax needs a Java EE 8 server (javax.*), and this server has Jakarta EE 9 or later (jakarta.*):"
                         + " deploy epona-ra instead");
@@ -26,8 +28,14 @@ class WrongServerIT {
     /** The server rejects the descriptor before it loads any class of the adapter. */
     @Test
     void shouldRejectTheJakartaAdapterInAJavaEe8Server() throws Exception {
+        String javaHome = System.getProperty("epona.java17");
+        assumeTrue(javaHome != null, "WildFly 26 does not start on JDK 25; name a JDK 17 in epona.java17");
+
         assertRejected(
-                "epona.wildfly26", "epona.jakartaAdapter", "IJ010061: Unexpected element: resourceadapter-version");
+                "epona.wildfly26",
+                javaHome,
+                "epona.jakartaAdapter",
+                "IJ010061: Unexpected element: resourceadapter-version");
     }
 
     @Test
@@ -43,9 +51,9 @@ class WrongServerIT {
         assertTrue(output.contains("this is a Java EE 8 server (javax.*): deploy epona-ra-javax"), output);
     }
 
-    private void assertRejected(String server, String adapter, String error) throws Exception {
-        WildFlyCli cli =
-                WildFlyCli.run(server, base, "embed-server --admin-only=false\ndeploy " + System.getProperty(adapter));
+    private void assertRejected(String server, String javaHome, String adapter, String error) throws Exception {
+        WildFlyCli cli = WildFlyCli.run(
+                server, javaHome, base, "embed-server --admin-only=false\ndeploy " + System.getProperty(adapter));
 
         assertNotEquals(0, cli.exitCode(), cli.output());
         assertTrue(cli.output().contains(error), cli.output());
