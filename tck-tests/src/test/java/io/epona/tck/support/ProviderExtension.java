@@ -36,6 +36,11 @@ final class ProviderExtension implements BeforeEachCallback, TestExecutionExcept
         String method = context.getRequiredTestClass().getSimpleName() + "."
                 + context.getRequiredTestMethod().getName();
         return provider.differences().contains(method + suffix)
-                || provider.differences().contains(method + "[" + context.getDisplayName() + "]" + suffix);
+                || provider.differences().contains(method + "[" + unquote(context.getDisplayName()) + "]" + suffix);
+    }
+
+    /** JUnit 6 quotes a text argument in a test's name. JUnit 5, which the profile tck needs, does not. */
+    private static String unquote(String name) {
+        return name.matches("\".*\"") ? name.substring(1, name.length() - 1).replace("\\\"", "\"") : name;
     }
 }
