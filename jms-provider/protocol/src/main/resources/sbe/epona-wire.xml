@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8" standalone="yes"?>
 <!-- The frames between client and broker, and the message they carry. docs/internals/wire-protocol.md describes each one.
      Add fields only at the end of a block, with sinceVersion, and never reuse an id. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="30" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.protocol.wire" id="17776" version="31" semanticVersion="1.0" byteOrder="littleEndian" description="Epona wire protocol">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -508,6 +508,13 @@
     </sbe:message>
 
     <sbe:message name="IsolationGranted" id="278" sinceVersion="28" />
+
+    <!-- The message group on which the application works, although it has acknowledged the message -->
+    <sbe:message name="KeepGroup" id="310" sinceVersion="31">
+        <field name="consumer" id="1" type="uint32" />
+        <!-- The GroupHash of its id; 0 for none -->
+        <field name="groupHash" id="2" type="int64" />
+    </sbe:message>
 
     <!-- Deliveries that the application has not acknowledged in time: requeued like failed ones -->
     <sbe:message name="TimeOutDeliveries" id="262" sinceVersion="25">

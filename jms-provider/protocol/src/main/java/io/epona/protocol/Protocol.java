@@ -5,7 +5,7 @@ public final class Protocol {
     /** The bytes {@code EPNA} at the start of the first frame's body. */
     public static final int MAGIC = 0x414E5045;
     /** The highest protocol version that this build speaks. */
-    public static final int VERSION = 30;
+    public static final int VERSION = 31;
 
     /** The lowest one: that of the first build. */
     public static final int MIN_VERSION = 7;
@@ -139,6 +139,9 @@ public final class Protocol {
 
     /** The first version whose broker says which term of which cluster it leads. */
     public static final int LEADERSHIP_VERSION = 30;
+
+    /** The first version with {@code KeepGroup}. */
+    public static final int KEEP_GROUP_VERSION = 31;
 
     /**
      * The first version in which a move's source reports its remaining keys, and the work that would stall consumers.

@@ -67,6 +67,7 @@ class CoreSimulationTest {
             "ReportDemand",
             "RequestIsolation",
             "IsolationGranted",
+            "KeepGroup",
             "StartFetch",
             "TimeOutDeliveries",
             "BranchPreparing",

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GoldenMessageTest {
     /** Versions of the schema in which older clients wrote messages. */
     private static final List<Integer> VERSIONS =
-            List.of(5, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30);
+            List.of(5, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 31);
 
     private static final int LATEST = VERSIONS.get(VERSIONS.size() - 1);
 

@@ -29,6 +29,7 @@ import io.epona.protocol.wire.FailDeliveriesDecoder;
 import io.epona.protocol.wire.HeartbeatDecoder;
 import io.epona.protocol.wire.HeldMoreDecoder;
 import io.epona.protocol.wire.HeldRefusedDecoder;
+import io.epona.protocol.wire.KeepGroupDecoder;
 import io.epona.protocol.wire.ListBranchesDecoder;
 import io.epona.protocol.wire.LookDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
@@ -203,6 +204,7 @@ public final class FrameSessions {
             case CheckAckTimeoutDecoder.TEMPLATE_ID -> CheckAckTimeoutDecoder.consumerEncodingOffset();
             case RecallDecoder.TEMPLATE_ID -> RecallDecoder.consumerEncodingOffset();
             case ReportDemandDecoder.TEMPLATE_ID -> ReportDemandDecoder.consumerEncodingOffset();
+            case KeepGroupDecoder.TEMPLATE_ID -> KeepGroupDecoder.consumerEncodingOffset();
             case StartFetchDecoder.TEMPLATE_ID -> StartFetchDecoder.consumerEncodingOffset();
             case SuspendConsumerDecoder.TEMPLATE_ID -> SuspendConsumerDecoder.consumerEncodingOffset();
             case TimeOutDeliveriesDecoder.TEMPLATE_ID -> TimeOutDeliveriesDecoder.consumerEncodingOffset();
