@@ -1,5 +1,6 @@
 package io.epona.server.message;
 
+import io.epona.jms.message.EponaObjectMessage;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.LazilyGeneratedText;
 import jakarta.jms.BytesMessage;
@@ -7,7 +8,6 @@ import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.MessageEOFException;
-import jakarta.jms.ObjectMessage;
 import jakarta.jms.StreamMessage;
 import jakarta.jms.TextMessage;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ public final class MessageBodyFormat {
     private MessageBodyFormat() {}
 
     /**
-     * Returns text unchanged, bytes in Base64, a map as a JSON object, a stream as a JSON array, and an empty text if
-     * there is no body.
+     * Returns text unchanged, bytes and a serialized object in Base64, a map as a JSON object, a stream as a JSON
+     * array, and an empty text if there is no body.
      */
     public static LazilyGeneratedText of(Message message) throws JMSException {
         if (message instanceof TextMessage text) {
@@ -45,7 +45,8 @@ public final class MessageBodyFormat {
             return array(stream);
         }
         // An object is never deserialized, because that could run untrusted code.
-        return LazilyGeneratedText.of(message instanceof ObjectMessage ? "(object)" : "");
+        byte[] serialized = message instanceof EponaObjectMessage object ? object.serializedObject() : null;
+        return serialized == null ? LazilyGeneratedText.of("") : base64(serialized);
     }
 
     private static LazilyGeneratedText base64(byte[] bytes) {

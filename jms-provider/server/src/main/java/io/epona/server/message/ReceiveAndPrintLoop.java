@@ -6,12 +6,16 @@ import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.MessageProgressMeter;
+import io.epona.server.shell.StandardStreams;
+import io.epona.server.text.JsonWriter;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
+import jakarta.jms.TextMessage;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.charset.CharsetEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.concurrent.CountDownLatch;
@@ -19,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
- * The loop of {@code epona receive}: prints messages, and acknowledges each batch after flushing it. A batch ends when
- * it is full or no message is immediately available. Single use; {@link #stop} may be called from any thread.
+ * The loop of {@code epona receive}: prints messages, and acknowledges each batch once it is written and, in a file,
+ * synced. A batch ends when it is full or no message is immediately available. Single use; {@link #stop} may be called
+ * from any thread.
  */
 final class ReceiveAndPrintLoop {
     private static final int BATCH_LIMIT = 100;
@@ -30,25 +35,30 @@ final class ReceiveAndPrintLoop {
     private static final long STOP_LIMIT_MS = 2_000;
 
     private final OutputStream out;
+    private final StandardStreams streams;
     private final boolean isTerminal;
+    private final boolean isJson;
     private final MessageProgressMeter progress;
     private final long countLimit;
     private final long timeoutMs;
     private final CountDownLatch ended = new CountDownLatch(1);
+    private final CharsetEncoder utf8 = StandardCharsets.UTF_8.newEncoder();
     private volatile boolean isStopped;
     private long count;
     private int unacknowledgedCount;
     private Message last;
 
     /**
-     * @param isTerminal whether bodies must be made inert; a file or pipe gets them unchanged
+     * @param isJson whether to print the headers and properties of every message, too
      * @param countLimit the number of messages after which the loop ends
      * @param timeoutMs the idle time after which the loop ends
      */
     ReceiveAndPrintLoop(
-            OutputStream out, boolean isTerminal, MessageProgressMeter progress, long countLimit, long timeoutMs) {
-        this.isTerminal = isTerminal;
-        this.out = new BufferedOutputStream(out, 1 << 16);
+            StandardStreams streams, boolean isJson, MessageProgressMeter progress, long countLimit, long timeoutMs) {
+        this.streams = streams;
+        this.isTerminal = streams.isOutTerminal();
+        this.isJson = isJson;
+        this.out = new BufferedOutputStream(streams.out(), 1 << 16);
         this.progress = progress;
         this.countLimit = countLimit;
         this.timeoutMs = timeoutMs;
@@ -102,9 +112,9 @@ final class ReceiveAndPrintLoop {
     }
 
     private void write(Message message) throws JMSException, CommandFailedException {
-        String body = MessageDisplayFields.body(message);
+        String line = lineOf(message);
         try {
-            out.write((isTerminal ? inertLines(body) : body).getBytes(StandardCharsets.UTF_8));
+            out.write((isTerminal ? inertLines(line) : line).getBytes(StandardCharsets.UTF_8));
             out.write('\n');
         } catch (IOException e) {
             throw outputClosed(e);
@@ -112,6 +122,18 @@ final class ReceiveAndPrintLoop {
         last = message;
         unacknowledgedCount++;
         count++;
+    }
+
+    /** The body alone, unless there is none, or UTF-8 cannot encode it because it has an unpaired surrogate. */
+    private String lineOf(Message message) throws JMSException {
+        if (!isJson) {
+            String body = message instanceof TextMessage text ? text.getText() : MessageDisplayFields.body(message);
+            boolean hasBody = message instanceof TextMessage ? body != null : !body.isEmpty();
+            if (hasBody && utf8.canEncode(body)) {
+                return body;
+            }
+        }
+        return JsonWriter.of(BrowsedMessagePrinter.rowOf(message));
     }
 
     private static String inertLines(String body) {
@@ -122,6 +144,7 @@ final class ReceiveAndPrintLoop {
         if (unacknowledgedCount > 0) {
             try {
                 out.flush();
+                streams.syncOut();
             } catch (IOException e) {
                 throw outputClosed(e);
             }

@@ -32,9 +32,10 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "receive",
         description = {
-            "Consume messages and print one body per line: text unchanged, bytes in Base64, maps and streams as JSON.",
+            "Consume messages and print one body per line: text unchanged, bytes and serialized objects in Base64, maps and streams as JSON.",
+            "A message without a body is printed as with --json.",
             "On a terminal, control characters other than line breaks and tabs are escaped.",
-            "A message is acknowledged only after its line is written, so a write error leaves it on the broker."
+            "A message is acknowledged only after its line is written, and synced if the output is a file, so a write error leaves it on the broker."
         },
         footer = {
             "  epona receive queue://orders --count 1",
@@ -83,6 +84,9 @@ public final class ReceiveCommand implements Callable<Integer> {
             description = "Client ID that owns the subscription; required to create one.")
     private String clientId;
 
+    @Option(names = "--json", description = "Print each message as a JSON object, with its headers and properties.")
+    private boolean isJson;
+
     @Mixin
     private LoggingOptions logging;
 
@@ -98,8 +102,8 @@ public final class ReceiveCommand implements Callable<Integer> {
             progress.hideRunningCount();
         }
         ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(
-                StandardStreams.of(spec).out(),
-                StandardStreams.of(spec).isOutTerminal(),
+                StandardStreams.of(spec),
+                isJson,
                 progress,
                 count == null ? Long.MAX_VALUE : count,
                 isFollowing ? Long.MAX_VALUE : timeoutMs);

@@ -40,6 +40,22 @@ public record StandardStreams(InputStream in, OutputStream out, BooleanSupplier 
         return terminalCheck.getAsBoolean();
     }
 
+    /** Waits until what was written to {@link #out} is on disk, if that is a file. */
+    public void syncOut() throws IOException {
+        if (out instanceof FileOutputStream file && hasPosition(file)) {
+            file.getChannel().force(false);
+        }
+    }
+
+    /** A pipe, socket or terminal cannot seek, and a device such as {@code /dev/null} stays at position 0. */
+    private static boolean hasPosition(FileOutputStream stream) {
+        try {
+            return stream.getChannel().position() > 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** The streams of a running command. */
     public static StandardStreams of(CommandSpec command) {
         return ((Owner) command.root().userObject()).streams();

@@ -285,11 +285,12 @@ function fields(row) {
 function body(source, row) {
     const shown = h("pre", { tabindex: 0 });
     let whole = row.body;
-    const raw = () => row.bodyKind === "bytes"
+    const isBase64 = ["bytes", "object"].includes(row.bodyKind);
+    const raw = () => isBase64
         ? Uint8Array.from(atob(whole.slice(0, whole.length - whole.length % 4)), (char) => char.charCodeAt(0))
         : new TextEncoder().encode(whole);
     const forms = {
-        Text: () => row.bodyKind === "bytes" ? new TextDecoder().decode(raw()) : whole,
+        Text: () => isBase64 ? new TextDecoder().decode(raw()) : whole,
         JSON: () => indentJson(forms.Text()),
         Hex: () => hex(raw()),
     };

@@ -7,8 +7,14 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.system.jms.JmsTest;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
+import jakarta.jms.Queue;
+import jakarta.jms.StreamMessage;
+import java.io.ByteArrayInputStream;
+import java.io.ObjectInputStream;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -101,5 +107,51 @@ class SendAndReceiveOptionsTest extends JmsTest {
                 List.of("kept"),
                 succeed("", "receive topic://news --durable desk --client-id app --count 1".split(" ")));
         assertEquals(List.of("kept"), succeed("", "receive topic://news --durable team --count 1".split(" ")));
+    }
+
+    @Test
+    void shouldPrintTheContentOfEveryBodyType() throws Exception {
+        try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
+            Queue orders = context.createQueue("orders");
+            StreamMessage stream = context.createStreamMessage();
+            stream.writeDouble(Double.NaN);
+            stream.writeBytes(new byte[] {1, 2, 3});
+            context.createProducer()
+                    .setProperty("order", 17)
+                    .send(orders, context.createObjectMessage("saddle"))
+                    .send(orders, new byte[] {1, 2, 3})
+                    .send(orders, Map.<String, Object>of("n", 1))
+                    .send(orders, stream)
+                    .send(orders, "")
+                    .send(orders, context.createMessage())
+                    .send(orders, context.createObjectMessage())
+                    .send(orders, "half " + (char) 0xd83c);
+        }
+
+        List<String> lines = succeed("", "receive", "queue://orders", "--count=8");
+
+        byte[] serialized = Base64.getDecoder().decode(lines.get(0));
+        assertEquals("saddle", new ObjectInputStream(new ByteArrayInputStream(serialized)).readObject());
+        assertEquals(List.of("AQID", "{\"n\":1}", "[\"NaN\",\"AQID\"]", ""), lines.subList(1, 5));
+        lines.subList(5, 8).forEach(line -> assertTrue(line.contains("\"order\":17"), line));
+        assertTrue(lines.get(7).endsWith("\"body\":\"half \\ud83c\"}"), lines.get(7));
+    }
+
+    @Test
+    void shouldPrintHeadersAndPropertiesAsJson() {
+        try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
+            context.createProducer()
+                    .setProperty("order", 17)
+                    .setJMSReplyTo(context.createQueue("replies"))
+                    .send(context.createQueue("orders"), "two\nlines");
+        }
+
+        String line =
+                succeed("", "receive", "queue://orders", "--count=1", "--json").get(0);
+
+        for (String part : List.of("\"replyTo\":\"queue://replies\"", "\"order\":17", "\"bodyKind\":\"text\"")) {
+            assertTrue(line.contains(part), line);
+        }
+        assertTrue(line.endsWith("\"body\":\"two\\u000alines\"}"), line);
     }
 }
