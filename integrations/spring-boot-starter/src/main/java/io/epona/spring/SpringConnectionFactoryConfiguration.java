@@ -26,7 +26,11 @@ final class SpringConnectionFactoryConfiguration {
         CachingConnectionFactory cachingJmsConnectionFactory(
                 SpringBrokerConnectionSettings springBrokerConnectionSettings, Environment environment) {
             Binder binder = Binder.get(environment);
-            CachingConnectionFactory factory = new CachingConnectionFactory(springBrokerConnectionSettings.factory());
+            ConnectionFactory target = springBrokerConnectionSettings.factory();
+            boolean hasClientId =
+                    binder.bind("spring.jms.client-id", String.class).isBound();
+            CachingConnectionFactory factory = new SpringCachingConnectionFactory(
+                    hasClientId ? new SpringClientIdConnectionFactory(target) : target);
             factory.setCacheConsumers(
                     binder.bind("spring.jms.cache.consumers", Boolean.class).orElse(false));
             binder.bind("spring.jms.cache.producers", Boolean.class).ifBound(factory::setCacheProducers);

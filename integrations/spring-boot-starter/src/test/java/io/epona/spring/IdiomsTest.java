@@ -17,6 +17,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.config.JmsListenerEndpointRegistry;
@@ -81,24 +83,31 @@ class IdiomsTest {
         void onMessage(String text) {
             received.add(text);
         }
+
+        @JmsListener(id = "archive", destination = "news", subscription = "archive")
+        void archive(String text) {
+            received.add(text);
+        }
     }
 
-    @Test
-    void shouldSubscribeDurablyWithAClientIdBehindThePool() throws InterruptedException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldGiveTwoDurableListenersOneClientId(boolean isPooled) throws InterruptedException {
         try (var context = TestApplication.with(
-                        "epona.pool.enabled=true",
+                        "epona.pool.enabled=" + isPooled,
                         "spring.jms.client-id=shop",
                         "spring.jms.pub-sub-domain=true",
                         "spring.jms.subscription-durable=true")
                 .and(Subscriber.class)
                 .start()) {
             await("subscription", container(context, "news")::isRegisteredWithDestination);
+            await("second subscription", container(context, "archive")::isRegisteredWithDestination);
 
             context.getBean(JmsTemplate.class).convertAndSend("news", "foal born");
 
-            assertEquals(
-                    "foal born",
-                    context.getBean(Subscriber.class).received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            BlockingQueue<String> received = context.getBean(Subscriber.class).received;
+            assertEquals("foal born", received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+            assertEquals("foal born", received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
         }
     }
 }

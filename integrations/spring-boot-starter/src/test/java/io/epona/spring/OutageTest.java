@@ -21,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.core.JmsTemplate;
@@ -78,7 +80,8 @@ class OutageTest {
 
     @Test
     void shouldStartBeforeTheBrokerAndRecoverAfterTheClientGaveUp() throws BrokerStartException {
-        try (var context = TestApplication.with(url + "?resumeTimeoutMs=100").start()) {
+        try (var context = TestApplication.with(url + "?resumeTimeoutMs=100&resumeForever=0")
+                .start()) {
             assertEquals("DOWN", health(context, "status.code"));
             assertTrue(hasConnectError(context));
             startBroker();
@@ -93,10 +96,11 @@ class OutageTest {
         }
     }
 
-    @Test
-    void shouldListenAgainAfterTheClientGaveUp() throws BrokerStartException {
+    @ParameterizedTest
+    @ValueSource(strings = {"epona.pool.enabled=false", "spring.jms.client-id=shop"})
+    void shouldListenAgainAfterTheClientGaveUp(String setting) throws BrokerStartException {
         startBroker();
-        try (var context = TestApplication.with(url + "?resumeTimeoutMs=100")
+        try (var context = TestApplication.with(url + "?resumeTimeoutMs=100&resumeForever=0", setting)
                 .and(Echo.class)
                 .start()) {
             assertEchoes(context);
@@ -148,11 +152,14 @@ class OutageTest {
     }
 
     /** Without these timeouts, any wait for the broker would hang. */
-    @Test
-    void shouldShutDownWhileTheBrokerIsDown() throws BrokerStartException {
+    @ParameterizedTest
+    @ValueSource(strings = {"epona.pool.enabled=false", "spring.jms.client-id=shop"})
+    void shouldShutDownWhileTheBrokerIsDown(String setting) throws BrokerStartException {
         startBroker();
         var context = TestApplication.with(
-                        url + "?requestTimeoutMs=0&resumeTimeoutMs=0", "spring.lifecycle.timeout-per-shutdown-phase=1h")
+                        url + "?requestTimeoutMs=0&resumeTimeoutMs=0",
+                        "spring.lifecycle.timeout-per-shutdown-phase=1h",
+                        setting)
                 .and(Echo.class)
                 .start();
         assertEchoes(context);
