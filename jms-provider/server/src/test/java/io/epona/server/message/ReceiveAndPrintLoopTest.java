@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.MessageProgressMeter;
+import io.epona.server.shell.StandardStreams;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.TextMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -38,7 +40,7 @@ class ReceiveAndPrintLoopTest {
     void shouldAcknowledgeWhatItHasWritten() throws JMSException, CommandFailedException {
         bodies.addAll(List.of("a", "b"));
 
-        new ReceiveAndPrintLoop(written, false, progress, Long.MAX_VALUE, TIMEOUT_MS).run(consumer());
+        loop(written, false, progress, Long.MAX_VALUE, TIMEOUT_MS).run(consumer());
 
         assertEquals(List.of("a\nb\n"), acknowledged);
         assertEquals(2, progress.count());
@@ -50,7 +52,7 @@ class ReceiveAndPrintLoopTest {
             bodies.add("x");
         }
 
-        new ReceiveAndPrintLoop(written, false, progress, Long.MAX_VALUE, TIMEOUT_MS).run(consumer());
+        loop(written, false, progress, Long.MAX_VALUE, TIMEOUT_MS).run(consumer());
 
         assertEquals(List.of("x\n".repeat(100), "x\n".repeat(101)), acknowledged);
     }
@@ -59,10 +61,10 @@ class ReceiveAndPrintLoopTest {
     void shouldEscapeControlCharactersOnlyForATerminal() throws JMSException, CommandFailedException {
         bodies.addAll(List.of("a\u001b[2J\r\n\tb\r", "a\u001b[2J\r\n\tb\r"));
 
-        new ReceiveAndPrintLoop(written, true, progress, 1, TIMEOUT_MS).run(consumer());
+        loop(written, true, progress, 1, TIMEOUT_MS).run(consumer());
         written.reset();
         MessageProgressMeter second = new MessageProgressMeter(new PrintWriter(new StringWriter()), "received");
-        new ReceiveAndPrintLoop(written, false, second, 1, TIMEOUT_MS).run(consumer());
+        loop(written, false, second, 1, TIMEOUT_MS).run(consumer());
 
         assertEquals(List.of("a\\u001b[2J\n\tb\\r\n", "a\u001b[2J\r\n\tb\r\n"), acknowledged);
     }
@@ -71,7 +73,7 @@ class ReceiveAndPrintLoopTest {
     void shouldReceiveNoMoreThanRequested() throws JMSException, CommandFailedException {
         bodies.addAll(List.of("a", "b", "c"));
 
-        new ReceiveAndPrintLoop(written, false, progress, 2, TIMEOUT_MS).run(consumer());
+        loop(written, false, progress, 2, TIMEOUT_MS).run(consumer());
 
         assertEquals(List.of("a\nb\n"), acknowledged);
         assertEquals(1, bodies.size());
@@ -86,7 +88,7 @@ class ReceiveAndPrintLoopTest {
                 throw new IOException("Broken pipe");
             }
         };
-        ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(closed, false, progress, Long.MAX_VALUE, TIMEOUT_MS);
+        ReceiveAndPrintLoop reception = loop(closed, false, progress, Long.MAX_VALUE, TIMEOUT_MS);
 
         CommandFailedException e = assertThrows(CommandFailedException.class, () -> reception.run(consumer()));
 
@@ -96,8 +98,7 @@ class ReceiveAndPrintLoopTest {
 
     @Test
     void shouldEndWhenItIsStopped() throws JMSException, CommandFailedException, InterruptedException {
-        ReceiveAndPrintLoop reception =
-                new ReceiveAndPrintLoop(written, false, progress, Long.MAX_VALUE, Long.MAX_VALUE);
+        ReceiveAndPrintLoop reception = loop(written, false, progress, Long.MAX_VALUE, Long.MAX_VALUE);
         Thread stopper = new Thread(reception::stop);
         stopper.start();
 
@@ -105,6 +106,12 @@ class ReceiveAndPrintLoopTest {
 
         stopper.join();
         assertEquals(0, progress.count());
+    }
+
+    private static ReceiveAndPrintLoop loop(
+            OutputStream out, boolean isTerminal, MessageProgressMeter meter, long countLimit, long timeoutMs) {
+        StandardStreams streams = new StandardStreams(InputStream.nullInputStream(), out, () -> isTerminal);
+        return new ReceiveAndPrintLoop(streams, false, meter, countLimit, timeoutMs);
     }
 
     private MessageConsumer consumer() {
