@@ -24,6 +24,7 @@ import io.epona.protocol.wire.ExpiredEncoder;
 import io.epona.protocol.wire.FailDeliveriesEncoder;
 import io.epona.protocol.wire.HeldMoreEncoder;
 import io.epona.protocol.wire.IsolationGrantedEncoder;
+import io.epona.protocol.wire.KeepGroupEncoder;
 import io.epona.protocol.wire.ListBranchesEncoder;
 import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
@@ -344,6 +345,12 @@ final class FuzzFrames {
                     .encodedLength());
         } else if (values.oneIn(4)) {
             return startFetch();
+        } else if (values.oneIn(4)) {
+            return end(new KeepGroupEncoder()
+                    .wrapAndApplyHeader(buffer, 0, header)
+                    .consumer(consumer())
+                    .groupHash(8L * values.random().nextInt(3))
+                    .encodedLength());
         } else if (values.oneIn(3)) {
             return end(new ReportDemandEncoder()
                     .wrapAndApplyHeader(buffer, 0, header)

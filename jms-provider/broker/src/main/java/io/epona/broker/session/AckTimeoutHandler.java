@@ -4,6 +4,7 @@ import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.DeliveryStatistics;
 import io.epona.broker.destination.delivery.MovingKeyHolds;
 import io.epona.broker.destination.delivery.RedeliveryCause;
+import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.ProtocolViolationException;
@@ -71,6 +72,15 @@ public final class AckTimeoutHandler {
         BrokerConsumer consumer = connection.consumers().find(number);
         if (consumer != null && !consumer.isClosed()) {
             deliveries.onDemand(consumer.queueConsumer(), demand, nextDeliveryId);
+        }
+    }
+
+    /** @param groupHash 0 for no group */
+    public void keepGroup(BrokerConnection connection, int number, long groupHash) {
+        BrokerConsumer consumer = connection.consumers().find(number);
+        if (consumer != null && !consumer.isClosed()) {
+            long key = groupHash == 0 ? MessageGroupKey.NONE : MessageGroupKey.of(groupHash, false);
+            deliveries.keepGroup(consumer.queueConsumer(), key);
         }
     }
 

@@ -112,6 +112,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                 consumer.onArrival(null);
                 session.dispatcher().remove(this);
             } else if (!isClosing) {
+                consumer.releaseGroup();
                 consumer.onArrival(this);
                 session.dispatcher().add(this);
             }
@@ -239,7 +240,9 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
             boolean isNext = session.xa().mayDeliver() && consumer.peek() == next.delivery();
             if (isNext) {
                 peeked = null;
-                session.settle(next.source(), consumer.takePeeked());
+                InboundDelivery delivery = consumer.takePeeked();
+                keepGroupOf(delivery);
+                session.settle(next.source(), delivery);
             }
             return isNext;
         } catch (Throwable e) {
@@ -258,6 +261,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private Received awaitNext(long timeoutNs, boolean isPeeking) throws JMSException {
         assert lock.isHeld();
         checkReceiver();
+        consumer.releaseGroup();
         try {
             long remainingNs = timeoutNs;
             boolean hasPolled = false;
@@ -360,7 +364,18 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     /** Takes and decodes the next message; null if there is none. */
     private Received takeNext(boolean mayFetch) throws JMSException {
         InboundDelivery delivery = takeUnexpired(mayFetch);
-        return delivery == null ? null : new Received(decode(delivery), consumer.source(), delivery);
+        if (delivery == null) {
+            return null;
+        }
+        keepGroupOf(delivery);
+        return new Received(decode(delivery), consumer.source(), delivery);
+    }
+
+    /** An automatic acknowledgement precedes the application's work, so it must not free the group. */
+    private void keepGroupOf(InboundDelivery delivery) {
+        if (delivery.isInGroup() && session.isAutomatic()) {
+            consumer.keepGroupOf(delivery);
+        }
     }
 
     /** Takes the next delivery that has not expired; null if there is none. */

@@ -81,7 +81,7 @@ public final class ClientSession implements SessionXaBranches.Owner {
         sends = new SendFlowControlWindow(sessionNumber, uri, writer, link);
         requests = new RequestsAwaitingResponse(writer, link, () -> transport.addRequest(sessionNumber));
         consumers = new SessionConsumerSet(writer);
-        acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, link, consumers);
+        acknowledgements = new AcknowledgementBatcher(sessionNumber, writer, link, transport, consumers);
         flow = new ConsumerFlowControl(writer, lock, transport, consumers.orderGuard());
         ConsumerOpener consumerOpening =
                 new ConsumerOpener(sessionNumber, uri, writer, lock, consumers, flow, requests, transport);

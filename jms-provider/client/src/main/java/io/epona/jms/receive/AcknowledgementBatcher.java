@@ -7,7 +7,9 @@ import io.epona.jms.session.SessionLink;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.Protocol;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -32,7 +34,11 @@ public final class AcknowledgementBatcher {
     private final FrameWriter writer;
     private final SessionLink link;
     private final SessionLock lock;
+    private final SessionTransport transport;
     private final SessionConsumerSet consumers;
+    /** The consumers whose {@linkplain SessionReceiver#keepGroup kept groups} have yet to be written. */
+    private final Set<ClientConsumer> keeping = new LinkedHashSet<>();
+
     private final ArrayDeque<Sent> unconfirmed = new ArrayDeque<>();
     private final Runnable beforeFlush = this::writeScheduled;
     private final Runnable onConfirmationTimer = this::onConfirmationTimer;
@@ -47,11 +53,16 @@ public final class AcknowledgementBatcher {
     private Future<?> confirmationTimer;
 
     public AcknowledgementBatcher(
-            int sessionNumber, FrameWriter writer, SessionLink link, SessionConsumerSet consumers) {
+            int sessionNumber,
+            FrameWriter writer,
+            SessionLink link,
+            SessionTransport transport,
+            SessionConsumerSet consumers) {
         this.sessionNumber = sessionNumber;
         this.writer = writer;
         this.link = link;
         this.lock = link.lock();
+        this.transport = transport;
         this.consumers = consumers;
     }
 
@@ -80,9 +91,27 @@ public final class AcknowledgementBatcher {
 
     /** Writes the marked acknowledgements; while disconnected, {@link #reopen} does that. */
     public void write() {
+        if (!keeping.isEmpty()) {
+            keeping.forEach(this::writeKeptGroup);
+            keeping.clear();
+        }
         List<AckRange> ranges = consumers.sendAcknowledgements();
         for (int from = 0; from < ranges.size(); from += Protocol.MAX_GROUP_COUNT) {
             add(ranges.subList(from, Math.min(ranges.size(), from + Protocol.MAX_GROUP_COUNT)));
+        }
+    }
+
+    void keepGroup(ClientConsumer consumer, long groupHash) {
+        consumer.keepGroup(groupHash);
+        keeping.add(consumer);
+    }
+
+    private void writeKeptGroup(ClientConsumer consumer) {
+        if (consumer.hasKeptGroup()
+                && !consumer.isClosing()
+                && link.allows(LinkCall.CONSUMER_FRAME)
+                && transport.protocolVersion() >= Protocol.KEEP_GROUP_VERSION) {
+            writer.write(SessionRequestEncoder.keepGroup(consumer.number(), consumer.keptGroup()));
         }
     }
 
@@ -161,8 +190,10 @@ public final class AcknowledgementBatcher {
         writer.write(SessionRequestEncoder.acknowledge(sessionNumber, sent.sequence, sent.ranges));
     }
 
-    /** Resends the unconfirmed acknowledgements after a reconnect, then those marked since. */
+    /** Resends the kept groups and the unconfirmed acknowledgements after a reconnect, then those marked since. */
     public void reopen() {
+        keeping.clear();
+        consumers.all().forEach(this::writeKeptGroup);
         unconfirmed.forEach(this::write);
         write();
         if (!unconfirmed.isEmpty()) {

@@ -50,7 +50,8 @@ public final class ClientConsumer {
     private FetchState fetchState = FetchState.STOPPED;
     private Search search = Search.NONE;
     private Demand unreported = Demand.NONE;
-    private boolean isWorkingOnGroup;
+    private long keptGroup;
+    private boolean hasKeptGroup;
     private boolean isClaimed;
     private long deferredRecallId;
 
@@ -175,15 +176,19 @@ public final class ClientConsumer {
         return unreported != Demand.NONE;
     }
 
-    /**
-     * Whether {@code receive} has acknowledged a message of a group, and the application has not asked for the next.
-     */
-    boolean isWorkingOnGroup() {
-        return isWorkingOnGroup && onArrival == null && !hasUnacknowledged();
+    /** See {@link SessionReceiver#keepGroup}. */
+    long keptGroup() {
+        return keptGroup;
     }
 
-    void setWorkingOnGroup(boolean isWorking) {
-        isWorkingOnGroup = isWorking;
+    /** Whether it has ever kept a group. A broker may still keep that, if the release was lost with its socket. */
+    boolean hasKeptGroup() {
+        return hasKeptGroup;
+    }
+
+    void keepGroup(long groupHash) {
+        keptGroup = groupHash;
+        hasKeptGroup = true;
     }
 
     /** See {@link SessionReceiver#setClaimed}. */

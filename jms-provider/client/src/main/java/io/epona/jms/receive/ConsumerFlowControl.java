@@ -91,7 +91,6 @@ public final class ConsumerFlowControl {
 
     /** Gives a consumer that prefetches its whole window, because the application is ready for a message. */
     void onDemand(ClientConsumer consumer) {
-        consumer.setWorkingOnGroup(false);
         if (!mayDeliver(consumer)) {
             return;
         }

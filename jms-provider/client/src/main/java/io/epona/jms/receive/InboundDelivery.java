@@ -1,6 +1,11 @@
 package io.epona.jms.receive;
 
+import io.epona.buffer.NioBuffer;
+import io.epona.protocol.GroupHash;
+import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.FixedFields;
+import io.epona.protocol.message.ValueReader;
+import java.nio.charset.StandardCharsets;
 
 /**
  * A message as the broker delivered it, still encoded. The message is guarded by the session lock while it is
@@ -9,6 +14,8 @@ import io.epona.protocol.message.FixedFields;
 public final class InboundDelivery {
     /** The number of priority levels. */
     static final int PRIORITIES = 10;
+
+    private static final byte[] GROUP_ID = "JMSXGroupID".getBytes(StandardCharsets.UTF_8);
 
     private final long id;
     private final long messageNumber;
@@ -50,8 +57,21 @@ public final class InboundDelivery {
         isFirstInGroup = isFirst;
     }
 
-    boolean isInGroup() {
+    public boolean isInGroup() {
         return isInGroup;
+    }
+
+    /** The {@link GroupHash} of a message that is in a group, and has not been taken. */
+    public long groupHash() {
+        NioBuffer buffer = new NioBuffer();
+        buffer.wrap(message);
+        ValueReader values = EncodedMessage.of(buffer, 0, length).properties(new ValueReader());
+        while (values.next()) {
+            if (values.hasName(GROUP_ID)) {
+                return GroupHash.of(values.buffer(), values.contentOffset(), values.contentLength());
+            }
+        }
+        return 0;
     }
 
     /** Whether it is the first message of its group for this consumer. */

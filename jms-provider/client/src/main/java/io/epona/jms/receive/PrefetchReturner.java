@@ -67,7 +67,7 @@ final class PrefetchReturner {
                     firstUnreceivedId,
                     consumer.deliveries().nextId(),
                     consumer.fetchState() != FetchState.TIMED_OUT,
-                    consumer.isWorkingOnGroup()));
+                    consumer.keptGroup() != 0 && transport.protocolVersion() < Protocol.KEEP_GROUP_VERSION));
         }
     }
 

@@ -144,7 +144,6 @@ public final class SessionConsumerSet {
                 }
                 boolean isMarked = deliveries.hasUnsentAcknowledgement();
                 deliveries.acknowledgeDelivered();
-                consumer.setWorkingOnGroup(false);
                 if (!isMarked) {
                     marked.add(consumer);
                 }

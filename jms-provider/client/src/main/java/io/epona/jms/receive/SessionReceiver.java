@@ -213,7 +213,6 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         InboundDelivery delivery = consumers.deliverNext(consumer);
         consumer.prefetch().onTaken(delivery);
         consumer.endSearch();
-        consumer.setWorkingOnGroup(delivery.isInGroup());
         return delivery;
     }
 
@@ -304,6 +303,20 @@ public final class SessionReceiver implements ConsumerFrameHandler {
         schedule();
     }
 
+    /**
+     * Makes the broker keep a message group with this consumer, although its messages are acknowledged. It replaces the
+     * former one, and reaches the broker before any acknowledgement that is marked from now on. Lock held.
+     *
+     * @param groupHash the {@link io.epona.protocol.GroupHash}; 0 for no group
+     */
+    public void keepGroup(ClientConsumer consumer, long groupHash) {
+        assert lock.isHeld();
+        if (groupHash != 0 || consumer.keptGroup() != 0) {
+            acknowledgements.keepGroup(consumer, groupHash);
+            schedule();
+        }
+    }
+
     /** Like {@link #acknowledge}, but in batches. Lock held. */
     public void acknowledgeLazily(ClientConsumer consumer, InboundDelivery delivery) {
         assert lock.isHeld();
@@ -344,7 +357,6 @@ public final class SessionReceiver implements ConsumerFrameHandler {
     public void acknowledgeOnly(ClientConsumer consumer, InboundDelivery delivery) {
         assert lock.isHeld();
         if (consumer.deliveries().acknowledgeAlone(delivery.id())) {
-            consumer.setWorkingOnGroup(false);
             acknowledgements.writeOnly(consumer, delivery.id());
         }
     }

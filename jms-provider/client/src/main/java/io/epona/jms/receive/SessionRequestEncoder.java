@@ -16,6 +16,7 @@ import io.epona.protocol.wire.DeleteTemporaryEncoder;
 import io.epona.protocol.wire.Demand;
 import io.epona.protocol.wire.DestinationKind;
 import io.epona.protocol.wire.HeldMoreEncoder;
+import io.epona.protocol.wire.KeepGroupEncoder;
 import io.epona.protocol.wire.LoadEncoder;
 import io.epona.protocol.wire.LookEncoder;
 import io.epona.protocol.wire.OpenConsumerEncoder;
@@ -183,6 +184,14 @@ public final class SessionRequestEncoder {
         return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
             ReportDemandEncoder frame = new ReportDemandEncoder().wrapAndApplyHeader(buffer, offset, header);
             frame.consumer(consumer).demand(demand).nextDeliveryId(nextDeliveryId);
+            return Protocol.HEADER_LENGTH + frame.encodedLength();
+        });
+    }
+
+    static OutgoingFrame keepGroup(int consumer, long groupHash) {
+        return new OutgoingFrame(FIXED_LENGTH, (buffer, offset, header) -> {
+            KeepGroupEncoder frame = new KeepGroupEncoder().wrapAndApplyHeader(buffer, offset, header);
+            frame.consumer(consumer).groupHash(groupHash);
             return Protocol.HEADER_LENGTH + frame.encodedLength();
         });
     }

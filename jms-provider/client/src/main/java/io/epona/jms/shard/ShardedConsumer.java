@@ -34,6 +34,10 @@ public final class ShardedConsumer {
     private int runCount;
     /** The consumer that the first receive waits for; null if there is none, or after that. */
     private ShardConsumer firstTurn;
+    /** See {@link #keepGroupOf}; 0 for none. */
+    private long keptGroup;
+
+    private boolean isMoving;
 
     ShardedConsumer(ConsumerDestinationSpec spec) {
         this.spec = spec;
@@ -73,6 +77,34 @@ public final class ShardedConsumer {
             if (!isAttachedTo(session)) {
                 attach(session, session.consumers().openInBackground(spec.from(StartPosition.AT_END)));
             }
+        }
+        isMoving = shards.map() != null && shards.map().moving() != null;
+        keepOnAllShards();
+    }
+
+    /**
+     * Keeps the group of the delivery that was just taken from other consumers, until {@link #releaseGroup}. During a
+     * move, any shard may get the group's next message.
+     */
+    public void keepGroupOf(InboundDelivery delivery) {
+        keptGroup = delivery.groupHash();
+        if (isMoving) {
+            keepOnAllShards();
+        } else {
+            source.session().receiving().keepGroup(source.consumer(), keptGroup);
+        }
+    }
+
+    public void releaseGroup() {
+        if (keptGroup != 0) {
+            keptGroup = 0;
+            keepOnAllShards();
+        }
+    }
+
+    private void keepOnAllShards() {
+        for (ShardConsumer each : attached) {
+            each.session().receiving().keepGroup(each.consumer(), keptGroup);
         }
     }
 

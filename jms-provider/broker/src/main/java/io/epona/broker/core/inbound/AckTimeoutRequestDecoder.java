@@ -7,6 +7,7 @@ import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.wire.Demand;
 import io.epona.protocol.wire.IsolationGrantedDecoder;
+import io.epona.protocol.wire.KeepGroupDecoder;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.ReportDemandDecoder;
 import io.epona.protocol.wire.StartFetchDecoder;
@@ -17,11 +18,12 @@ import java.util.List;
 import org.agrona.DirectBuffer;
 
 /**
- * Decodes the frames with which a client applies the acknowledgement timeout, answers a recall and starts to fetch.
- * Event loop only.
+ * Decodes the frames with which a client applies the acknowledgement timeout, answers a recall, keeps a group and
+ * starts to fetch. Event loop only.
  */
 public final class AckTimeoutRequestDecoder {
     private final AckTimeoutHandler handler;
+    private final KeepGroupDecoder keepGroup = new KeepGroupDecoder();
 
     public AckTimeoutRequestDecoder(AckTimeoutHandler handler) {
         this.handler = handler;
@@ -47,6 +49,10 @@ public final class AckTimeoutRequestDecoder {
                         (int) frame.consumer(),
                         EnumFieldDecoder.of(frame::demand, Demand.NULL_VAL),
                         frame.nextDeliveryId());
+            }
+            case KeepGroupDecoder.TEMPLATE_ID -> {
+                KeepGroupDecoder frame = keepGroup.wrapAndApplyHeader(buffer, offset, header);
+                handler.keepGroup(connection, (int) frame.consumer(), frame.groupHash());
             }
             case IsolationGrantedDecoder.TEMPLATE_ID -> handler.onIsolationGranted(connection);
             case StartFetchDecoder.TEMPLATE_ID ->

@@ -178,8 +178,15 @@ public final class DeliveryScheduler {
     public void onRecalled(QueueConsumer consumer, long nextDeliveryId, boolean isWorking) {
         new PrefetchRecall(consumer.queue()).onRecalled(consumer, nextDeliveryId);
         if (isWorking) {
-            recalls.keepLastGroup(consumer);
+            keepGroup(consumer, consumer.keptGroup().lastAcknowledgedKey());
+            consumer.keptGroup().endAtCredit();
         }
+    }
+
+    /** Handles a client's {@code KeepGroup}. */
+    public void keepGroup(QueueConsumer consumer, long key) {
+        consumer.queue().keepGroup(consumer, key);
+        recalls.limitKeptGroup(consumer);
     }
 
     /** Handles a client's {@code ReportDemand}. */

@@ -20,9 +20,6 @@ import org.agrona.concurrent.EpochClock;
  * loop only.
  */
 final class RecallSweeper {
-    /** Without an acknowledgement timeout, an application is taken to work on a message for at most this long. */
-    private static final long MAX_WORK_MS = 300_000;
-
     /**
      * A timer that is this late shows a pause of the broker, after which acknowledgements wait unread in the sockets.
      */
@@ -123,11 +120,13 @@ final class RecallSweeper {
         }
     }
 
-    /** See {@link KeptGroup}. An idle consumer looks the same, so there is a timeout. */
-    void keepLastGroup(QueueConsumer consumer) {
+    /** The acknowledgement timeout takes the {@link KeptGroup} from a hung application. */
+    void limitKeptGroup(QueueConsumer consumer) {
         long timeoutMs = policies.consumerLimits(consumer.queue().fullName()).ackTimeoutMs();
         KeptGroup group = consumer.keptGroup();
-        group.keep(loop.schedule(timeoutMs == 0 ? MAX_WORK_MS : timeoutMs, group::release)::cancel);
+        if (timeoutMs > 0 && group.key() != 0) {
+            group.setTimeout(loop.schedule(timeoutMs, () -> group.replace(0))::cancel);
+        }
     }
 
     private void setTimer() {

@@ -13,9 +13,9 @@ import java.util.function.IntPredicate;
 
 /**
  * Assigns the message groups of one queue to consumers. A group belongs to one consumer while that consumer has
- * messages of it in flight, or {@link PendingGroupReleases} of them. It is blocked while one of its messages awaits
- * redelivery, or the completion of the XA branch that consumed it. Messages that cannot be delivered for these reasons
- * are skipped, and revisited when the group is free or its owner can accept more.
+ * messages of it in flight or {@link PendingGroupReleases} of them, or {@linkplain #keep keeps} it. It is blocked while
+ * one of its messages awaits redelivery, or the completion of the XA branch that consumed it. Messages that cannot be
+ * delivered for these reasons are skipped, and revisited when the group is free or its owner can accept more.
  *
  * <p>The table has a row for each group with in-flight or blocking messages. Rows of other groups are kept while there
  * is room, so that a group usually returns to its previous consumer.
@@ -67,7 +67,6 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     private int stickyDeliveryCount;
     private int activeCount;
     private boolean hasNewWork;
-    private boolean hasKeptGroups;
 
     private MessageGroupAssignments(
             QueuePriorityLane[] lanes, ConsumerDispatcher dispatcher, QueueMemory memory, Runnable onWork) {
@@ -179,16 +178,26 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
 
     /** The only consumer that may receive the group once it is inactive, or null if any may. */
     private QueueConsumer pinnedOwner(int row) {
-        QueueConsumer owner =
-                (isSticky() || hasKeptGroups) && row != LongRowHashTable.NOT_FOUND ? owners.get(owner(row)) : null;
-        boolean isKept = owner != null && owner.keptGroup().key() == table.get(row, KEY);
-        return isKept || owner != null && isSticky() && assignedGeneration(row) != CLOSED ? owner : null;
+        boolean isPinned = isSticky() && row != LongRowHashTable.NOT_FOUND && assignedGeneration(row) != CLOSED;
+        return isPinned ? owners.get(owner(row)) : null;
     }
 
-    /** Called when a consumer begins or ceases to {@linkplain QueueConsumer#keptGroup keep} a group. */
-    void onKeptGroupChanged(long key) {
-        hasKeptGroups = true;
-        offerAndWake(key);
+    /** Counts a consumer's kept group like one more message in flight. Returns false if another consumer owns it. */
+    boolean keep(QueueConsumer consumer, long key) {
+        int row = findOrAdd(key);
+        long counts = table.get(row, COUNTS);
+        boolean isOwn = owner(row) == numberOf(consumer);
+        if (!isOwn && counts == 0 && pinnedOwner(row) == null) {
+            setOwner(row, consumer.groupOwner(), -generation);
+        } else if (!isOwn && owner(row) != NOBODY) {
+            return false;
+        }
+        countActive(counts == 0 ? 1 : 0);
+        table.set(row, COUNTS, counts + ONE_IN_FLIGHT);
+        if (!isOwn) {
+            offerAndWake(key);
+        }
+        return true;
     }
 
     private void unpin(int row) {
@@ -377,13 +386,17 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     }
 
     void release(long key) {
-        subtract(key, ONE_IN_FLIGHT);
         retained.decrementAndGet(key);
         retained = retained.isEmpty() && retained.capacity() > table.capacity() ? null : retained;
+        onKeptGroupChanged(key);
+        dispatcher.chooseExclusiveConsumer();
+    }
+
+    void onKeptGroupChanged(long key) {
+        subtract(key, ONE_IN_FLIGHT);
         if (dispatcher.groups() == this) {
             onChanged(key, true);
         }
-        dispatcher.chooseExclusiveConsumer();
     }
 
     @Override

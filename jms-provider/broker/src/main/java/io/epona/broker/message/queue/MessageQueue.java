@@ -150,6 +150,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     /** Like {@link #retire()}, but leaves it to the caller to {@linkplain QueueEntryChunk#retire retire} each chunk. */
     public void retire(Consumer<QueueEntryChunk> remains) {
+        dispatcher.attached().forEach(consumer -> keepGroup(consumer, MessageGroupKey.NONE));
         // An XA branch may still hold messages, and never settles those of a deleted queue.
         memory.deliveryBudget().onReleased(isDiscarded ? 0 : lockedCount());
         isDiscarded = true;
@@ -381,10 +382,18 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
         entries.lanes[priority].setLastGroup(group);
     }
 
-    void requireGroups() {
+    MessageGroupAssignments requireGroups() {
         if (dispatcher.groups() == null) {
             MessageGroupAssignments.enable(entries.lanes, dispatcher, memory, this::wake);
         }
+        return dispatcher.groups();
+    }
+
+    /** Replaces the group that a consumer {@linkplain QueueConsumer#keptGroup keeps}, unless another one owns it. */
+    public void keepGroup(QueueConsumer consumer, long key) {
+        boolean isKept =
+                key != MessageGroupKey.NONE && !isDiscarded && requireGroups().keep(consumer, key);
+        consumer.keptGroup().replace(isKept ? key : MessageGroupKey.NONE);
     }
 
     /** Attaches a consumer. It takes part in dispatch once it is active and has credit. */
@@ -398,7 +407,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     /** Deactivates and detaches a consumer. */
     public void detach(QueueConsumer consumer) {
         consumer.deactivate();
-        consumer.keptGroup().release();
+        keepGroup(consumer, MessageGroupKey.NONE);
         consumerCount--;
         dispatcher.detach(consumer);
         shrinkIfIdle();

@@ -3,47 +3,66 @@ package io.epona.broker.message.recall;
 import java.util.function.LongConsumer;
 
 /**
- * The message group that a recalled consumer keeps until its next credit. In the automatic modes, {@code receive}
- * acknowledges before the work begins, and no other consumer should begin the group's next message meanwhile. The key 0
+ * The message group that a consumer keeps without a message in flight. In the automatic modes, {@code receive}
+ * acknowledges before the work begins, and no other consumer may begin the group's next message meanwhile. The key 0
  * stands for no group.
  */
 public final class KeptGroup {
-    private final LongConsumer onChanged;
-    private long lastAcknowledgedKey;
+    private final LongConsumer onReleased;
     private long key;
 
-    /** Null unless a group is kept. */
-    private Runnable onReleased;
+    /** Null unless the hold has a timeout. */
+    private Runnable cancelTimeout;
 
-    /** @param onChanged receives the key of a group that is kept or released */
-    public KeptGroup(LongConsumer onChanged) {
-        this.onChanged = onChanged;
-    }
+    private long lastAcknowledgedKey;
+    private boolean endsAtCredit;
 
-    /** @param groupKey that of the message if it was acknowledged automatically */
-    public void onAcknowledged(long groupKey) {
-        lastAcknowledgedKey = groupKey;
-    }
-
-    /** Keeps the group of the last acknowledged message. */
-    public void keep(Runnable newOnReleased) {
-        release();
-        onReleased = newOnReleased;
-        key = lastAcknowledgedKey;
-        onChanged.accept(key);
-    }
-
-    public void release() {
-        if (onReleased != null) {
-            long released = key;
-            key = 0;
-            onReleased.run();
-            onReleased = null;
-            onChanged.accept(released);
-        }
+    /** @param onReleased receives the key of a group whose hold has ended */
+    public KeptGroup(LongConsumer onReleased) {
+        this.onReleased = onReleased;
     }
 
     public long key() {
         return key;
+    }
+
+    /** Ends the present hold. The queue must already count the new group as kept. */
+    public void replace(long newKey) {
+        long released = key;
+        key = newKey;
+        endsAtCredit = false;
+        if (cancelTimeout != null) {
+            cancelTimeout.run();
+            cancelTimeout = null;
+        }
+        if (released != 0) {
+            onReleased.accept(released);
+        }
+    }
+
+    /** @param cancel cancels the timer that will end the present hold */
+    public void setTimeout(Runnable cancel) {
+        cancelTimeout = cancel;
+    }
+
+    /** @param groupKey that of the message if it was acknowledged outside a transaction */
+    public void onAcknowledged(long groupKey) {
+        lastAcknowledgedKey = groupKey;
+    }
+
+    public long lastAcknowledgedKey() {
+        return lastAcknowledgedKey;
+    }
+
+    /** A client without {@code KeepGroup} reports its work only at a recall, and its next credit ends the hold. */
+    public void endAtCredit() {
+        endsAtCredit = true;
+    }
+
+    /** Ends a hold that {@linkplain #endAtCredit ends at the next credit}. */
+    public void release() {
+        if (endsAtCredit) {
+            replace(0);
+        }
     }
 }

@@ -223,9 +223,8 @@ class PrefetchRecallTest {
         });
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldKeepOnlyTheGroupWhoseAcknowledgedMessageMayBeInWork(boolean isBack) {
+    @Test
+    void shouldKeepOnlyTheGroupWhoseAcknowledgedMessageMayBeInWork() {
         world.run(() -> {
             Jobs.send(world, 6, 2);
             MessageConsumer working = Jobs.open(world, "");
@@ -234,9 +233,8 @@ class PrefetchRecallTest {
 
             pass(1_000);
             assertEquals(List.of("1#1", "3#1", "5#1"), drain(other));
-            assertNull(other.receive(290_000));
-            List<String> rest = new ArrayList<>(isBack ? drain(working) : List.of());
-            pass(isBack ? 0 : 20_000);
+            assertNull(other.receive(400_000));
+            List<String> rest = new ArrayList<>(drain(working));
             rest.addAll(drain(other));
             assertEquals(List.of("2#1", "4#1"), rest);
         });
