@@ -19,6 +19,10 @@
 
     <dependencies>
         <dependency>
+            <groupId>io.epona</groupId>
+            <artifactId>epona-buffer</artifactId>
+        </dependency>
+        <dependency>
             <groupId>io.aeron</groupId>
             <artifactId>aeron-archive</artifactId>
         </dependency>

@@ -19,7 +19,7 @@ import org.objectweb.asm.commons.Remapper;
 /**
  * A build step that prepares the classes of Aeron Cluster and of its archive for the corrections, without changing any
  * logic. It relocates them, so that no other Aeron on an application's class path can take their place. It opens a few
- * for inheritance, and makes Aeron create Epona's subclasses of them.
+ * for inheritance, and makes Aeron create Epona's subclasses of them. It also redirects Aeron's queries of files.
  */
 final class AeronInstrumenter extends ClassVisitor {
     private static final String AERON = "io/aeron/cluster/";
@@ -66,6 +66,9 @@ final class AeronInstrumenter extends ClassVisitor {
             ARCHIVE + "ArchiveConductor$Recorder",
             ARCHIVE + "ControlSession",
             ARCHIVE + "RecordingEventsProxy");
+
+    /** These methods of {@code java.io.File} hide I/O errors, and are replaced with those of {@code CorrectedFile}. */
+    private static final Set<String> FILE_QUERIES = Set.of("exists", "length", "list");
 
     /** These fields lose {@code final}, so that the members can change. */
     private static final Set<String> MEMBER_FIELDS = Set.of("activeMembers", "rankedPositions", "clusterMembers");
@@ -168,6 +171,13 @@ final class AeronInstrumenter extends ClassVisitor {
                         SUBCLASSES.get(PUBLISHER),
                         name,
                         "(L" + CLAIM + ";L" + PUBLISHER + ";)V",
+                        false);
+            } else if (owner.equals("java/io/File") && FILE_QUERIES.contains(name)) {
+                super.visitMethodInsn(
+                        Opcodes.INVOKESTATIC,
+                        "io/epona/consensus/CorrectedFile",
+                        name,
+                        "(Ljava/io/File;" + descriptor.substring(1),
                         false);
             } else if (opcode != Opcodes.INVOKESPECIAL || !SUBCLASSES.containsKey(owner)) {
                 super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);

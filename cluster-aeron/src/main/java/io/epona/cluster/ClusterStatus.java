@@ -4,10 +4,10 @@ import io.aeron.exceptions.AeronException;
 import io.epona.cluster.base.MemberEndpoints;
 import io.epona.cluster.peer.NodeFormatVersions;
 import io.epona.cluster.peer.PeerConnection;
+import io.epona.files.FileStatus;
 import io.epona.shaded.io.aeron.cluster.ClusterMember;
 import io.epona.shaded.io.aeron.cluster.ClusterMembership;
 import io.epona.shaded.io.aeron.cluster.ClusterTool;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,9 +56,10 @@ public record ClusterStatus(int node, int leader, List<Member> members) {
      */
     public static ClusterStatus read(Path data, Duration timeout) throws IOException {
         ClusterMembership found = new ClusterMembership();
-        File agreement = data.resolve("cluster").resolve("agreement").toFile();
+        Path agreement = data.resolve("cluster").resolve("agreement");
         try {
-            if (!agreement.isDirectory() || !ClusterTool.listMembers(found, agreement, timeout.toMillis())) {
+            if (!FileStatus.isDirectory(agreement)
+                    || !ClusterTool.listMembers(found, agreement.toFile(), timeout.toMillis())) {
                 throw new IOException("no node of a cluster answers: directory=" + data);
             }
         } catch (AeronException | IllegalStateException | IllegalArgumentException e) {

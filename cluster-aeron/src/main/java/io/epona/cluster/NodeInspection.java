@@ -6,6 +6,7 @@ import io.epona.broker.replica.OfflineReplicationPreview;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.files.NodeDataDirectories;
 import io.epona.cluster.peer.RunningMembers;
+import io.epona.files.FileStatus;
 import io.epona.journal.JournalOpenException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ public record NodeInspection(
      * @throws IOException if it is unreadable
      */
     public static boolean hasNoData(Path data) throws IOException {
-        if (Files.notExists(data)) {
+        if (!FileStatus.exists(data)) {
             return true;
         } else if (ResyncJournalFile.isOfClusterNode(data)
                 || !NodeDataDirectories.diverged(data).isEmpty()) {

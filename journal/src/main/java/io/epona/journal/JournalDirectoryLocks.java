@@ -1,5 +1,6 @@
 package io.epona.journal;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DirectoryLockedException;
 import io.epona.journal.disk.DurableFileOperations;
@@ -8,7 +9,6 @@ import io.epona.journal.segment.SegmentHeader;
 import io.epona.logging.FileErrors;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Locks a journal's directory, which is created if it is missing. */
@@ -16,11 +16,10 @@ final class JournalDirectoryLocks {
     private JournalDirectoryLocks() {}
 
     static DirectoryLock acquire(Path directory) throws JournalOpenException {
-        if (Files.exists(directory) && !Files.isDirectory(directory)) {
-            throw new JournalOpenException("journal path is not a directory: directory=" + directory);
-        }
         try {
-            if (!holdsSegments(directory)) {
+            if (FileStatus.exists(directory) && !FileStatus.isDirectory(directory)) {
+                throw new JournalOpenException("journal path is not a directory: directory=" + directory);
+            } else if (!holdsSegments(directory)) {
                 new DurableFileOperations().create(directory);
             }
             return DirectoryLock.acquire(directory);
@@ -34,7 +33,7 @@ final class JournalDirectoryLocks {
 
     /** Whether the directory contains a journal, in which case the directory itself is already durable. */
     private static boolean holdsSegments(Path directory) throws IOException {
-        return Files.exists(directory)
+        return FileStatus.exists(directory)
                 && new FileSystemDirectory(directory).list().stream().anyMatch(SegmentHeader::isFileName);
     }
 

@@ -2,9 +2,9 @@ package io.epona.cluster.base;
 
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -61,7 +61,7 @@ public final class MembershipStore {
     /** Takes a committed membership, unless a later one is known. It is durable before anybody sees it. */
     public synchronized void adopt(Membership next) throws IOException {
         if (isLater(next)) {
-            if (Files.isDirectory(directory)) {
+            if (FileStatus.isDirectory(directory)) {
                 write(directory, next);
             }
             publish(next);
@@ -97,7 +97,7 @@ public final class MembershipStore {
 
     private static Optional<Membership> read(Path directory) throws IOException {
         Path file = file(directory);
-        if (!Files.exists(file)) {
+        if (!FileStatus.exists(file)) {
             return Optional.empty();
         }
         return Optional.of(ChecksummedFile.read(file)

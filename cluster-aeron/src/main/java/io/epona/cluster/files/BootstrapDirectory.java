@@ -1,5 +1,6 @@
 package io.epona.cluster.files;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.FinishedSegmentCheck;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
@@ -7,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -35,13 +37,14 @@ public final class BootstrapDirectory implements CopyTarget<BootstrapFile> {
         complete = root.resolve("complete");
     }
 
-    public boolean exists() {
-        return Files.exists(root);
+    public boolean exists() throws IOException {
+        return FileStatus.exists(root);
     }
 
     /** The incarnation of the source broker that this directory was copied from. Empty while the copy is incomplete. */
     public OptionalLong completedIncarnation() throws IOException {
-        byte[] incarnation = Files.exists(complete) && Files.exists(files) ? Files.readAllBytes(complete) : new byte[0];
+        byte[] incarnation =
+                FileStatus.exists(complete) && FileStatus.exists(files) ? Files.readAllBytes(complete) : new byte[0];
         return incarnation.length == Long.BYTES
                 ? OptionalLong.of(ByteBuffer.wrap(incarnation).getLong())
                 : OptionalLong.empty();
@@ -53,15 +56,20 @@ public final class BootstrapDirectory implements CopyTarget<BootstrapFile> {
      */
     @Override
     public void retain(List<BootstrapFile> wanted) throws IOException {
-        if (!Files.exists(files) || !Files.exists(markers)) {
+        if (!FileStatus.exists(files) || !FileStatus.exists(markers)) {
             operations.createPrivate(files);
             operations.createPrivate(markers);
         }
         if (Files.deleteIfExists(complete)) {
             operations.sync(root);
         }
-        List<BootstrapFile> kept = wanted.stream().filter(this::has).toList();
-        deleteOthers(markers, kept.stream().map(this::marker).collect(Collectors.toSet()));
+        Set<Path> verified = new HashSet<>();
+        for (BootstrapFile file : wanted) {
+            if (has(file)) {
+                verified.add(marker(file));
+            }
+        }
+        deleteOthers(markers, verified);
         deleteOthers(files, wanted.stream().map(this::path).collect(Collectors.toSet()));
     }
 
@@ -75,8 +83,8 @@ public final class BootstrapDirectory implements CopyTarget<BootstrapFile> {
     }
 
     @Override
-    public boolean has(BootstrapFile file) {
-        return Files.exists(marker(file)) && Files.exists(path(file));
+    public boolean has(BootstrapFile file) throws IOException {
+        return FileStatus.exists(marker(file)) && FileStatus.exists(path(file));
     }
 
     private Path path(BootstrapFile file) {
@@ -94,9 +102,9 @@ public final class BootstrapDirectory implements CopyTarget<BootstrapFile> {
      */
     @Override
     public Path draftOf(BootstrapFile file) throws IOException {
-        if (Files.exists(path(file))) {
+        if (FileStatus.exists(path(file))) {
             Files.move(path(file), draft(), StandardCopyOption.REPLACE_EXISTING);
-        } else if (Files.isRegularFile(draft())) {
+        } else if (FileStatus.isRegularFile(draft())) {
             Files.delete(draft());
         }
         return draft();

@@ -1,5 +1,6 @@
 package io.epona.cluster.files;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.segment.CheckpointFormat;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,17 +41,26 @@ public record BootstrapFile(String name, long recordEnd, long version) {
             SegmentHeader next = segments.get(index);
             ByteBuffer identity = ByteBuffer.allocate(SegmentHeader.LENGTH + Long.BYTES)
                     .put(next.encode())
-                    .putLong(journal.resolve(name).toFile().lastModified());
+                    .putLong(lastModifiedMs(journal.resolve(name)));
             files.add(new BootstrapFile(
                     name,
                     next.previousEnd(),
                     UUID.nameUUIDFromBytes(identity.array()).getLeastSignificantBits()));
         }
         files.add(new BootstrapFile(segments.get(segments.size() - 1).fileName(), UNFINISHED, 0));
-        if (Files.exists(journal.resolve(CheckpointFormat.FILE))) {
+        if (FileStatus.exists(journal.resolve(CheckpointFormat.FILE))) {
             files.add(new BootstrapFile(CheckpointFormat.FILE, UNFINISHED, 0));
         }
         return files;
+    }
+
+    /** Returns 0 for a segment that a running broker has dropped since it was listed. */
+    private static long lastModifiedMs(Path segment) throws IOException {
+        try {
+            return Files.getLastModifiedTime(segment).toMillis();
+        } catch (NoSuchFileException e) {
+            return 0;
+        }
     }
 
     /** Whether this is a segment to which a running broker no longer writes. */

@@ -14,7 +14,7 @@ public interface CopyTarget<F> {
     void retain(List<F> wanted) throws IOException;
 
     /** Whether the copy of a file is known to be complete, so that it need not be compared with the source. */
-    default boolean has(F file) {
+    default boolean has(F file) throws IOException {
         return false;
     }
 

@@ -2,13 +2,13 @@ package io.epona.cluster.files;
 
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.files.FileStatus;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.JournalRecordView;
 import io.epona.journal.JournalVisitor;
 import io.epona.journal.ReadOnlyJournalInspector;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.IntConsumer;
 
@@ -59,10 +59,18 @@ public final class JournalIntegrityCheck implements JournalVisitor {
     @Override
     public void onDamage(JournalDamagedRange damage) {
         // A segment that was dropped meanwhile is renamed before it is overwritten.
-        if (Files.exists(directory.resolve(damage.file()))) {
+        if (stillExists(damage.file())) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.JOURNAL_DAMAGED,
                     "journal is damaged: " + damage.reason() + " file=" + damage.file() + " offset=" + damage.offset());
+        }
+    }
+
+    private boolean stillExists(String segment) {
+        try {
+            return FileStatus.exists(directory.resolve(segment));
+        } catch (IOException e) {
+            return true;
         }
     }
 

@@ -1,8 +1,8 @@
 package io.epona.cluster.files;
 
 import io.epona.cluster.base.ChecksummedFile;
+import io.epona.files.FileStatus;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -18,7 +18,7 @@ public final class MemberListFile {
     /** Reads the record in a node's cluster directory. Returns empty if the file is missing or damaged. */
     public static Optional<RecordedMembers> read(Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
-        if (!Files.exists(file)) {
+        if (!FileStatus.exists(file)) {
             return Optional.empty();
         }
         Optional<RecordedMembers> found = ChecksummedFile.read(file).flatMap(RecordedMembers::parse);

@@ -4,13 +4,13 @@ import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.files.FileStatus;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.PrivateFileModes;
 import java.io.Closeable;
-import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -20,12 +20,14 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.agrona.concurrent.SystemEpochClock;
 import org.slf4j.Logger;
@@ -122,8 +124,9 @@ public final class NodeDataDirectories {
     }
 
     /** Whether these are files of a node, be they of use or not. */
-    public boolean isMember() {
-        return Files.exists(cluster.resolve(OWNER)) || Files.exists(cluster.resolve("agreement/recording.log"));
+    public boolean isMember() throws IOException {
+        return FileStatus.exists(cluster.resolve(OWNER))
+                || FileStatus.exists(cluster.resolve("agreement/recording.log"));
     }
 
     public long clusterId() {
@@ -131,7 +134,7 @@ public final class NodeDataDirectories {
     }
 
     /** Empty before the node's first admission, and in a directory of an earlier build. */
-    public Optional<RecordedMembers> members() {
+    public Optional<RecordedMembers> members() throws IOException {
         return isMember() ? Optional.ofNullable(members) : Optional.empty();
     }
 
@@ -160,7 +163,7 @@ public final class NodeDataDirectories {
             return;
         }
         Path marker = cluster.resolve(RESYNC);
-        if (reason == null && Files.exists(marker)) {
+        if (reason == null && FileStatus.exists(marker)) {
             reason = parseReason(Files.readString(marker, StandardCharsets.ISO_8859_1));
         }
         checkOwner();
@@ -181,8 +184,8 @@ public final class NodeDataDirectories {
     }
 
     /** Whether a verified draft has begun to replace the files, which {@link #open} completes. */
-    public boolean isBeingReplaced() {
-        return Files.exists(clusterDraft.resolve(COMPLETE));
+    public boolean isBeingReplaced() throws IOException {
+        return FileStatus.exists(clusterDraft.resolve(COMPLETE));
     }
 
     private boolean hasJournal() throws IOException {
@@ -199,7 +202,7 @@ public final class NodeDataDirectories {
     /** An operator deletes the owner file to declare a copy this node's own. */
     private void checkOwner() throws IOException {
         Path owner = cluster.resolve(OWNER);
-        if (!Files.exists(owner)) {
+        if (!FileStatus.exists(owner)) {
             claim();
             return;
         }
@@ -278,7 +281,7 @@ public final class NodeDataDirectories {
      * The id of the journal that every node must have to vote in the cluster's first election; 0 if they start empty.
      */
     public long originJournalId() throws IOException {
-        boolean isOrigin = !isMember() || Files.exists(cluster.resolve(BOOTSTRAPPED));
+        boolean isOrigin = !isMember() || FileStatus.exists(cluster.resolve(BOOTSTRAPPED));
         return isOrigin ? ResyncJournalFile.journalId(journal) : ResyncJournalFile.NO_JOURNAL;
     }
 
@@ -347,9 +350,12 @@ public final class NodeDataDirectories {
     }
 
     private static long freeSpaceAt(Path directory) {
-        return (Files.exists(directory) ? directory : directory.getParent())
-                .toFile()
-                .getUsableSpace();
+        try {
+            return FileStatus.nearestExisting(directory).toFile().getUsableSpace();
+        } catch (IOException e) {
+            LOGGER.debug("free space cannot be measured: cause={}", e.toString());
+            return 0;
+        }
     }
 
     /** The size of the journal and the Raft log. */
@@ -358,12 +364,12 @@ public final class NodeDataDirectories {
     }
 
     public long journalUsage() {
-        return size(files(journal, ".epj"));
+        return segmentUsage(journal);
     }
 
     /** The size of what a resync has copied so far. */
     public long draftUsage() {
-        return size(files(journalDraft, ".epj")) + logUsage(clusterDraft);
+        return segmentUsage(journalDraft) + logUsage(clusterDraft);
     }
 
     /**
@@ -371,20 +377,32 @@ public final class NodeDataDirectories {
      * empty.
      */
     private static long logUsage(Path directory) {
-        TreeMap<Long, List<File>> byRecording = files(RaftLogStartupRepair.archive(directory), ".rec").stream()
-                .filter(file -> RECORDING_FILE.matcher(file.getName()).matches())
-                .collect(Collectors.groupingBy(
-                        file -> Long.parseLong(file.getName().split("-")[0]), TreeMap::new, Collectors.toList()));
-        return byRecording.isEmpty() ? 0 : size(byRecording.firstEntry().getValue());
+        TreeMap<Long, Long> byRecording = new TreeMap<>();
+        sizes(RaftLogStartupRepair.archive(directory), RECORDING_FILE.asMatchPredicate())
+                .forEach((name, size) -> byRecording.merge(Long.parseLong(name.split("-")[0]), size, Long::sum));
+        return byRecording.isEmpty() ? 0 : byRecording.firstEntry().getValue();
     }
 
-    private static List<File> files(Path directory, String suffix) {
-        File[] files = directory.toFile().listFiles((parent, name) -> name.endsWith(suffix));
-        return files == null ? List.of() : List.of(files);
+    private static long segmentUsage(Path directory) {
+        return sizes(directory, name -> name.endsWith(".epj")).values().stream()
+                .mapToLong(Long::longValue)
+                .sum();
     }
 
-    private static long size(List<File> files) {
-        return files.stream().mapToLong(File::length).sum();
+    /** The sizes by file name. They are estimates, since a node with a failing disk must still report its state. */
+    private static Map<String, Long> sizes(Path directory, Predicate<String> isCounted) {
+        Map<String, Long> sizes = new HashMap<>();
+        try {
+            for (Path file : FileStatus.list(directory)) {
+                String name = file.getFileName().toString();
+                if (isCounted.test(name)) {
+                    sizes.put(name, FileStatus.size(file));
+                }
+            }
+        } catch (IOException e) {
+            LOGGER.debug("disk usage cannot be measured: cause={}", e.toString());
+        }
+        return sizes;
     }
 
     /** Deletes the messages to make room for a copy. Only while a quorum of the others has all of them. */
@@ -449,7 +467,7 @@ public final class NodeDataDirectories {
 
     private void replace() throws IOException {
         String keep = Files.readString(clusterDraft.resolve(COMPLETE));
-        if (Files.exists(journalDraft)) {
+        if (FileStatus.exists(journalDraft)) {
             remove(journal, keep);
             operations.rename(journalDraft, journal);
         }
@@ -461,7 +479,7 @@ public final class NodeDataDirectories {
     private void remove(Path directory, String keep) throws IOException {
         if (keep.isEmpty()) {
             delete(directory);
-        } else if (Files.exists(directory)) {
+        } else if (FileStatus.exists(directory)) {
             Path kept = cluster.resolveSibling(keep);
             operations.create(kept);
             operations.rename(directory, kept.resolve(directory.getFileName()));
@@ -469,7 +487,7 @@ public final class NodeDataDirectories {
     }
 
     public static void delete(Path directory) throws IOException {
-        if (Files.exists(directory)) {
+        if (FileStatus.exists(directory)) {
             try (Stream<Path> all = Files.walk(directory)) {
                 for (Path each : all.sorted(Comparator.reverseOrder()).toList()) {
                     Files.delete(each);

@@ -1,5 +1,6 @@
 package io.epona.cluster.files;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
@@ -26,7 +27,8 @@ record NodeIdentityFile(int node, long journalId, long clusterId, boolean isCopy
     /** Empty if there is none, as in the directory of an earlier build, or if it is damaged. */
     static Optional<NodeIdentityFile> read(Path directory) throws IOException {
         Path file = directory.resolve(FILE_NAME);
-        Matcher found = CONTENT.matcher(Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
+        Matcher found =
+                CONTENT.matcher(FileStatus.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
         if (!found.matches() || !found.group(6).equals(checksum(found.group(1)))) {
             return Optional.empty();
         }

@@ -1,5 +1,6 @@
 package io.epona.cluster.files;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,10 +31,11 @@ public final class ResyncDraft implements CopyTarget<String> {
         Set<Path> kept = wanted.stream().map(this::draftOf).collect(Collectors.toSet());
         for (Path root : List.of(directory.clusterDraft(), directory.journalDraft())) {
             try (Stream<Path> all = Files.walk(root)) {
-                for (Path file : all.filter(Files::isRegularFile).toList()) {
-                    if (kept.contains(file)) {
+                for (Path file : all.toList()) {
+                    boolean isFile = FileStatus.isRegularFile(file);
+                    if (isFile && kept.contains(file)) {
                         reused.add(file);
-                    } else {
+                    } else if (isFile) {
                         Files.delete(file);
                     }
                 }

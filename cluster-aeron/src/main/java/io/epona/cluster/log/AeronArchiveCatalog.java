@@ -11,6 +11,7 @@ import io.aeron.archive.codecs.RecordingState;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
 import io.epona.buffer.NioBuffer;
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -44,8 +45,9 @@ final class AeronArchiveCatalog {
     AeronArchiveCatalog(Path archive) throws IOException {
         this.archive = archive;
         Path file = archive.resolve(FILE_NAME);
-        bytes = Files.exists(file) ? Files.readAllBytes(file) : new byte[0];
-        if (Files.exists(file)) {
+        boolean exists = FileStatus.exists(file);
+        bytes = exists ? Files.readAllBytes(file) : new byte[0];
+        if (exists) {
             parse();
         }
     }

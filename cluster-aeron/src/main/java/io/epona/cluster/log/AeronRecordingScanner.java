@@ -3,6 +3,7 @@ package io.epona.cluster.log;
 import io.aeron.logbuffer.FrameDescriptor;
 import io.aeron.protocol.DataHeaderFlyweight;
 import io.aeron.protocol.HeaderFlyweight;
+import io.epona.files.FileStatus;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.Channels;
@@ -130,8 +131,8 @@ final class AeronRecordingScanner {
         }
         long base = recording.segmentBase(position);
         Path file = recording.segment(base);
-        boolean isWhole =
-                Files.exists(file) && Files.size(file) == recording.layout().segmentLength();
+        boolean isWhole = FileStatus.exists(file)
+                && Files.size(file) == recording.layout().segmentLength();
         OptionalLong key = recording.recyclingKey();
         if (isWhole && key.isPresent()) {
             return !hasWriteAfter(position, key.getAsLong());
@@ -157,6 +158,6 @@ final class AeronRecordingScanner {
                 return true;
             }
         }
-        return Files.exists(recording.segment(fileEnd));
+        return FileStatus.exists(recording.segment(fileEnd));
     }
 }

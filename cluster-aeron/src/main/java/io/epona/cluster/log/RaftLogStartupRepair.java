@@ -3,6 +3,7 @@ package io.epona.cluster.log;
 import io.epona.broker.replica.BatchId;
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DiskFile;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
@@ -72,7 +73,7 @@ public final class RaftLogStartupRepair {
                         .orElseThrow(() -> damage("catalog lacks the Raft log: recording=" + lastTerm.recordingId));
         long vote = RaftVoteFile.read(directory);
         boolean isVoteMissing =
-                lastTerm != null && !Files.exists(agreement(directory).resolve(NodeStateFile.FILENAME));
+                lastTerm != null && !FileStatus.exists(agreement(directory).resolve(NodeStateFile.FILENAME));
         if (isVoteMissing || vote < RaftVoteFile.NONE || vote - lastTermId() > MAX_SKIPPED_TERMS) {
             throw damage("vote file is damaged or missing: term=" + vote + " lastTerm=" + lastTermId());
         }
@@ -132,7 +133,7 @@ public final class RaftLogStartupRepair {
 
     private List<RecordingLog.Entry> readEntries() throws IOException {
         Path file = agreement(directory).resolve(RecordingLog.RECORDING_LOG_FILE_NAME);
-        if (!Files.exists(file)) {
+        if (!FileStatus.exists(file)) {
             return List.of();
         } else if (Files.size(file) % TERM_ENTRY_LENGTH != 0) {
             throw damage("list of terms ends within an entry: file=" + file);

@@ -2,11 +2,12 @@ package io.epona.cluster.log;
 
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.PrivateFileModes;
 import io.epona.shaded.io.aeron.cluster.NodeStateFile;
-import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,15 +28,17 @@ public final class RaftVoteFile {
      * @throws IOException if it cannot be opened, as on a read-only file system; that is no damage
      */
     public static long read(Path directory) throws IOException {
-        File agreement = RaftLogStartupRepair.agreement(directory).toFile();
-        if (!new File(agreement, NodeStateFile.FILENAME).exists()) {
+        Path agreement = RaftLogStartupRepair.agreement(directory);
+        Path path = agreement.resolve(NodeStateFile.FILENAME);
+        if (!FileStatus.exists(path)) {
             return NONE;
         }
-        Path path = agreement.toPath().resolve(NodeStateFile.FILENAME);
         FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)
                 .close();
-        try (NodeStateFile file = new NodeStateFile(agreement, false, 0)) {
+        try (NodeStateFile file = new NodeStateFile(agreement.toFile(), false, 0)) {
             return file.candidateTerm().candidateTermId();
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
         } catch (IOException | RuntimeException e) {
             throw new NodeResyncRequiredException(
                     NodeResyncReason.RAFT_STATE_LOST, "vote file is damaged: cause=" + e, e);
@@ -49,7 +52,7 @@ public final class RaftVoteFile {
     public static void raise(Path directory, long term) throws IOException {
         Path agreement = RaftLogStartupRepair.agreement(directory);
         DurableFileOperations operations = new DurableFileOperations();
-        if (!Files.exists(agreement.resolve(NodeStateFile.FILENAME))) {
+        if (!FileStatus.exists(agreement.resolve(NodeStateFile.FILENAME))) {
             // Aeron would create it in place and not sync the directory: a power loss could take the first vote.
             Path draft = PrivateFileModes.createDirectories(directory.resolve("vote.tmp"));
             Files.deleteIfExists(draft.resolve(NodeStateFile.FILENAME));

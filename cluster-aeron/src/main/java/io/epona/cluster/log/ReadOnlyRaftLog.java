@@ -2,6 +2,7 @@ package io.epona.cluster.log;
 
 import io.epona.broker.replica.NodeResyncReason;
 import io.epona.broker.replica.NodeResyncRequiredException;
+import io.epona.files.FileStatus;
 import io.epona.shaded.io.aeron.cluster.RecordingLog;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -46,7 +47,7 @@ public final class ReadOnlyRaftLog {
     /** The list of terms starts with the first term, and all terms share one recording. Empty before an election. */
     private static OptionalLong recordingId(Path directory) throws IOException {
         Path terms = RaftLogStartupRepair.agreement(directory).resolve(RecordingLog.RECORDING_LOG_FILE_NAME);
-        if (Files.notExists(terms) || Files.size(terms) == 0) {
+        if (!FileStatus.exists(terms) || Files.size(terms) == 0) {
             return OptionalLong.empty();
         }
         try (DataInputStream in = new DataInputStream(Files.newInputStream(terms))) {

@@ -155,7 +155,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
     }
 
     /** See {@link MemberListGuard#report}. */
-    public MemberListReport memberList(NodeStatusReport own) {
+    public MemberListReport memberList(NodeStatusReport own) throws IOException {
         return memberList.report(own.isParticipating(), own.log());
     }
 
@@ -227,7 +227,7 @@ public final class ClusterJoinCoordinator implements AutoCloseable {
         });
     }
 
-    private boolean hasSoundFiles() {
+    private boolean hasSoundFiles() throws IOException {
         return directory.isMember() && directory.resyncReason().isEmpty();
     }
 

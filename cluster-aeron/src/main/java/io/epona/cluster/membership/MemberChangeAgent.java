@@ -47,7 +47,7 @@ public final class MemberChangeAgent implements AutoCloseable {
     private final PeerStatusPoller peers;
     private final ClusterParticipation participation;
     private final Supplier<ClusterView> views;
-    private final Supplier<MembershipReport> ownReports;
+    private final ReportSource ownReports;
     private final Thread thread = ClusterNodeThreads.daemon("epona-members", this::run);
     private final ChangedConditionLogger conditions = new ChangedConditionLogger();
     private long polledVersion;
@@ -59,12 +59,18 @@ public final class MemberChangeAgent implements AutoCloseable {
     private volatile String waitReason = "";
     private volatile boolean isClosed;
 
+    /** Reports this node's state, for which it examines the node's files. */
+    @FunctionalInterface
+    public interface ReportSource {
+        MembershipReport get() throws IOException;
+    }
+
     public MemberChangeAgent(
             NodeSettings settings,
             PeerStatusPoller peers,
             ClusterParticipation participation,
             Supplier<ClusterView> views,
-            Supplier<MembershipReport> ownReports) {
+            ReportSource ownReports) {
         this.settings = settings;
         this.peers = peers;
         this.participation = participation;

@@ -74,7 +74,7 @@ public final class MemberListGuard {
      *
      * @param runningLog its log if it participates
      */
-    MemberListReport report(boolean isParticipating, RaftLogExtent runningLog) {
+    MemberListReport report(boolean isParticipating, RaftLogExtent runningLog) throws IOException {
         RaftFiles read = files;
         return new MemberListReport(
                 settings.node(),
@@ -87,7 +87,7 @@ public final class MemberListGuard {
                 read != null ? read.vote() : RaftVoteFile.NONE);
     }
 
-    RaftState raftState() {
+    RaftState raftState() throws IOException {
         Optional<NodeResyncReason> reason = directory.resyncReason();
         if (!directory.isMember()) {
             return RaftState.EMPTY;
@@ -225,7 +225,7 @@ public final class MemberListGuard {
         }
     }
 
-    private MemberListRule ask() {
+    private MemberListRule ask() throws IOException {
         Set<MemberEndpoints> addresses = new HashSet<>(configured.addresses());
         directory.members().ifPresent(known -> {
             addresses.addAll(known.current().addresses());

@@ -157,8 +157,13 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
 
     /** Records that the node's files are unfit, and makes it leave. Returns false if it has none. */
     public boolean resync(NodeResyncRequiredException cause) {
-        if (!directory.isMember()) {
-            return false;
+        try {
+            if (!directory.isMember()) {
+                return false;
+            }
+        } catch (IOException e) {
+            // Files that cannot be examined may exist.
+            cause.addSuppressed(e);
         }
         directory.requireResync(cause);
         membership().ifPresent(current -> current.resync(cause));
@@ -211,12 +216,12 @@ public final class ClusterNode implements PeerRequestServer.Node, PeerHealthMoni
     }
 
     @Override
-    public MemberListReport memberList() {
+    public MemberListReport memberList() throws IOException {
         return coordinator.memberList(report(NodeStatusReport.Query.NONE));
     }
 
     @Override
-    public MembershipReport membershipReport() {
+    public MembershipReport membershipReport() throws IOException {
         // Read first, so that the state of the files is never older than the version.
         Membership current = settings.membership().current();
         NodeStatusReport own = report(NodeStatusReport.Query.NONE);

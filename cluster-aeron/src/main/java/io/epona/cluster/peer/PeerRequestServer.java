@@ -117,9 +117,9 @@ public final class PeerRequestServer implements AutoCloseable {
     public interface Node {
         NodeStatusReport report(NodeStatusReport.Query query) throws IOException;
 
-        MemberListReport memberList();
+        MemberListReport memberList() throws IOException;
 
-        MembershipReport membershipReport();
+        MembershipReport membershipReport() throws IOException;
 
         ResyncPinnedFiles pin() throws IOException;
 

@@ -32,6 +32,7 @@ import io.epona.cluster.files.ResyncedNodeFile;
 import io.epona.cluster.net.ClusterDatagramCipher;
 import io.epona.cluster.net.ClusterSocketFactory;
 import io.epona.cluster.net.UdpEchoPorts;
+import io.epona.files.FileStatus;
 import io.epona.logging.FileErrors;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -45,7 +46,6 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -265,7 +265,7 @@ public final class PeerSession implements AutoCloseable {
         Path path = node.journal().resolve(file.name());
         try (FileChannel content = FileChannel.open(path)) {
             new ChangedBlocks().send(Channels.newInputStream(content), content.size(), copied, out, this::copy);
-            out.writeBoolean(Files.exists(path));
+            out.writeBoolean(FileStatus.exists(path));
         } catch (NoSuchFileException e) {
             out.writeLong(0);
             out.writeBoolean(false);

@@ -7,8 +7,8 @@ import io.epona.cluster.base.Membership;
 import io.epona.cluster.base.MembershipStore;
 import io.epona.cluster.files.MemberListFile;
 import io.epona.cluster.files.RecordedMembers;
+import io.epona.files.FileStatus;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,7 @@ public final class RunningMembers {
      */
     public static MemberList members(Path cluster) throws IOException {
         Path committed = MembershipStore.file(cluster);
-        Optional<MemberList> members = Files.exists(committed)
+        Optional<MemberList> members = FileStatus.exists(committed)
                 ? ChecksummedFile.read(committed).map(Membership::parse).map(Membership::members)
                 : MemberListFile.read(cluster).map(RecordedMembers::current);
         return members.orElse(new MemberList(List.of()));

@@ -171,7 +171,7 @@ final class AeronAgentLauncher {
      */
     Aeron connect() {
         // Aeron would wait for the file for as long as the liveness timeout.
-        if (!Files.exists(Path.of(memory, CncFileDescriptor.CNC_FILE))) {
+        if (!Files.isReadable(Path.of(memory, CncFileDescriptor.CNC_FILE))) {
             throw new IllegalStateException(
                     "shared memory was deleted; does another node on this machine have the same address? directory="
                             + memory);

@@ -2,6 +2,7 @@ package io.epona.cluster.raft;
 
 import io.epona.cluster.base.NodeSettings;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.PrivateFileModes;
 import java.io.IOException;
 import java.nio.file.FileStore;
@@ -36,7 +37,7 @@ final class NodeSharedMemory {
      */
     PrivateLogBuffers create() throws IOException {
         delete();
-        if (!Files.isDirectory(directory.getParent())) {
+        if (!FileStatus.isDirectory(directory.getParent())) {
             // The directories above may be shared with other users' nodes.
             Files.createDirectories(directory.getParent());
         }

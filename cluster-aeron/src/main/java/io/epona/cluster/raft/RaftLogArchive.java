@@ -15,6 +15,7 @@ import io.epona.cluster.log.RaftLogExtent;
 import io.epona.cluster.log.RaftLogFileSupply;
 import io.epona.cluster.log.RaftLogRoom.Pressure;
 import io.epona.cluster.log.RaftLogStartupRepair;
+import io.epona.files.FileStatus;
 import io.epona.shaded.io.aeron.cluster.ConsensusModule;
 import io.epona.shaded.io.aeron.cluster.RecordingLog;
 import java.io.IOException;
@@ -180,7 +181,7 @@ final class RaftLogArchive {
             files.add(ResyncedNodeFile.copy(file.getParent().getFileName().toString(), file));
         }
         Path membership = MembershipStore.file(settings.directory());
-        if (Files.exists(membership)) {
+        if (FileStatus.exists(membership)) {
             files.add(ResyncedNodeFile.copy(membership.getParent().getFileName().toString(), membership));
         }
         Map<Long, Long> snapshotLengths = RaftLogStartupRepair.closedLengths(settings.directory());

@@ -247,7 +247,8 @@ final class SimulatedNode {
             return;
         }
         Optional<NodeResyncReason> reason = runner.directory.resyncReason();
-        String cause = reason.map(NodeResyncReason::name).orElse(runner.directory.isMember() ? "" : "EMPTY");
+        String cause = reason.map(NodeResyncReason::name)
+                .orElse(assertDoesNotThrow(runner.directory::isMember) ? "" : "EMPTY");
         if (state.compareTo(NodeState.CHECKING) > 0) {
             cluster.trace(id, "is " + state + " " + cause);
         }

@@ -29,6 +29,7 @@ import io.epona.journal.JournalRecoveryHandler;
 import io.epona.journal.SegmentJournal;
 import io.epona.journal.VolatileJournal;
 import io.epona.logging.AsyncLogger;
+import io.epona.logging.FileErrors;
 import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
@@ -38,6 +39,7 @@ import io.epona.protocol.loop.NettyThreadLocalCleaner;
 import io.epona.protocol.shard.SupervisedShard;
 import io.epona.protocol.tls.ReloadingSslContext;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -148,8 +150,7 @@ public final class EponaBroker implements AutoCloseable {
     }
 
     private void open() throws BrokerStartException {
-        rejectNodeDirectory();
-        rejectUnrestoredDirectory();
+        rejectUnusableDirectory();
         ReloadingSslContext tls = node == null ? listeners.newTlsContext() : node.tls();
         reloadErrors.start(config.reloadChecks(tls));
         if (config.isDurable() && config.storage().durability() == Durability.MEMORY) {
@@ -259,23 +260,26 @@ public final class EponaBroker implements AutoCloseable {
                 .withShardRequired(config.storage().isShardRequired());
     }
 
-    /** A single broker would deliver messages that the cluster delivers too, and make this replica diverge. */
-    private void rejectNodeDirectory() throws BrokerStartException {
-        Path directory = config.directory();
-        if (config.isDurable() && cluster == null && ResyncJournalFile.isOfClusterNode(directory)) {
-            throw new BrokerStartException(
-                    Reason.DIRECTORY_NOT_USABLE,
-                    "this is the directory of a cluster node; start it with cluster.members, or convert it with"
-                            + " epona cluster detach: directory=" + directory);
+    private void rejectUnusableDirectory() throws BrokerStartException {
+        Optional<String> problem = config.isDurable() ? whyUnusable(config.directory()) : Optional.empty();
+        if (problem.isPresent()) {
+            throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, problem.get());
         }
     }
 
-    /** A broker would start there without any message, as if that were the restored state. */
-    private void rejectUnrestoredDirectory() throws BrokerStartException {
-        Optional<String> problem =
-                config.isDurable() ? DataDirectoryLayout.whyUnusable(config.directory()) : Optional.empty();
-        if (problem.isPresent()) {
-            throw new BrokerStartException(Reason.DIRECTORY_NOT_USABLE, problem.get());
+    private Optional<String> whyUnusable(Path directory) {
+        try {
+            if (cluster == null && ResyncJournalFile.isOfClusterNode(directory)) {
+                // A single broker would deliver messages that the cluster delivers too, and make this replica diverge.
+                return Optional.of(
+                        "this is the directory of a cluster node; start it with cluster.members, or convert it with"
+                                + " epona cluster detach: directory=" + directory);
+            }
+            return DataDirectoryLayout.whyUnusable(directory);
+        } catch (UncheckedIOException e) {
+            return Optional.of(FileErrors.describe(e.getCause()));
+        } catch (IOException e) {
+            return Optional.of(FileErrors.describe(e));
         }
     }
 

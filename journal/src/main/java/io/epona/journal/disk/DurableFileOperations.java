@@ -1,5 +1,6 @@
 package io.epona.journal.disk;
 
+import io.epona.files.FileStatus;
 import io.epona.logging.AsyncLogger;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
@@ -77,11 +78,7 @@ public final class DurableFileOperations {
     }
 
     private void create(Path directory, FileAttribute<?>[] attributes) throws IOException {
-        Path existing = directory.toAbsolutePath();
-        while (!Files.exists(existing)) {
-            existing = existing.getParent();
-        }
-        Path found = existing.toRealPath();
+        Path found = FileStatus.nearestExisting(directory).toRealPath();
         Files.createDirectories(directory, attributes);
         for (Path at = directory.toRealPath().getParent(); at != null; at = at.getParent()) {
             try {
@@ -100,7 +97,7 @@ public final class DurableFileOperations {
     public void syncAll(Path directory) throws IOException {
         try (Stream<Path> all = Files.walk(directory)) {
             for (Path each : all.toList()) {
-                if (Files.isDirectory(each)) {
+                if (FileStatus.isDirectory(each)) {
                     sync(each);
                 } else {
                     forceFile(each);

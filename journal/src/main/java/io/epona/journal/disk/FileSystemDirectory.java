@@ -1,5 +1,6 @@
 package io.epona.journal.disk;
 
+import io.epona.files.FileStatus;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
@@ -8,9 +9,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** A {@link StorageDirectory} backed by a directory of the file system. */
 public final class FileSystemDirectory implements StorageDirectory {
@@ -37,11 +38,13 @@ public final class FileSystemDirectory implements StorageDirectory {
 
     @Override
     public List<String> list() throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.filter(Files::isRegularFile)
-                    .map(file -> file.getFileName().toString())
-                    .toList();
+        List<String> names = new ArrayList<>();
+        for (Path file : FileStatus.listExisting(directory)) {
+            if (FileStatus.isRegularFile(file)) {
+                names.add(file.getFileName().toString());
+            }
         }
+        return names;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.epona.journal.disk;
 
+import io.epona.files.FileStatus;
 import io.epona.logging.AsyncLogger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -51,7 +52,7 @@ public final class GradualDeletion implements AutoCloseable {
     @Override
     public void close() {
         try (file) {
-            if (isConfirmed && file != null && file.size() > STEP_LENGTH && Files.notExists(path)) {
+            if (isConfirmed && file != null && file.size() > STEP_LENGTH && !FileStatus.exists(path)) {
                 // Otherwise a power loss could bring the name back, with a truncated file.
                 new DurableFileOperations().sync(path.toAbsolutePath().getParent());
                 for (long length = file.size() - STEP_LENGTH; length > 0; length -= STEP_LENGTH) {

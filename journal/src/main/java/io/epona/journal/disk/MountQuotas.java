@@ -1,5 +1,6 @@
 package io.epona.journal.disk;
 
+import io.epona.files.FileStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileStore;
@@ -23,7 +24,7 @@ final class MountQuotas {
     /** Reads Linux's mount table. On other systems, only the type decides. */
     static boolean mayHaveQuota(FileStore store) throws IOException {
         List<String> mounts =
-                Files.exists(MOUNTS) ? Files.readAllLines(MOUNTS, StandardCharsets.ISO_8859_1) : List.of();
+                FileStatus.exists(MOUNTS) ? Files.readAllLines(MOUNTS, StandardCharsets.ISO_8859_1) : List.of();
         return mayHaveQuota(store.name(), store.type(), mounts);
     }
 

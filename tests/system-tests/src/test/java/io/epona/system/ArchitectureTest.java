@@ -1,5 +1,6 @@
 package io.epona.system;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ArchitectureTest {
     private static final String BUFFER = "io.epona.buffer..";
     private static final String LOGGING = "io.epona.logging..";
+    private static final String FILES = "io.epona.files..";
     private static final String JOURNAL = "io.epona.journal..";
     private static final String PROTOCOL = "io.epona.protocol..";
     private static final String CLIENT = "io.epona.jms..";
@@ -55,6 +57,10 @@ class ArchitectureTest {
             + "|concurrent\\.(UnsafeBuffer|\\w*Queue|ringbuffer\\..*|broadcast\\..*|status\\..*)"
             + ")(\\$.*)?";
 
+    private static final Pattern HIDES_IO_ERRORS =
+            Pattern.compile("java\\.(nio\\.file\\.Files\\.(exists|notExists|isDirectory|isRegularFile|isSymbolicLink)"
+                    + "|io\\.File\\.(exists|isDirectory|isFile|length|lastModified|list|listFiles))\\(");
+
     private static final Pattern BOX = Pattern.compile("\\[ (\\w+) ]");
 
     private static final Path ROOT = Path.of("../..");
@@ -74,6 +80,7 @@ class ArchitectureTest {
     void shouldKeepTheBufferBelowEverything() {
         check(onlyDependOn(BUFFER));
         check(onlyDependOn(LOGGING));
+        check(onlyDependOn(FILES));
     }
 
     @Test
@@ -263,6 +270,21 @@ class ArchitectureTest {
     }
 
     @Test
+    void shouldNeverTakeAnIoErrorForAnAbsentFile() {
+        check(noClasses()
+                .that()
+                .resideOutsideOfPackages(
+                        "io.epona.demo..", "io.epona.perf..", "io.epona.harness..", "io.epona.testing..")
+                .should()
+                .accessTargetWhere(describe(
+                        "hides I/O errors",
+                        access -> HIDES_IO_ERRORS
+                                .matcher(access.getTarget().getFullName())
+                                .lookingAt()))
+                .because("they must use FileStatus"));
+    }
+
+    @Test
     void shouldHaveNoMutableStatics() {
         check(fields().that()
                 .areStatic()
@@ -286,13 +308,15 @@ class ArchitectureTest {
     }
 
     /**
-     * Among Epona's packages, the layer may use only itself and those named. Third-party dependencies are not checked.
+     * Among Epona's packages, the layer may use only itself, the shared libraries and those named. Third-party
+     * dependencies are not checked.
      */
     private static ArchRule onlyDependOn(String layer, String... lower) {
-        String[] allowed = new String[lower.length + 2];
+        String[] allowed = new String[lower.length + 3];
         allowed[0] = layer;
         allowed[1] = SHADED;
-        System.arraycopy(lower, 0, allowed, 2, lower.length);
+        allowed[2] = FILES;
+        System.arraycopy(lower, 0, allowed, 3, lower.length);
         return classes()
                 .that()
                 .resideInAPackage(layer)

@@ -1,5 +1,6 @@
 package io.epona.bridge.provider;
 
+import io.epona.files.FileStatus;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -24,7 +25,7 @@ final class ProviderClassLoader extends URLClassLoader {
         super(new URL[0], ClassLoader.getPlatformClassLoader());
         for (Path entry : classPath) {
             addURL(entry.toRealPath().toUri().toURL());
-            if (Files.isDirectory(entry)) {
+            if (FileStatus.isDirectory(entry)) {
                 try (Stream<Path> files = Files.list(entry)) {
                     for (Path jar : files.filter(file -> file.toString().endsWith(".jar"))
                             .sorted()

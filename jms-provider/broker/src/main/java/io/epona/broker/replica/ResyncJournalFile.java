@@ -1,11 +1,13 @@
 package io.epona.broker.replica;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -31,7 +33,7 @@ public record ResyncJournalFile(Path path, long length) {
      */
     public static List<ResyncJournalFile> ofJournal(Path directory, long end) throws IOException {
         List<ResyncJournalFile> files = new ArrayList<>();
-        if (Files.isDirectory(directory) && journalId(directory) != NO_JOURNAL) {
+        if (FileStatus.isDirectory(directory) && journalId(directory) != NO_JOURNAL) {
             for (SegmentHeader segment : readHeaders(directory)) {
                 long length = Math.min(segment.segmentLength(), end - segment.basePosition());
                 if (length > 0) {
@@ -52,12 +54,17 @@ public record ResyncJournalFile(Path path, long length) {
 
     /** Whether a data directory belongs to a node of a cluster, so that nothing else may write to its journal. */
     public static boolean isOfClusterNode(Path data) {
-        return Files.exists(data.resolve("cluster/node")) || Files.exists(data.resolve("cluster/agreement"));
+        try {
+            return FileStatus.exists(data.resolve("cluster/node"))
+                    || FileStatus.exists(data.resolve("cluster/agreement"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** The id that a journal shares only with its copies, or {@link #NO_JOURNAL}. */
     public static long journalId(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
+        if (!FileStatus.isDirectory(directory)) {
             return NO_JOURNAL;
         }
         long found = NO_JOURNAL;

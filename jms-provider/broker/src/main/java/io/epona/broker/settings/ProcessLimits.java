@@ -1,8 +1,8 @@
 package io.epona.broker.settings;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.epona.files.FileStatus;
 import io.epona.protocol.transport.SocketResourceBudgets;
-import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -46,7 +46,10 @@ public final class ProcessLimits {
 
     /** 0 if it is not known. */
     static int openFileCount() {
-        String[] descriptors = new File("/dev/fd").list();
-        return descriptors == null ? 0 : descriptors.length;
+        try {
+            return FileStatus.list(Path.of("/dev/fd")).size();
+        } catch (IOException e) {
+            return 0;
+        }
     }
 }

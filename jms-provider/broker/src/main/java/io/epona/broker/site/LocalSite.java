@@ -4,6 +4,8 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.SiteSettings;
 import io.epona.broker.storage.site.SiteRole;
 import io.epona.broker.users.Users;
+import io.epona.journal.JournalOpenException;
+import io.epona.logging.FileErrors;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -95,10 +97,14 @@ public final class LocalSite implements AutoCloseable {
     }
 
     /** The settings for an agent. A journal that was emptied for a bootstrap must not start a deployment. */
-    public SiteSettings settings(boolean isJournalEmpty) {
-        return isJournalEmpty && directory.wasEmptiedForBootstrap()
-                ? new SiteSettings(true, settings.maxLagBytes(), settings.historyMs())
-                : settings;
+    public SiteSettings settings(boolean isJournalEmpty) throws JournalOpenException {
+        try {
+            return isJournalEmpty && directory.wasEmptiedForBootstrap()
+                    ? new SiteSettings(true, settings.maxLagBytes(), settings.historyMs())
+                    : settings;
+        } catch (IOException e) {
+            throw new JournalOpenException(FileErrors.describe(e), e);
+        }
     }
 
     /** Directs calls to a new agent. Called by the journal's owner. */

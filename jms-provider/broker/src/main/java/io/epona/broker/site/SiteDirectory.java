@@ -1,5 +1,6 @@
 package io.epona.broker.site;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
@@ -29,8 +30,8 @@ final class SiteDirectory {
         this.aside = data.resolve("reseeded");
     }
 
-    boolean wasEmptiedForBootstrap() {
-        return Files.isDirectory(aside);
+    boolean wasEmptiedForBootstrap() throws IOException {
+        return FileStatus.isDirectory(aside);
     }
 
     /**
@@ -62,7 +63,7 @@ final class SiteDirectory {
     }
 
     private static void delete(Path directory) throws IOException {
-        if (Files.isDirectory(directory)) {
+        if (FileStatus.isDirectory(directory)) {
             StorageDirectory content = new FileSystemDirectory(directory);
             for (String name : content.list()) {
                 content.delete(name);

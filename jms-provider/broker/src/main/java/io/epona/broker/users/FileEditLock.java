@@ -1,5 +1,6 @@
 package io.epona.broker.users;
 
+import io.epona.files.FileStatus;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -68,7 +69,7 @@ public final class FileEditLock implements Closeable {
             channel = FileChannel.open(
                     lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
         } catch (FileSystemException e) {
-            if (!Files.exists(file)) {
+            if (!FileStatus.exists(file)) {
                 throw e;
             }
             // The directory may be read-only while the file is not, as with a file that is mounted into a container.

@@ -1,5 +1,6 @@
 package io.epona.broker.users;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
@@ -60,7 +61,7 @@ final class SecretFileEditor {
         if (locked != null) {
             return Channels.newInputStream(locked).readAllBytes();
         }
-        return Files.notExists(target) ? null : Files.readAllBytes(target);
+        return !FileStatus.exists(target) ? null : Files.readAllBytes(target);
     }
 
     private static void replace(Path target, byte[] content) throws IOException {
@@ -70,7 +71,7 @@ final class SecretFileEditor {
             if (!target.getFileSystem().supportedFileAttributeViews().contains("unix")) {
                 copyAccessControlList(target, Files.createFile(draft));
                 overwrite(draft, content);
-            } else if (!Files.exists(target)) {
+            } else if (!FileStatus.exists(target)) {
                 overwrite(Files.createFile(draft, PosixFilePermissions.asFileAttribute(PRIVATE)), content);
             } else if (!prepareReplacement(target, draft, content)) {
                 overwrite(target, content);
@@ -79,7 +80,7 @@ final class SecretFileEditor {
             try {
                 Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             } catch (FileSystemException e) {
-                if (!Files.exists(target)) {
+                if (!FileStatus.exists(target)) {
                     throw e;
                 }
                 // Windows cannot replace a file that a broker is reading, and Linux none that is a mount point.
@@ -94,7 +95,7 @@ final class SecretFileEditor {
     /** On Windows a new file would inherit the directory's list, which may admit more users. */
     private static void copyAccessControlList(Path target, Path draft) throws IOException {
         AclFileAttributeView from = Files.getFileAttributeView(target, AclFileAttributeView.class);
-        if (from != null && Files.exists(target)) {
+        if (from != null && FileStatus.exists(target)) {
             AclFileAttributeView to = Files.getFileAttributeView(draft, AclFileAttributeView.class);
             to.setAcl(from.getAcl());
             try {
@@ -108,7 +109,7 @@ final class SecretFileEditor {
     /** Unlike {@link Path#toRealPath}, also follows a link whose target does not exist yet. */
     private static Path followLinks(Path file) throws IOException {
         Path target = file;
-        for (int count = 0; Files.isSymbolicLink(target); count++) {
+        for (int count = 0; FileStatus.isSymbolicLink(target); count++) {
             if (count == MAX_LINKS) {
                 throw new IOException("too many levels of symbolic links: file=" + file);
             }

@@ -1,5 +1,6 @@
 package io.epona.server.backup;
 
+import io.epona.files.FileStatus;
 import io.epona.jms.link.BrokerUriAndCredentials;
 import io.epona.jms.link.Credentials;
 import io.epona.journal.disk.FileSystemDirectory;
@@ -121,8 +122,7 @@ public final class BackupCommand implements Callable<Integer> {
         Optional<String> problem = NewDirectoryCheck.findEnclosing(directory, NewDirectoryCheck::hasJournal)
                 .map(data -> "a backup inside a data directory is lost with it, use another place: directory="
                         + directory + " data=" + data);
-        String[] content = directory.toFile().list();
-        if (problem.isPresent() && (content == null || content.length == 0)) {
+        if (problem.isPresent() && FileStatus.list(directory).isEmpty()) {
             throw new CommandFailedException(CliExitCode.USAGE, problem.get(), null);
         }
         problem.ifPresent(spec.commandLine().getErr()::println);

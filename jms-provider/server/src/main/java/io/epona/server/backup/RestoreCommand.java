@@ -1,6 +1,7 @@
 package io.epona.server.backup;
 
 import io.epona.broker.admin.backup.DataDirectoryLayout;
+import io.epona.files.FileStatus;
 import io.epona.protocol.text.TimeArgumentParser;
 import io.epona.server.journal.OfflineJournal;
 import io.epona.server.shell.CliExitCode;
@@ -12,13 +13,11 @@ import io.epona.tools.backup.DataDirectoryRestore;
 import io.epona.tools.backup.ShardedBackup;
 import io.epona.tools.site.PointInTimeRestore;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -90,7 +89,7 @@ public final class RestoreCommand implements Callable<Integer> {
         BackupProgressPrinter printer = new BackupProgressPrinter(spec.commandLine(), isJson);
         try {
             rejectPartOfBackup();
-            rejectInside("a backup", parent -> Files.exists(parent.resolve(DataDirectoryLayout.BACKUP_MANIFEST)));
+            rejectInside("a backup", parent -> FileStatus.exists(parent.resolve(DataDirectoryLayout.BACKUP_MANIFEST)));
             rejectInside("a data directory", NewDirectoryCheck::hasJournal);
             if (until != null) {
                 return restoreUntil(printer);
@@ -108,7 +107,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private int restoreUntil(BackupProgressPrinter printer) throws CommandFailedException, IOException {
-        if (Files.exists(backup.resolve(DataDirectoryLayout.BACKUP_MANIFEST))) {
+        if (FileStatus.exists(backup.resolve(DataDirectoryLayout.BACKUP_MANIFEST))) {
             throw usage("a backup has only one state; --until needs a standby's data directory: directory=" + backup);
         } else if (shard != null || isWithAllShards) {
             throw usage(
@@ -129,10 +128,10 @@ public final class RestoreCommand implements Callable<Integer> {
         }
     }
 
-    private void rejectPartOfBackup() throws CommandFailedException {
+    private void rejectPartOfBackup() throws CommandFailedException, IOException {
         Path absolute = backup.toAbsolutePath().normalize();
         if (ShardedBackup.isShardDirectory(String.valueOf(absolute.getFileName()))
-                && !Files.exists(backup.resolve(DataDirectoryLayout.BACKUP_MANIFEST))) {
+                && !FileStatus.exists(backup.resolve(DataDirectoryLayout.BACKUP_MANIFEST))) {
             throw usage("this is one shard's part of a backup; name the directory above it, which has "
                     + DataDirectoryLayout.BACKUP_MANIFEST + ", and use --shard: directory=" + backup);
         }
@@ -155,7 +154,8 @@ public final class RestoreCommand implements Callable<Integer> {
         return new CommandFailedException(CliExitCode.USAGE, problem, null);
     }
 
-    private void rejectInside(String kind, Predicate<Path> isOfKind) throws CommandFailedException, IOException {
+    private void rejectInside(String kind, NewDirectoryCheck.DirectoryKind isOfKind)
+            throws CommandFailedException, IOException {
         Optional<Path> enclosing = NewDirectoryCheck.findEnclosing(data, isOfKind);
         if (enclosing.isPresent()) {
             throw usage("data restored inside " + kind + " is lost with it, use another place: data=" + data

@@ -1,6 +1,7 @@
 package io.epona.server.certificate;
 
 import io.epona.broker.users.FileEditLock;
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.logging.FileErrors;
 import java.io.IOException;
@@ -57,7 +58,7 @@ public final class LocalCertificateAuthority {
         // Two commands that both created a CA would leave certificates that the surviving one has not signed.
         FileEditLock lock = FileEditLock.acquire(authority.store);
         try (lock) {
-            if (!Files.exists(authority.store)) {
+            if (!FileStatus.exists(authority.store)) {
                 authority.withTemporaryStore(draft -> {
                     String[] options = {"-ext", "bc:c=ca:true", "-ext", "ku:c=keyCertSign"};
                     KeytoolRunner.generateKeyPair(draft, NAME, subject, AUTHORITY_DAYS, options);

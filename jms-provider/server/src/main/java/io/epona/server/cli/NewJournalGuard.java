@@ -1,13 +1,16 @@
 package io.epona.server.cli;
 
 import io.epona.broker.admin.backup.DataDirectoryLayout;
+import io.epona.files.FileStatus;
+import io.epona.logging.FileErrors;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.shell.NewDirectoryCheck;
 import java.io.File;
-import java.nio.file.Files;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
@@ -40,9 +43,20 @@ final class NewJournalGuard {
             return;
         }
         Path data = Path.of(configuration.text(ConfigKey.DATA)).toAbsolutePath().normalize();
+        try {
+            check(data, configuration);
+        } catch (IOException e) {
+            throw new CommandFailedException(
+                    CliExitCode.START_REFUSED,
+                    "data directory cannot be examined: directory=" + data + " cause=" + FileErrors.describe(e),
+                    e);
+        }
+    }
+
+    private static void check(Path data, ServerConfiguration configuration) throws CommandFailedException, IOException {
         // The broker itself rejects a directory that is unusable.
         if (NewDirectoryCheck.hasJournal(data)
-                || Files.isRegularFile(data)
+                || FileStatus.isRegularFile(data)
                 || DataDirectoryLayout.whyUnusable(data).isPresent()) {
             return;
         }
@@ -52,8 +66,8 @@ final class NewJournalGuard {
             return;
         }
         // A node that has run here before is in the middle of a resync, or waits for one.
-        boolean hasRunHere = Files.exists(data.resolve("cluster.lock"));
-        boolean isIntended = hasRunHere || Files.exists(data.resolve(JOURNAL));
+        boolean hasRunHere = FileStatus.exists(data.resolve("cluster.lock"));
+        boolean isIntended = hasRunHere || FileStatus.exists(data.resolve(JOURNAL));
         Optional<String> mistake = isIntended ? Optional.empty() : findMistake(data, configuration);
         if (mistake.isPresent()) {
             throw new CommandFailedException(
@@ -78,16 +92,19 @@ final class NewJournalGuard {
         return "creating an empty one. If this broker should have messages, check the setting data and the volume";
     }
 
-    private static Optional<String> findMistake(Path data, ServerConfiguration configuration) {
+    private static Optional<String> findMistake(Path data, ServerConfiguration configuration) throws IOException {
         Optional<String> misreading = NewDirectoryCheck.findMisreading(data);
         if (misreading.isPresent()) {
             return misreading;
         }
         Stream<Path> nested = Stream.of(data.getParent(), data.resolve(ConfigKey.DATA.defaultText()));
-        return Stream.concat(nested, suspectSiblings(data, configuration))
-                .filter(other -> other != null && NewDirectoryCheck.hasJournal(other))
-                .findFirst()
-                .map(other -> "a nearby directory has one: found=" + other);
+        for (Path other :
+                Stream.concat(nested, suspectSiblings(data, configuration)).toList()) {
+            if (other != null && NewDirectoryCheck.isVisiblyOf(NewDirectoryCheck::hasJournal, other)) {
+                return Optional.of("a nearby directory has one: found=" + other);
+            }
+        }
+        return Optional.empty();
     }
 
     /**
@@ -95,12 +112,11 @@ final class NewJournalGuard {
      * moved aside, or if the two names are easily confused. A node is emptied on purpose, often by moving its directory
      * aside, and then resyncs.
      */
-    private static Stream<Path> suspectSiblings(Path data, ServerConfiguration configuration) {
+    private static Stream<Path> suspectSiblings(Path data, ServerConfiguration configuration) throws IOException {
         boolean isStandalone = !configuration.has(ConfigKey.CLUSTER_MEMBERS);
         boolean isUnnamed = configuration.isDefault(ConfigKey.DATA);
         Pattern movedAside = Pattern.compile(Pattern.quote(data.toFile().getName()) + ASIDE_SUFFIX);
-        return Stream.ofNullable(data.getParent())
-                .flatMap(NewJournalGuard::list)
+        return siblings(data)
                 .filter(other -> isStandalone
                                 && (isUnnamed
                                         || movedAside.matcher(other.getName()).matches())
@@ -116,10 +132,16 @@ final class NewJournalGuard {
                 .replaceAll("(?<!\\d)[\\p{Punct}\\s]|[\\p{Punct}\\s](?!\\d)", "");
     }
 
-    /** Empty if the directory is missing or unreadable. */
-    private static Stream<File> list(Path directory) {
-        return Stream.ofNullable(directory.toFile().listFiles())
-                .flatMap(Stream::of)
-                .sorted();
+    /** Empty if this user may not read the parent directory. */
+    private static Stream<File> siblings(Path data) throws IOException {
+        try {
+            return data.getParent() == null
+                    ? Stream.empty()
+                    : FileStatus.list(data.getParent()).stream()
+                            .map(Path::toFile)
+                            .sorted();
+        } catch (AccessDeniedException e) {
+            return Stream.empty();
+        }
     }
 }

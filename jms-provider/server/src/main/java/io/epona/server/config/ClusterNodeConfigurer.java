@@ -9,10 +9,11 @@ import io.epona.cluster.ClusterSettings;
 import io.epona.cluster.NetworkSettings;
 import io.epona.cluster.PreferredLeaders;
 import io.epona.cluster.net.InterNodeTls;
+import io.epona.files.FileStatus;
 import io.epona.protocol.tls.ReloadingSslContext;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.security.Security;
 import java.util.List;
@@ -55,12 +56,7 @@ public final class ClusterNodeConfigurer {
         ClusterSettings cluster = settings(configuration);
         AeronAgreement agreement = new AeronAgreement(cluster, new ClusterSettingHashes(configuration));
         agreement.reportConfiguredMembers(() -> membersInFile(configuration));
-        // A pipe, such as standard input, cannot be read again.
-        configuration
-                .file()
-                .filter(Files::isRegularFile)
-                .map(ConfigFileCheck::new)
-                .ifPresent(builder::reloadCheck);
+        rereadableFile(configuration).map(ConfigFileCheck::new).ifPresent(builder::reloadCheck);
         return BrokerNode.start(builder.reloadCheck(agreement::reloadError), agreement, onServing);
     }
 
@@ -91,9 +87,21 @@ public final class ClusterNodeConfigurer {
                         configuration.integer(ConfigKey.CLUSTER_HANDOVER_DELAY_MS)));
     }
 
+    /** A pipe, such as standard input, cannot be read again. */
+    private static Optional<Path> rereadableFile(ServerConfiguration configuration) {
+        return configuration.file().filter(file -> {
+            try {
+                return FileStatus.isRegularFile(file);
+            } catch (IOException e) {
+                // Reading it reports the error.
+                return true;
+            }
+        });
+    }
+
     /** Reads the configuration file again. Empty if the next start would not take valid members from it. */
     private static Optional<List<ClusterMember>> membersInFile(ServerConfiguration configuration) {
-        Optional<Path> file = configuration.file().filter(Files::isRegularFile);
+        Optional<Path> file = rereadableFile(configuration);
         if (file.isEmpty() || configuration.isFromCommandLine(ConfigKey.CLUSTER_MEMBERS)) {
             return Optional.empty();
         }

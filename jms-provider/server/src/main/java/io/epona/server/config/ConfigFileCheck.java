@@ -1,6 +1,7 @@
 package io.epona.server.config;
 
-import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
@@ -21,8 +22,7 @@ final class ConfigFileCheck implements Supplier<String> {
     /** Returns the error, or an empty string. May block. */
     @Override
     public synchronized String get() {
-        File current = file.toFile();
-        List<Object> stamp = List.of(current.lastModified(), current.length(), current.canRead());
+        List<Object> stamp = stamp();
         if (!stamp.equals(readStamp)) {
             readStamp = stamp;
             try {
@@ -33,5 +33,13 @@ final class ConfigFileCheck implements Supplier<String> {
             }
         }
         return error;
+    }
+
+    private List<Object> stamp() {
+        try {
+            return List.of(Files.getLastModifiedTime(file), Files.size(file), Files.isReadable(file));
+        } catch (IOException e) {
+            return List.of(e.getClass());
+        }
     }
 }

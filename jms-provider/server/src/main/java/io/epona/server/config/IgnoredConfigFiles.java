@@ -1,5 +1,7 @@
 package io.epona.server.config;
 
+import io.epona.files.FileStatus;
+import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.FileSystemNotFoundException;
 import java.nio.file.Files;
@@ -58,10 +60,10 @@ public final class IgnoredConfigFiles {
     /** The file that is shipped has only comments. */
     private static boolean hasSettings(Path file) {
         try {
-            return Files.isRegularFile(file)
-                    && Files.isReadable(file)
+            return Files.isReadable(file)
+                    && FileStatus.isRegularFile(file)
                     && !ConfigFile.read(file, warning -> {}).isEmpty();
-        } catch (ConfigException e) {
+        } catch (ConfigException | IOException e) {
             // Only an edit makes it invalid.
             return true;
         }

@@ -7,7 +7,6 @@ import io.epona.protocol.Wildcards;
 import io.epona.protocol.text.QuantityUnit;
 import io.epona.server.TypoCorrection;
 import io.epona.server.text.SettingText;
-import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -126,7 +125,9 @@ public final class ServerConfiguration {
     /** Earlier builds took paths literally. Reading one differently now would leave the broker's messages behind. */
     private String path(ConfigEntry entry) {
         String meant = SettingText.expandHome(entry.value());
-        if (meant.equals(entry.literal()) || entry.literal().isEmpty() || !new File(entry.literal()).exists()) {
+        if (meant.equals(entry.literal())
+                || entry.literal().isEmpty()
+                || !SettingText.existsAsWritten(entry.literal())) {
             return meant;
         }
         warnings.add("path exists as it is written, and is used instead of the one that was probably meant: used="

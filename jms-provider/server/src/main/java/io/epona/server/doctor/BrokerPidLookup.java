@@ -1,5 +1,6 @@
 package io.epona.server.doctor;
 
+import io.epona.files.FileStatus;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ final class BrokerPidLookup {
     /** Returns the process ID, or empty if no broker is using the journal. */
     static Optional<Long> pid(Path journal) throws IOException {
         Path file = journal.resolve("journal.pid");
-        if (!Files.exists(file)) {
+        if (!FileStatus.exists(file)) {
             return Optional.empty();
         }
         String pid = Files.readString(file, StandardCharsets.US_ASCII).strip();

@@ -1,5 +1,6 @@
 package io.epona.server.doctor;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.DurabilityLevel;
 import io.epona.journal.FsyncLatencyProbe;
 import io.epona.journal.disk.FileSystemDirectory;
@@ -26,12 +27,10 @@ final class DiskCheck {
     /** @param data the data directory, which need not exist yet */
     static void run(Path data, long segmentLength, DoctorReport report) {
         Path directory = data;
-        while (!Files.exists(directory)) {
-            directory = directory.getParent();
-        }
         report.addFact("dataDirectory", data.toString());
-        FileSystemDirectory disk = new FileSystemDirectory(directory);
         try {
+            directory = FileStatus.nearestExisting(data);
+            FileSystemDirectory disk = new FileSystemDirectory(directory);
             String type = disk.type();
             report.addFact("fileSystem", type);
             checkType(type, directory, report);
@@ -41,7 +40,7 @@ final class DiskCheck {
                 report.addFinding(
                         DISK, "is nearly full: directory=" + directory + " freeBytes=" + free, "free up disk space");
             }
-            if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
+            if (!FileStatus.isDirectory(directory) || !Files.isWritable(directory)) {
                 report.addFinding(
                         DISK,
                         "is not writable by this user: directory=" + directory + " user="

@@ -1,5 +1,6 @@
 package io.epona.server.doctor;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.JournalOpenException;
 import io.epona.server.LogConfigurator.LogLevel;
 import io.epona.server.config.BrokerWorkingDirectory;
@@ -17,7 +18,6 @@ import io.epona.server.text.CliTextTable;
 import io.epona.server.text.JsonWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -112,7 +112,7 @@ public final class DoctorCommand implements Callable<Integer> {
             broker = BrokerPidLookup.pid(journal);
             DiskCheck.run(directory, configuration.number(ConfigKey.SEGMENT_LENGTH), report);
             FileModeCheck.run(directory, report);
-            if (Files.isDirectory(journal) && !isQuick) {
+            if (FileStatus.isDirectory(journal) && !isQuick) {
                 examine(journal, now);
             }
         }

@@ -1,6 +1,7 @@
 package io.epona.server.doctor;
 
 import io.epona.broker.users.UsersFile;
+import io.epona.files.FileStatus;
 import io.epona.server.text.ShellWord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -28,7 +29,7 @@ final class FileModeCheck {
             return;
         }
         // The data directory's mode does not protect the target of a link.
-        Stream<Path> links = Stream.of("journal", "cluster").map(data::resolve).filter(Files::isSymbolicLink);
+        Stream<Path> links = Stream.of("journal", "cluster").map(data::resolve).filter(FileModeCheck::isLink);
         Stream.concat(Stream.of(data), links)
                 .filter(FileModeCheck::exposesMessages)
                 .forEach(directory -> report.addWarning(
@@ -45,17 +46,26 @@ final class FileModeCheck {
         }
     }
 
+    private static boolean isLink(Path path) {
+        try {
+            return FileStatus.isSymbolicLink(path);
+        } catch (IOException e) {
+            LOGGER.debug("mode cannot be checked: file={} cause={}", path, e.toString());
+            return false;
+        }
+    }
+
     private static boolean exposesMessages(Path path) {
         try {
             Set<PosixFilePermission> mode = Files.getPosixFilePermissions(path);
-            if (!Files.isDirectory(path)) {
+            if (!FileStatus.isDirectory(path)) {
                 return mode.contains(PosixFilePermission.OTHERS_READ)
                         && MESSAGE_FILE.matcher(path.getFileName().toString()).matches();
             } else if (!mode.contains(PosixFilePermission.OTHERS_EXECUTE)) {
                 return false;
             }
             try (Stream<Path> entries = Files.list(path)) {
-                return entries.anyMatch(entry -> !Files.isSymbolicLink(entry) && exposesMessages(entry));
+                return entries.anyMatch(entry -> !isLink(entry) && exposesMessages(entry));
             }
         } catch (IOException | UncheckedIOException e) {
             // A running broker deletes files, and the other checks report a directory that cannot be read.

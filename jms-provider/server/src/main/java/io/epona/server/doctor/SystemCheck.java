@@ -78,7 +78,7 @@ final class SystemCheck {
                     "configure the kernel to use tsc or the hypervisor's clock source");
         }
         Path synchronizing = root.resolve("run/systemd/timesync");
-        if (Files.isDirectory(synchronizing) && !Files.exists(synchronizing.resolve("synchronized"))) {
+        if (Files.isReadable(synchronizing) && !Files.isReadable(synchronizing.resolve("synchronized"))) {
             report.addFinding(
                     "clock",
                     "is not synchronized with a time server, which affects message expiry and delivery delays",

@@ -2,6 +2,7 @@ package io.epona.server.journal;
 
 import static io.epona.protocol.row.Column.Omit.IF_NULL;
 
+import io.epona.files.FileStatus;
 import io.epona.protocol.row.Column;
 import io.epona.protocol.row.Row;
 import io.epona.protocol.text.TextLineReader;
@@ -92,9 +93,9 @@ final class ExportFile implements Closeable {
             throws IOException {
         if (file == null) {
             return new ExportFile(copy(standardInput), "from=standardInput", fromLine, isMessagesOnly);
-        } else if (Files.isDirectory(file)) {
+        } else if (FileStatus.isDirectory(file)) {
             throw new IOException("input is a directory, not the output of epona journal export: file=" + file);
-        } else if (Files.isRegularFile(file)) {
+        } else if (FileStatus.isRegularFile(file)) {
             return new ExportFile(FileChannel.open(file), "file=" + file, fromLine, isMessagesOnly);
         }
         try (InputStream pipe = Files.newInputStream(file)) {

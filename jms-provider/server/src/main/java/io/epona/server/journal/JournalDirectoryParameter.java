@@ -1,8 +1,9 @@
 package io.epona.server.journal;
 
+import io.epona.files.FileStatus;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
-import java.nio.file.Files;
+import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Parameters;
 
@@ -16,12 +17,12 @@ final class JournalDirectoryParameter {
     }
 
     /** Returns the directory that contains the segment files. */
-    Path path() throws CommandFailedException {
+    Path path() throws CommandFailedException, IOException {
         return journalOf(directory);
     }
 
-    static Path journalOf(Path directory) throws CommandFailedException {
-        if (!Files.isDirectory(directory)) {
+    static Path journalOf(Path directory) throws CommandFailedException, IOException {
+        if (!FileStatus.isDirectory(directory)) {
             throw new CommandFailedException(CliExitCode.FAILED, "not a directory: directory=" + directory, null);
         }
         return OfflineJournal.segmentsOf(directory);

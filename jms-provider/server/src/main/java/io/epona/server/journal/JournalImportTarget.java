@@ -2,6 +2,7 @@ package io.epona.server.journal;
 
 import io.epona.broker.admin.backup.DataDirectoryLayout;
 import io.epona.broker.replica.ResyncJournalFile;
+import io.epona.files.FileStatus;
 import io.epona.journal.JournalCorruptException;
 import io.epona.journal.JournalLockedException;
 import io.epona.journal.JournalOpenException;
@@ -78,7 +79,7 @@ final class JournalImportTarget implements MessageImportTarget {
 
     private static Path segmentsOf(Path directory) throws IOException {
         Path journal = directory.resolve("journal");
-        if (Files.isDirectory(directory) && !Files.isDirectory(journal)) {
+        if (FileStatus.isDirectory(directory) && !FileStatus.isDirectory(journal)) {
             try (Stream<Path> files = Files.list(directory)) {
                 if (files.anyMatch(file -> file.toString().endsWith(".epj"))) {
                     return directory;

@@ -1,6 +1,7 @@
 package io.epona.server.journal;
 
 import io.epona.broker.admin.backup.DataDirectoryLayout;
+import io.epona.files.FileStatus;
 import io.epona.journal.JournalDamagedRange;
 import io.epona.journal.JournalEndState;
 import io.epona.journal.JournalOpenException;
@@ -83,7 +84,7 @@ final class JournalRepair implements AutoCloseable {
     /** A partial copy could be mistaken for a complete one. */
     private void deleteUnfinished() throws IOException {
         Path unfinished = target.resolve(UNFINISHED);
-        if (Files.isDirectory(unfinished)) {
+        if (FileStatus.isDirectory(unfinished)) {
             try (Stream<Path> files = Files.list(unfinished)) {
                 for (Path file : files.toList()) {
                     Files.delete(file);
@@ -114,10 +115,7 @@ final class JournalRepair implements AutoCloseable {
 
     private void checkTarget() throws CommandFailedException, IOException {
         Path absolute = target.toAbsolutePath().normalize();
-        Path existing = absolute;
-        while (!Files.exists(existing)) {
-            existing = existing.getParent();
-        }
+        Path existing = FileStatus.nearestExisting(absolute);
         Path real = existing.toRealPath().resolve(existing.relativize(absolute));
         if (real.startsWith(source.toRealPath()) || real.startsWith(segments.toRealPath())) {
             throw new CommandFailedException(
@@ -125,13 +123,13 @@ final class JournalRepair implements AutoCloseable {
                     "target directory must not be inside the original: copy=" + target + " original=" + source,
                     null);
         }
-        if (Files.exists(target) && !isEmpty(target)) {
+        if (FileStatus.exists(target) && !isEmpty(target)) {
             throw new CommandFailedException(CliExitCode.FAILED, "target directory is not empty: copy=" + target, null);
         }
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
+        if (!FileStatus.isDirectory(directory)) {
             return false;
         }
         try (Stream<Path> files = Files.list(directory)) {
@@ -147,11 +145,7 @@ final class JournalRepair implements AutoCloseable {
                 needed += Files.size(file);
             }
         }
-        Path existing = target.toAbsolutePath();
-        while (!Files.exists(existing)) {
-            existing = existing.getParent();
-        }
-        long usable = Files.getFileStore(existing).getUsableSpace();
+        long usable = Files.getFileStore(FileStatus.nearestExisting(target)).getUsableSpace();
         if (usable < needed) {
             throw new CommandFailedException(
                     CliExitCode.FAILED,

@@ -25,7 +25,7 @@ final class JournalToolOptions {
     }
 
     /** See {@link JournalDirectoryParameter#path()}. */
-    Path path() throws CommandFailedException {
+    Path path() throws CommandFailedException, IOException {
         return directory.path();
     }
 

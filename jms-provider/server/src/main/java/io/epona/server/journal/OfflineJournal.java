@@ -7,6 +7,7 @@ import io.epona.broker.replica.OfflineBatchDecoder;
 import io.epona.broker.replica.ResyncJournalFile;
 import io.epona.cluster.RaftTailReplay;
 import io.epona.cluster.files.NodeDataDirectories;
+import io.epona.files.FileStatus;
 import io.epona.journal.JournalOpenException;
 import io.epona.journal.ReadOnlyJournalInspector;
 import io.epona.tools.inspect.ToolPageFile;
@@ -15,7 +16,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -61,9 +61,9 @@ public final class OfflineJournal implements Closeable {
         return journal;
     }
 
-    static Path segmentsOf(Path directory) {
+    static Path segmentsOf(Path directory) throws IOException {
         Path journal = directory.resolve(DataDirectoryLayout.JOURNAL);
-        return Files.isDirectory(journal) ? journal : directory;
+        return FileStatus.isDirectory(journal) ? journal : directory;
     }
 
     private void addTail(Path data, PrintWriter err) throws IOException, JournalOpenException {

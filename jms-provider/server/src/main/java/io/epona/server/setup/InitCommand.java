@@ -1,5 +1,6 @@
 package io.epona.server.setup;
 
+import io.epona.files.FileStatus;
 import io.epona.protocol.Protocol;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
@@ -98,7 +99,7 @@ public final class InitCommand implements Callable<Integer> {
     }
 
     private void requireEmpty(Path root) throws CommandFailedException, IOException {
-        if (Files.notExists(root)) {
+        if (!FileStatus.exists(root)) {
             return;
         }
         try (Stream<Path> entries = Files.list(root)) {

@@ -1,14 +1,12 @@
 package io.epona.server.shell;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.segment.SegmentHeader;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -29,14 +27,19 @@ public final class NewDirectoryCheck {
         }
     }
 
+    /** Recognizes a directory by its files. */
+    @FunctionalInterface
+    public interface DirectoryKind {
+        boolean matches(Path directory) throws IOException;
+    }
+
     private NewDirectoryCheck() {}
 
     /** Describes a name in the path that does not exist yet, and that a shell or a template should have replaced. */
-    public static Optional<String> findMisreading(Path path) {
-        return Stream.iterate(
-                        path.toAbsolutePath().normalize(),
-                        missing -> missing.getParent() != null && Files.notExists(missing),
-                        Path::getParent)
+    public static Optional<String> findMisreading(Path path) throws IOException {
+        Path absolute = path.toAbsolutePath().normalize();
+        Path existing = FileStatus.nearestExisting(absolute);
+        return Stream.iterate(absolute, missing -> !missing.equals(existing), Path::getParent)
                 .map(missing -> missing.getFileName().toString())
                 .flatMap(name -> MISREADINGS.stream()
                         .filter(misreading -> misreading.pattern().matcher(name).find())
@@ -45,7 +48,7 @@ public final class NewDirectoryCheck {
     }
 
     /** Fails for a {@linkplain #findMisreading misread} path, where nobody would look for what the command writes. */
-    public static void rejectMisread(Path directory) throws CommandFailedException {
+    public static void rejectMisread(Path directory) throws CommandFailedException, IOException {
         Optional<String> mistake = findMisreading(directory);
         if (mistake.isPresent()) {
             throw new CommandFailedException(
@@ -56,22 +59,31 @@ public final class NewDirectoryCheck {
     }
 
     /** Returns the nearest directory of a kind that contains the path, which need not exist. Follows links. */
-    public static Optional<Path> findEnclosing(Path path, Predicate<Path> isOfKind) throws IOException {
-        Path existing = path.toAbsolutePath();
-        while (existing.getParent() != null && !Files.exists(existing)) {
-            existing = existing.getParent();
-        }
+    public static Optional<Path> findEnclosing(Path path, DirectoryKind kind) throws IOException {
+        Path existing = FileStatus.nearestExisting(path);
         Path real = existing.toRealPath()
                 .resolve(existing.relativize(path.toAbsolutePath()))
                 .normalize();
-        return Stream.iterate(real.getParent(), Objects::nonNull, Path::getParent)
-                .filter(isOfKind)
-                .findFirst();
+        for (Path parent = real.getParent(); parent != null; parent = parent.getParent()) {
+            if (isVisiblyOf(kind, parent)) {
+                return Optional.of(parent);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Tests a directory nearby, which may be another user's. One that this user may not read is of no kind. */
+    public static boolean isVisiblyOf(DirectoryKind kind, Path directory) throws IOException {
+        try {
+            return kind.matches(directory);
+        } catch (AccessDeniedException e) {
+            return false;
+        }
     }
 
     /** Whether this is a data directory whose journal has a segment. */
-    public static boolean hasJournal(Path data) {
-        File[] files = data.resolve("journal").toFile().listFiles();
-        return files != null && Stream.of(files).map(File::getName).anyMatch(SegmentHeader::isFileName);
+    public static boolean hasJournal(Path data) throws IOException {
+        return FileStatus.list(data.resolve("journal")).stream()
+                .anyMatch(file -> SegmentHeader.isFileName(file.getFileName().toString()));
     }
 }

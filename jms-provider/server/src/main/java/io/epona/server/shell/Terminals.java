@@ -1,5 +1,6 @@
 package io.epona.server.shell;
 
+import io.epona.files.FileStatus;
 import java.io.Console;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,11 @@ public final class Terminals {
 
     /** Whether standard error is a terminal on which the output may appear too, also through a pipe. */
     public static boolean mayShareScreen() {
-        return isStandardError() && !Files.isRegularFile(Path.of("/proc/self/fd/1"));
+        try {
+            return isStandardError() && !FileStatus.isRegularFile(Path.of("/proc/self/fd/1"));
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     /** Works on Linux only. */

@@ -1,7 +1,11 @@
 package io.epona.server.text;
 
+import io.epona.files.FileStatus;
 import io.epona.protocol.text.ValueText;
-import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.regex.Pattern;
 
@@ -18,11 +22,26 @@ public final class SettingText {
 
     /** Replaces a leading {@code ~} with the home directory, unless the path exists as it is written. */
     public static String expandHome(String path) {
-        if (!HOME.matcher(path).matches() || new File(path).exists()) {
+        if (!HOME.matcher(path).matches() || existsAsWritten(path)) {
             return path;
         }
         String home = System.getenv().getOrDefault("HOME", "");
         return (home.isEmpty() ? System.getProperty("user.home") : home) + path.substring(1);
+    }
+
+    /**
+     * Whether a text names a file that this user can reach. The working directory may be closed to a service's user.
+     *
+     * @throws UncheckedIOException if the disk cannot tell
+     */
+    public static boolean existsAsWritten(String path) {
+        try {
+            return FileStatus.exists(Path.of(path));
+        } catch (AccessDeniedException | InvalidPathException e) {
+            return false;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Returns the path of {@link #expandHome}. */

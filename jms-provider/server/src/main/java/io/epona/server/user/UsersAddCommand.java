@@ -2,6 +2,7 @@ package io.epona.server.user;
 
 import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
+import io.epona.files.FileStatus;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.protocol.text.TextLineReader;
 import io.epona.server.shell.CliExitCode;
@@ -12,7 +13,6 @@ import io.epona.server.shell.Terminals;
 import java.io.Console;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Set;
@@ -113,7 +113,7 @@ final class UsersAddCommand implements Callable<Integer> {
     /** Whether the file exists and is blank, so that a running broker may have users that the file has lost. */
     private static boolean isEmpty(Path path) {
         try {
-            return Files.isRegularFile(path)
+            return FileStatus.isRegularFile(path)
                     && TextLineReader.all(path).stream().allMatch(String::isBlank);
         } catch (IOException | IllegalArgumentException e) {
             // The edit reports it.

@@ -17,9 +17,9 @@ import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import io.epona.server.text.JsonWriter;
 import io.epona.server.text.KeyValueFormat;
+import io.epona.server.text.SettingText;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -103,7 +103,7 @@ final class UsersCheckCommand implements Callable<Integer> {
         boolean isConfigured = configuration.file().isPresent() || configuration.has(ConfigKey.USERS);
         if (rightsFile == null && configuration.has(ConfigKey.RIGHTS)) {
             rightsFile = Path.of(configuration.text(ConfigKey.RIGHTS));
-        } else if (rightsFile == null && !isConfigured && Files.exists(RIGHTS)) {
+        } else if (rightsFile == null && !isConfigured && SettingText.existsAsWritten(RIGHTS.toString())) {
             rightsFile = RIGHTS;
         }
     }

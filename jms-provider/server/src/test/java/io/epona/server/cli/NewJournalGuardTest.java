@@ -10,6 +10,7 @@ import io.epona.server.config.ConfigException;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.ServerConfiguration;
 import io.epona.server.shell.CommandFailedException;
+import io.epona.testing.FailingStat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,16 @@ class NewJournalGuardTest {
 
     private static void assertStarts(ServerConfiguration settings) {
         assertDoesNotThrow(() -> NewJournalGuard.check(settings));
+    }
+
+    @Test
+    void shouldRefuseIfTheJournalCannotBeExamined() throws Exception {
+        createJournal("data");
+        FailingStat failure = new FailingStat(directory.resolve("data/journal"), directory);
+
+        try (failure) {
+            assertTrue(refusal(settings("data")).startsWith("data directory cannot be examined: "));
+        }
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.epona.tools.backup;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DirectoryLockedException;
 import io.epona.journal.disk.DurableFileOperations;
@@ -24,7 +25,7 @@ public final class BackupDirectoryLock {
      * @throws IOException if it is in use, or has other files and no backup
      */
     public static DirectoryLock acquire(Path backup) throws IOException {
-        if (!Files.exists(backup.resolve(BackupManifest.FILE))) {
+        if (!FileStatus.exists(backup.resolve(BackupManifest.FILE))) {
             requireOnly(
                     backup,
                     name -> name.equals(BackupDraftFile.NAME)
@@ -37,9 +38,9 @@ public final class BackupDirectoryLock {
 
     /** Fails unless a directory is missing, or has only the allowed entries. */
     static void requireOnly(Path directory, Predicate<String> isAllowed, String problem) throws IOException {
-        if (!Files.exists(directory)) {
+        if (!FileStatus.exists(directory)) {
             return;
-        } else if (!Files.isDirectory(directory)) {
+        } else if (!FileStatus.isDirectory(directory)) {
             throw new IOException("not a directory: directory=" + directory);
         }
         try (Stream<Path> entries = Files.list(directory)) {

@@ -1,6 +1,7 @@
 package io.epona.tools.backup;
 
 import io.epona.broker.admin.backup.DataDirectoryLayout;
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DirectoryLock;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.FileSystemDirectory;
@@ -8,7 +9,6 @@ import io.epona.journal.disk.StorageDirectory;
 import io.epona.journal.segment.SegmentHeader;
 import io.epona.tools.offline.CopiedSite;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Makes a data directory from a backup. The journal gets its name last, so a restore is complete or evidently not. */
@@ -81,7 +81,7 @@ public final class DataDirectoryRestore {
 
     /** Opens a backup directory for reading. */
     public static StorageDirectory existing(Path backup) throws IOException {
-        if (!Files.isDirectory(backup)) {
+        if (!FileStatus.isDirectory(backup)) {
             throw new IOException("no backup here, this is not a directory: directory=" + backup);
         }
         return new FileSystemDirectory(backup);

@@ -1,5 +1,6 @@
 package io.epona.tools.backup;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.backup.BackupRange;
@@ -7,7 +8,6 @@ import io.epona.tools.offline.RestoredShardAmender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +121,7 @@ public final class ShardedBackup {
     /** Opens the part of one of the {@link #shards}. */
     public BackupReader reader(int shard, BackupProgress progress) throws IOException {
         Path files = directoryOf(directory, shard);
-        if (!Files.isDirectory(files)) {
+        if (!FileStatus.isDirectory(files)) {
             throw new IOException("backup lacks the files of a shard: directory=" + files);
         }
         return new BackupReader(

@@ -1,5 +1,6 @@
 package io.epona.tools.backup;
 
+import io.epona.files.FileStatus;
 import io.epona.journal.disk.DurableFileOperations;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.journal.disk.StorageDirectory;
@@ -129,7 +130,7 @@ public final class ShardedBackupWriter {
 
     private ShardedBackup readPrevious() throws IOException {
         try {
-            return Files.exists(directory.resolve(BackupManifest.FILE))
+            return FileStatus.exists(directory.resolve(BackupManifest.FILE))
                     ? ShardedBackup.open(directory)
                     : new ShardedBackup(directory, new TreeMap<>(), Map.of());
         } catch (IOException e) {
@@ -214,7 +215,7 @@ public final class ShardedBackupWriter {
     /** Deletes what earlier backups have copied from a shard that was drained since. */
     private void deleteRemoved(int shard) throws IOException {
         Path files = ShardedBackup.directoryOf(directory, shard);
-        if (Files.isDirectory(files)) {
+        if (FileStatus.isDirectory(files)) {
             StorageDirectory removed = filesOf(shard);
             BackupDraftFile.deleteLeftover(removed);
             for (BackupSegmentFile file : BackupSnapshotCopier.filesIn(removed)) {

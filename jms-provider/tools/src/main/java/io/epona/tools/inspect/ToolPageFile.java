@@ -33,7 +33,7 @@ public final class ToolPageFile implements ScratchFile, AutoCloseable {
     public static List<Path> directories() {
         return Stream.concat(
                         Stream.of(Path.of(System.getProperty("java.io.tmpdir"))),
-                        Stream.of(Path.of("/var/tmp"), Path.of("/dev/shm")).filter(Files::isDirectory))
+                        Stream.of(Path.of("/var/tmp"), Path.of("/dev/shm")).filter(Files::isWritable))
                 .distinct()
                 .toList();
     }

@@ -1,6 +1,7 @@
 package io.epona.broker.admin.backup;
 
-import java.nio.file.Files;
+import io.epona.files.FileStatus;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -16,13 +17,13 @@ public final class DataDirectoryLayout {
     private DataDirectoryLayout() {}
 
     /** Why no journal may be created in this data directory; empty if one may, or if it has one. */
-    public static Optional<String> whyUnusable(Path data) {
-        if (Files.exists(data.resolve(JOURNAL))) {
+    public static Optional<String> whyUnusable(Path data) throws IOException {
+        if (FileStatus.exists(data.resolve(JOURNAL))) {
             return Optional.empty();
-        } else if (Files.exists(data.resolve(UNFINISHED))) {
+        } else if (FileStatus.exists(data.resolve(UNFINISHED))) {
             return Optional.of("a restore or repair into this directory has not finished; run it again, or delete "
                     + UNFINISHED + " to start without messages: directory=" + data);
-        } else if (Files.exists(data.resolve(BACKUP_MANIFEST))) {
+        } else if (FileStatus.exists(data.resolve(BACKUP_MANIFEST))) {
             return Optional.of("this is a backup; make a data directory from it with epona restore: directory=" + data);
         }
         return Optional.empty();
