@@ -20,7 +20,7 @@ final class DefaultConfigWriter {
     private static final String DESTINATIONS = """
 
             # Per-destination settings: destinations.PATTERN.KEY. The pattern # below matches every queue and topic.
-            # In a pattern, * matches one word and # zero or more. The first matching pattern applies.
+            # In a pattern, * matches one word and # zero or more. A pattern inherits from broader ones.
             """;
 
     private DefaultConfigWriter() {}

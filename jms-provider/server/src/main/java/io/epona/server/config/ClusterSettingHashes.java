@@ -132,7 +132,7 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
                 fixed.put(key.key(), configuration.text(key).hashCode());
             }
         }
-        configuration.destinationTexts().forEach((key, value) -> fixed.put(key, value.hashCode()));
+        destinationTexts(configuration).forEach((key, value) -> fixed.put(key, value.hashCode()));
     }
 
     /**
@@ -149,9 +149,16 @@ final class ClusterSettingHashes implements Supplier<Map<String, Integer>> {
             }
         }
         // There may be thousands, and every message between the sites carries the hashes.
-        String destinations = new TreeMap<>(configuration.destinationTexts()).toString();
+        String destinations = new TreeMap<>(destinationTexts(configuration)).toString();
         hashes.put("destinations", destinations.hashCode());
         return hashes;
+    }
+
+    /** Older builds hash the inherited values only with this key, and the same file must have the same hashes. */
+    private static Map<String, String> destinationTexts(ServerConfiguration configuration) {
+        return configuration.flag(ConfigKey.INHERIT)
+                ? configuration.destinationTexts()
+                : configuration.writtenDestinationTexts();
     }
 
     private static boolean isSameAtBothSites(ConfigKey key) {

@@ -503,12 +503,8 @@ public enum ConfigKey {
             "how long a standby keeps the log that the primary has dropped, to [restore a point in time](../operations/site-emergency.md#restoring-a-point-in-time)"),
     /** Creation on first use. */
     AUTO_CREATE("destinations.autoCreate", "true", ConfigValueRule.flag(), "create queues and topics on first use"),
-    /** Inheritance between destination patterns. */
-    INHERIT(
-            "destinations.inherit",
-            "false",
-            ConfigValueRule.flag(),
-            "a pattern inherits its missing keys from broader ones");
+    /** Accepted because generated files have it. */
+    INHERIT("destinations.inherit", "", ConfigValueRule.alwaysTrue("patterns always inherit"), "has no effect");
 
     private final ConfigKeyDefinition definition;
 

@@ -51,6 +51,11 @@ record ConfigValueRule(String allowed, String unit, Predicate<String> accepts, U
         return oneOf("true", "false");
     }
 
+    /** Accepts only {@code true}, and gives the reason. */
+    static ConfigValueRule alwaysTrue(String reason) {
+        return new ConfigValueRule("true, because " + reason, "", "true"::equals, flag().normalizer());
+    }
+
     static ConfigValueRule oneOf(String... names) {
         return new ConfigValueRule(
                 String.join(", ", names), "", Arrays.asList(names)::contains, text -> text.toLowerCase(Locale.ROOT));

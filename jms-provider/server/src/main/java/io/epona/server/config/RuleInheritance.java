@@ -32,15 +32,14 @@ final class RuleInheritance<V> {
         }
     }
 
-    /** The values that a pattern inherits. */
-    Map<DestinationConfigKey, V> inheritedBy(String pattern) {
+    /** The values of the wildcards that cover a pattern. */
+    private Map<DestinationConfigKey, V> inheritedBy(String pattern) {
         Map<DestinationConfigKey, V> inherited = new TreeMap<>();
         for (NamePattern wildcard : wildcards) {
             if (wildcard.covers(pattern)) {
                 rules.get(wildcard.text()).forEach(inherited::putIfAbsent);
             }
         }
-        inherited.keySet().removeAll(rules.get(pattern).keySet());
         return inherited;
     }
 

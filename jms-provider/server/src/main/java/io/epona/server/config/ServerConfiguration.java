@@ -26,14 +26,15 @@ public final class ServerConfiguration {
     private static final String DESTINATIONS = "destinations.";
     private static final String DEFAULT = "default";
     private static final String COMMAND_LINE = "command line";
-    private static final int MAX_INHERITANCE_WARNINGS = 10;
 
     private final Map<ConfigKey, Value> values = new EnumMap<>(ConfigKey.class);
     /** Destination settings by pattern, in the order in which they are matched. */
     private final Map<String, Map<DestinationConfigKey, Value>> rules = new LinkedHashMap<>();
 
     private final List<String> warnings = new ArrayList<>();
-    private final List<String> hiddenRules = new ArrayList<>();
+
+    /** The per-destination values that the file and the environment set, by full key. */
+    private Map<String, String> writtenTexts = Map.of();
     /** Null if there is none. */
     private Path file;
 
@@ -76,7 +77,6 @@ public final class ServerConfiguration {
         }
         configuration.applyBaseDirectory();
         configuration.applyInheritance();
-        configuration.warnOfHiddenRules();
         configuration.warnings.addAll(environment.checkUnknown());
         return configuration;
     }
@@ -135,7 +135,7 @@ public final class ServerConfiguration {
         return entry.literal();
     }
 
-    /** Adds a rule at the end or, if it is an override, before the first broader rule, which would hide it. */
+    /** Adds a rule at the end or, if it is an override, before the first broader rule. */
     private void addRule(String pattern, boolean isOverride) {
         Map<String, Map<DestinationConfigKey, Value>> later = new LinkedHashMap<>();
         if (isOverride) {
@@ -148,62 +148,11 @@ public final class ServerConfiguration {
         rules.putAll(later);
     }
 
-    /** Unless the configuration has decided either way, warns of the values that inheritance would change. */
     private void applyInheritance() {
+        writtenTexts = destinationTexts();
         RuleInheritance<Value> inheritance = new RuleInheritance<>(new LinkedHashMap<>(rules));
-        if (flag(ConfigKey.INHERIT)) {
-            rules.clear();
-            rules.putAll(inheritance.completedRules());
-        } else if (isDefault(ConfigKey.INHERIT)) {
-            List<String> earlier = new ArrayList<>();
-            for (String pattern : rules.keySet()) {
-                // A hidden rule does not apply, and has its own warning.
-                if (hiddenRules.size() < MAX_INHERITANCE_WARNINGS
-                        && earlier.stream()
-                                .noneMatch(other -> NamePattern.of(other).covers(pattern))) {
-                    warnOfLostKeys(pattern, inheritance.inheritedBy(pattern));
-                }
-                if (NamePattern.isPattern(pattern)) {
-                    earlier.add(pattern);
-                }
-            }
-        }
-    }
-
-    private void warnOfLostKeys(String pattern, Map<DestinationConfigKey, Value> inherited) {
-        List<String> keys = inherited.keySet().stream()
-                .filter(key ->
-                        !inherited.get(key).text().equals(key.definition().defaultText()))
-                .map(DestinationConfigKey::key)
-                .toList();
-        if (!keys.isEmpty()) {
-            hiddenRules.add(
-                    "rule does not inherit the keys of broader patterns; repeat them, or set destinations.inherit"
-                            + " to true or false: pattern=" + pattern + " keys=" + String.join(",", keys));
-        }
-    }
-
-    /** Reports each setting whose pattern is covered by an earlier one, unless that has the same value. */
-    private void warnOfHiddenRules() {
-        List<NamePattern> wildcards = new ArrayList<>();
-        rules.forEach((pattern, rule) -> {
-            wildcards.stream()
-                    .filter(earlier -> earlier.covers(pattern))
-                    .findFirst()
-                    .ifPresent(earlier -> warnOfHiddenRule(pattern, earlier.text()));
-            if (NamePattern.isPattern(pattern)) {
-                wildcards.add(NamePattern.of(pattern));
-            }
-        });
-    }
-
-    private void warnOfHiddenRule(String pattern, String earlier) {
-        rules.get(pattern).forEach((key, value) -> {
-            if (!value.text().equals(ruleText(earlier, key.definition()))) {
-                hiddenRules.add("rule is hidden by an earlier one, because the first match wins: key=" + DESTINATIONS
-                        + pattern + "." + key.key() + " hiddenByPattern=" + earlier + " " + value.origin());
-            }
-        });
+        rules.clear();
+        rules.putAll(inheritance.completedRules());
     }
 
     /** @param choices what the error says if no candidate is near */
@@ -258,12 +207,7 @@ public final class ServerConfiguration {
 
     /** Returns the probable mistakes that do not prevent a start. */
     public List<String> warnings() {
-        return Stream.concat(warnings.stream(), hiddenRules.stream()).toList();
-    }
-
-    /** Returns those of the {@link #warnings} that are about keys which an earlier rule hides. */
-    public List<String> hiddenRules() {
-        return List.copyOf(hiddenRules);
+        return List.copyOf(warnings);
     }
 
     /** Returns the value, or an empty string if there is none. */
@@ -320,6 +264,11 @@ public final class ServerConfiguration {
     private String ruleText(String pattern, DestinationKey key) {
         Value value = rules.get(pattern).get(new DestinationConfigKey(key));
         return value == null ? key.defaultText() : value.text();
+    }
+
+    /** Like {@link #destinationTexts}, without the inherited values. */
+    Map<String, String> writtenDestinationTexts() {
+        return writtenTexts;
     }
 
     /** Returns the per-destination values by full key. */

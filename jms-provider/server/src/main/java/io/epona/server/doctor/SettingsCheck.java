@@ -48,13 +48,8 @@ final class SettingsCheck {
                     "is ignored: file=" + file,
                     "name it with --config or EPONA_CONFIG, here and for epona run");
         }
-        List<String> hiddenRules = configuration.hiddenRules();
         for (String warning : configuration.warnings()) {
-            if (hiddenRules.contains(warning)) {
-                report.addWarning("settings", "are suspect: " + warning, "correct or remove it");
-            } else {
-                report.addFinding("settings", "are suspect: " + warning, "correct or remove it");
-            }
+            report.addFinding("settings", "are suspect: " + warning, "correct or remove it");
         }
     }
 

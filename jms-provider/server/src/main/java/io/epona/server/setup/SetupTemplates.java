@@ -39,7 +39,6 @@ final class SetupTemplates {
 
             # The pattern # matches every destination. A narrower one, as in
             # destinations.app.orders.maxDeliveries=5, inherits the keys that it does not set.
-            destinations.inherit=true
 
             # A message that fails is retried after 1, 2, 4 and up to 60 seconds. After ten deliveries, it
             # moves to the queue DLQ.NAME.

@@ -9,12 +9,15 @@ import io.epona.broker.users.UsersFile;
 import io.epona.protocol.scram.ScramVerifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterSettingHashesTest {
     /** What the first build with clusters advertises. A leader logs an error for any key that only one side has. */
@@ -52,6 +55,32 @@ class ClusterSettingHashesTest {
 
         assertTrue(
                 new ClusterSettingHashes(ServerConfiguration.read(file)).get().containsKey("journal.scrubRate"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldHashDestinationsAsTheReleaseDoesForTheSameFile(boolean hasKey, @TempDir Path directory)
+            throws Exception {
+        Path file = Files.writeString(
+                directory.resolve("epona.conf"),
+                "destinations.#.expiryQueue=expired\ndestinations.a.maxDeliveries=5\n"
+                        + (hasKey ? "destinations.inherit=true" : ""));
+        Map<String, String> texts =
+                new TreeMap<>(Map.of("destinations.#.expiryQueue", "expired", "destinations.a.maxDeliveries", "5"));
+        Map<String, Integer> ofNode = new HashMap<>(new ClusterSettingHashes(ServerConfiguration.defaults()).get());
+        Map<String, Integer> ofSite = new HashMap<>(ClusterSettingHashes.ofSite(ServerConfiguration.defaults()));
+        if (hasKey) {
+            texts.put("destinations.a.expiryQueue", "expired");
+            ofNode.put("destinations.inherit", "true".hashCode());
+            ofSite.put("destinations.inherit", "true".hashCode());
+        }
+        texts.forEach((key, text) -> ofNode.put(key, text.hashCode()));
+        ofSite.put("destinations", texts.toString().hashCode());
+
+        ServerConfiguration configuration = ServerConfiguration.read(file);
+
+        assertEquals(ofNode, new ClusterSettingHashes(configuration).get());
+        assertEquals(ofSite, ClusterSettingHashes.ofSite(configuration));
     }
 
     private static Map<String, Integer> hashesWith(Path file, String user, String role) throws Exception {

@@ -1,6 +1,7 @@
 package io.epona.server.config;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.settings.key.DestinationKey;
@@ -16,7 +17,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RuleInheritanceTest {
-    private static final String INHERIT = "destinations.inherit=true";
     private static final String ORDERS = "destinations.app.orders.maxDeliveries=5";
     private static final String LIMIT = "destinations.#.maxBytes=1000000";
 
@@ -35,10 +35,9 @@ class RuleInheritanceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5})
+    @ValueSource(ints = {0, 1, 2, 3, 4})
     void shouldTakeEachKeyFromTheNarrowestPatternInAnyOrder(int rotation) throws Exception {
         List<String> lines = new ArrayList<>(List.of(
-                INHERIT,
                 ORDERS,
                 "destinations.app.#.maxMessages=20",
                 "destinations.#.maxMessages=30",
@@ -56,30 +55,21 @@ class RuleInheritanceTest {
 
     @Test
     void shouldLetANarrowerPatternRemoveALimit() throws Exception {
-        ServerConfiguration configuration = read(List.of(INHERIT, LIMIT, "destinations.logs.maxBytes=0"));
+        ServerConfiguration configuration = read(List.of(LIMIT, "destinations.logs.maxBytes=0"));
 
         assertEquals("0", configuration.destinationText("logs", DestinationKey.MAX_BYTES));
     }
 
     @Test
-    void shouldInheritNothingByDefaultAndWarn() throws Exception {
-        ServerConfiguration configuration = read(List.of(ORDERS, LIMIT));
+    void shouldAcceptTheKeyOfInheritanceOnlyIfItIsTrue() throws Exception {
+        ServerConfiguration configuration = read(List.of("destinations.inherit=true", ORDERS, LIMIT));
+        ConfigException refusal =
+                assertThrows(ConfigException.class, () -> read(List.of("destinations.inherit=false")));
 
-        assertEquals("0", configuration.destinationText("app.orders", DestinationKey.MAX_BYTES));
-        assertEquals(1, configuration.warnings().size());
+        assertEquals(List.of("5", "0", "1000000"), values(configuration, "app.orders"));
+        assertEquals(List.of(), configuration.warnings());
         assertTrue(
-                configuration.warnings().get(0).endsWith("pattern=app.orders keys=maxBytes"),
-                configuration.warnings()::toString);
-    }
-
-    @Test
-    void shouldNotWarnIfTheKeysAreRepeatedOrInheritanceIsTurnedOff() throws Exception {
-        assertEquals(
-                List.of(),
-                read(List.of(ORDERS, "destinations.app.orders.maxBytes=5", LIMIT))
-                        .warnings());
-        assertEquals(
-                List.of(),
-                read(List.of(ORDERS, LIMIT, "destinations.inherit=false")).warnings());
+                refusal.getMessage().contains("value=false allowed=true, because patterns always inherit"),
+                refusal::getMessage);
     }
 }

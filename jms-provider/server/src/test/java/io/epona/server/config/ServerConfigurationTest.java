@@ -104,7 +104,7 @@ class ServerConfigurationTest {
     }
 
     @Test
-    void shouldUseTheFirstMatchingPattern() throws Exception {
+    void shouldUseTheNarrowestPatternAndInheritTheRest() throws Exception {
         DestinationSettings settings = read(
                         "destinations.orders.#.maxDeliveries=5",
                         "destinations.#.redeliveryDelayMs=100",
@@ -116,7 +116,7 @@ class ServerConfigurationTest {
         DeliveryPolicy orders = settings.policy("orders.eu");
         assertEquals(5, orders.maxDeliveries());
         assertEquals("dead.*", orders.deadLetterQueue());
-        assertEquals(DeliveryPolicy.DEFAULT.redeliveryDelayMs(), orders.redeliveryDelayMs());
+        assertEquals(100, orders.redeliveryDelayMs());
         assertEquals(100, settings.policy("other").redeliveryDelayMs());
         assertEquals(1.5, settings.policy("other").redeliveryBackoff());
     }

@@ -99,7 +99,7 @@ class SettingVariantsTest {
         for (String list : List.of(
                 "\"a.#.deadLetterQueue='dead'; #.maxDeliveries=3\"",
                 "# first; of all\r\na.#.deadLetterQueue=dead # ours; only\r\n#.maxDeliveries=3\r\n")) {
-            assertEquals(expected, ofVariable("EPONA_DESTINATIONS", list).destinationTexts());
+            assertEquals(expected, ofVariable("EPONA_DESTINATIONS", list).writtenDestinationTexts());
         }
     }
 
@@ -127,20 +127,6 @@ class SettingVariantsTest {
             assertEquals(literal, read.text(ConfigKey.DATA));
             assertTrue(read.warnings().get(0).startsWith("path exists as it is written"), read.warnings()::toString);
         }
-    }
-
-    @Test
-    void shouldWarnOfASettingThatAnEarlierPatternHides() throws Exception {
-        List<String> warnings = ofFile("""
-                destinations.audit.maxDeliveries=1
-                destinations.#.maxDeliveries=2
-                destinations.orders.#.maxDeliveries=2
-                destinations.orders.#.maxBytes=1MB
-                """).warnings();
-
-        assertEquals(1, warnings.size(), warnings::toString);
-        assertTrue(
-                warnings.get(0).matches("rule is hidden .*maxBytes hiddenByPattern=# .* line=4"), warnings::toString);
     }
 
     @Test

@@ -164,8 +164,7 @@ class QuotaMonitoringTest {
         Files.writeString(quotas, "role:shop connections=1\nuser:alice connections=500\n");
         Path rights = Files.writeString(
                 directory.resolve("rights.txt"), "allow shop send queue://#\ndeny shop send queue://a\n");
-        String settings = "users=" + users + "\nquotas=" + quotas + "\nrights=" + rights
-                + "\ndestinations.#.maxDeliveries=2\ndestinations.a.maxDeliveries=3\n";
+        String settings = "users=" + users + "\nquotas=" + quotas + "\nrights=" + rights;
         Path config = Files.writeString(directory.resolve("epona.properties"), settings.replace('\\', '/'));
 
         CliResult run = CliResult.run(
@@ -178,7 +177,7 @@ class QuotaMonitoringTest {
 
         assertFalse(run.out().toString().contains("is hidden"), run::toString);
         assertEquals(
-                3,
+                2,
                 run.err().stream()
                         .filter(line -> line.matches("warning: .* is hidden .*"))
                         .count(),
