@@ -216,7 +216,8 @@ final class AmqpConnection extends ChannelInboundHandlerAdapter implements Proto
             writer.header(ProtocolHeader.SASL);
         } else if (phase == Phase.SASL) {
             sasl.refuse(error);
-        } else {
+        } else if (phase != Phase.FIRST_HEADER || error == null || !error.isOutage()) {
+            // A client whose SASL header is still on its way would take this header for a rejection of its login.
             writeClose(error);
         }
         writer.flush();

@@ -153,14 +153,19 @@ final class SaslServer {
         onAuthenticated.run();
     }
 
-    /** Reports that the connection has ended during the exchange. SASL has no place for a reason. */
+    /**
+     * Reports that the connection has ended during the exchange, if that is the client's fault. Any other login ends
+     * without an outcome, because some clients give up for good even at {@code sys-temp}.
+     */
     void refuse(CoreError error) {
         boolean isFinal = error != null
                 && switch (error.code()) {
                     case AUTHENTICATION_FAILED, AUTHENTICATION_REQUIRED, MALFORMED_FRAME, PROTOCOL_VIOLATION -> true;
                     default -> false;
                 };
-        writer.write(0, new SaslOutcome().setCode(isFinal ? SaslCode.AUTH : SaslCode.SYS_TEMP));
+        if (isFinal) {
+            writer.write(0, new SaslOutcome().setCode(SaslCode.AUTH));
+        }
     }
 
     private static Binary binary(String text) {

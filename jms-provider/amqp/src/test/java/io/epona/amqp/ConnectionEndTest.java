@@ -29,6 +29,7 @@ import org.apache.qpid.protonj2.types.messaging.AmqpValue;
 import org.apache.qpid.protonj2.types.messaging.Header;
 import org.apache.qpid.protonj2.types.messaging.Properties;
 import org.apache.qpid.protonj2.types.messaging.Rejected;
+import org.apache.qpid.protonj2.types.security.SaslMechanisms;
 import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transactions.Declare;
 import org.apache.qpid.protonj2.types.transactions.Declared;
@@ -57,6 +58,22 @@ class ConnectionEndTest {
 
     private static BrokerBuilder builder() {
         return TestBrokers.builder().inMemory();
+    }
+
+    @Test
+    void shouldDropALoginWithoutAnOutcomeWhenTheBrokerStops() throws Exception {
+        EponaBroker stopping = builder().start();
+        try (stopping;
+                RawClient silent = new RawClient(stopping.amqpPort());
+                RawClient loggingIn = new RawClient(stopping.amqpPort())) {
+            loggingIn.exchangeHeader(RawClient.SASL_HEADER);
+            loggingIn.expect(SaslMechanisms.class);
+
+            stopping.close();
+
+            assertNull(loggingIn.read());
+            assertEquals(0, silent.readHeader().length);
+        }
     }
 
     @AfterAll

@@ -130,6 +130,11 @@ final class BrokerGateways implements GatewayHost, AutoCloseable {
         return current.user(user) == null && current.supports(ofDirectory) ? ofDirectory : LoginMechanism.SCRAM;
     }
 
+    /** Keeps the clients that a stopping broker disconnects from reconnecting to it. Does not block. */
+    void closePorts() {
+        running.forEach(Gateway::closePort);
+    }
+
     /** Blocks until the ports are free. */
     @Override
     public synchronized void close() {

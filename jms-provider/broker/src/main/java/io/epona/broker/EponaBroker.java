@@ -531,6 +531,7 @@ public final class EponaBroker implements AutoCloseable {
     private void stop(ErrorCode code, String reason) {
         if (isClosed.compareAndSet(false, true)) {
             try {
+                gateways.closePorts();
                 if (supervisedShard != null) {
                     supervisedShard.stop();
                 }

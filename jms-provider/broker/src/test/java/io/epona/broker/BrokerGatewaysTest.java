@@ -76,11 +76,12 @@ class BrokerGatewaysTest {
     }
 
     @Test
-    void shouldStopAGatewayAfterTheCore() throws Exception {
+    void shouldCloseAGatewaysPortFirstAndStopItAfterTheCore() throws Exception {
         EponaBroker broker = builder().amqpPort(0).start();
         try (broker) {
             Recorded gateway = RecordingGatewayProvider.of(broker);
             GatewayClient client = new GatewayClient("amqp", "127.0.0.1:1", List.of(), false);
+            gateway.onClose().add(() -> assertTrue(gateway.socket().isClosed()));
             gateway.onClose()
                     .add(() -> assertThrows(
                             RejectedExecutionException.class,

@@ -34,6 +34,15 @@ public final class RecordingGatewayProvider implements GatewayProvider {
         }
 
         @Override
+        public void closePort() {
+            try {
+                socket.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+
+        @Override
         public void close() {
             RUNNING.remove(port());
             try (socket) {

@@ -113,11 +113,18 @@ public final class GatewayServer implements Gateway {
     }
 
     @Override
+    public void closePort() {
+        if (!group.isShuttingDown()) {
+            serverChannel.close();
+        }
+    }
+
+    @Override
     public void close() {
         if (group.isShuttingDown()) {
             return;
         }
-        serverChannel.close();
+        closePort();
         group.submit(() -> budget.endAll(ErrorCode.BROKER_CLOSING, "the broker is being stopped"))
                 .awaitUninterruptibly(STOP_TIMEOUT_S, TimeUnit.SECONDS);
         if (!group.shutdownGracefully(0, STOP_TIMEOUT_S, TimeUnit.SECONDS)

@@ -197,7 +197,9 @@ final class StompConnection extends ChannelInboundHandlerAdapter implements Prot
         reader.clear();
         Optional<Receipts.Outcome> failure = receipts.firstFailure();
         CoreError error = failure.map(Receipts.Outcome::error).orElse(cause);
-        if (error != null) {
+        if (error != null && error.isOutage() && session == null) {
+            transport.end(null, error);
+        } else if (error != null) {
             transport.end(
                     errorFrame(error, failure.map(Receipts.Outcome::receiptId).orElse(null)), error);
         } else {

@@ -239,6 +239,20 @@ class ConnectionTest {
     }
 
     @Test
+    void shouldDropALoginWithoutAnErrorWhenTheBrokerStops() throws Exception {
+        EponaBroker stopping =
+                EponaBroker.builder().inMemory().port(0).stompPort(0).start();
+        try (stopping;
+                RawClient loggingIn = new RawClient(stopping.stompPort()).write("CONNECT\n");
+                RawClient connected = new RawClient(stopping.stompPort()).connect()) {
+            stopping.close();
+
+            assertEquals("", loggingIn.readToEnd());
+            connected.expectError(ErrorCode.BROKER_CLOSING);
+        }
+    }
+
+    @Test
     void shouldStopReadingWhileADestinationIsFullAndLoseNothing() throws Exception {
         String queue = "/queue/blocking." + BROKER.name();
         ByteBuffer send = StandardCharsets.UTF_8.encode(

@@ -46,6 +46,10 @@ public final class SimulatedGatewayHost {
         }
     }
 
+    public void closePorts() {
+        gateways.closePorts();
+    }
+
     public void close() {
         gateways.close();
     }

@@ -9,6 +9,16 @@ public record CoreError(ErrorCode code, String text) {
         return code.label() + ": " + text;
     }
 
+    /**
+     * Whether the broker or its directory is out of service. A login that ends so gets no response, because clients
+     * take every response but success for wrong credentials, and stop reconnecting.
+     */
+    public boolean isOutage() {
+        return code == ErrorCode.BROKER_CLOSING
+                || code == ErrorCode.JOURNAL_FAILED
+                || code == ErrorCode.DIRECTORY_UNAVAILABLE;
+    }
+
     static CoreError of(int number, String text) {
         return new CoreError(ErrorCode.of(number), text);
     }

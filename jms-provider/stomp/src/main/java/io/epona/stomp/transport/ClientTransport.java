@@ -1,6 +1,7 @@
 package io.epona.stomp.transport;
 
 import io.epona.gateway.core.CoreError;
+import io.epona.protocol.ErrorCode;
 import io.epona.shaded.io.netty.buffer.ByteBuf;
 import io.epona.shaded.io.netty.buffer.ByteBufUtil;
 import io.epona.shaded.io.netty.buffer.Unpooled;
@@ -128,11 +129,10 @@ public final class ClientTransport {
     }
 
     private static int closeCode(CoreError error) {
-        return switch (error.code()) {
-            case BROKER_CLOSING -> GOING_AWAY;
-            case MALFORMED_FRAME -> PROTOCOL_ERROR;
-            default -> POLICY_VIOLATION;
-        };
+        if (error.isOutage()) {
+            return GOING_AWAY;
+        }
+        return error.code() == ErrorCode.MALFORMED_FRAME ? PROTOCOL_ERROR : POLICY_VIOLATION;
     }
 
     /** The memory of an incomplete HTTP request. */

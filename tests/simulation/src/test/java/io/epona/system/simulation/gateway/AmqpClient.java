@@ -272,7 +272,7 @@ public final class AmqpClient implements ProtocolClient {
 
     private void onFrame(Object performative, ProtonBuffer payload) {
         if (performative instanceof SaslOutcome outcome && outcome.getCode() != SaslCode.OK) {
-            wire.fail("login has failed: code=" + outcome.getCode());
+            throw new AssertionError("login with valid credentials has failed: code=" + outcome.getCode());
         } else if (performative instanceof SaslOutcome) {
             isAuthenticated = true;
         } else if (performative instanceof Open open && open.getIdleTimeout() > 0) {

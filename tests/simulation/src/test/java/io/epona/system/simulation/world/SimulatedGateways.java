@@ -102,6 +102,7 @@ public final class SimulatedGateways implements GatewayPlatform {
     /** Shuts down gracefully, in the order of a real broker. */
     void stopAfter(Runnable stopCore) {
         isStopping = true;
+        host.closePorts();
         stopCore.run();
         loops.forEach(SimulatedEventLoop::runTasksAtOnce);
         host.close();
