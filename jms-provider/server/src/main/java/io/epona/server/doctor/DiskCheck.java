@@ -6,6 +6,7 @@ import io.epona.journal.FsyncLatencyProbe;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.server.shell.CommandErrorReporter;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
@@ -41,20 +42,25 @@ final class DiskCheck {
                         DISK, "is nearly full: directory=" + directory + " freeBytes=" + free, "free up disk space");
             }
             if (!FileStatus.isDirectory(directory) || !Files.isWritable(directory)) {
-                report.addFinding(
-                        DISK,
-                        "is not writable by this user: directory=" + directory + " user="
-                                + System.getProperty("user.name"),
-                        "run this command as the broker's user, and make that user the owner of the directory");
+                reportNotWritable(directory, report);
                 return;
             }
             checkSync(disk, type, report);
+        } catch (AccessDeniedException e) {
+            reportNotWritable(directory, report);
         } catch (IOException e) {
             report.addFinding(
                     DISK,
                     "has an I/O error: directory=" + directory + " cause=" + CommandErrorReporter.cause(e),
                     "check the system log");
         }
+    }
+
+    private static void reportNotWritable(Path directory, DoctorReport report) {
+        report.addFinding(
+                DISK,
+                "is not writable by this user: directory=" + directory + " user=" + System.getProperty("user.name"),
+                "run this command as the broker's user, and make that user the owner of the directory");
     }
 
     private static void checkType(String type, Path directory, DoctorReport report) {

@@ -109,11 +109,18 @@ public final class DoctorCommand implements Callable<Integer> {
             Path directory =
                     Path.of(configuration.text(ConfigKey.DATA)).toAbsolutePath().normalize();
             Path journal = directory.resolve(JOURNAL);
-            broker = BrokerPidLookup.pid(journal);
             DiskCheck.run(directory, configuration.number(ConfigKey.SEGMENT_LENGTH), report);
             FileModeCheck.run(directory, report);
-            if (FileStatus.isDirectory(journal) && !isQuick) {
-                examine(journal, now);
+            try {
+                broker = BrokerPidLookup.pid(journal);
+                if (FileStatus.isDirectory(journal) && !isQuick) {
+                    examine(journal, now);
+                }
+            } catch (IOException e) {
+                report.addFinding(
+                        JOURNAL,
+                        "cannot be examined: " + CommandErrorReporter.cause(e),
+                        "run this command as the broker's user, and check the system log");
             }
         }
         report.addFact("brokerPid", broker.orElse(null));
