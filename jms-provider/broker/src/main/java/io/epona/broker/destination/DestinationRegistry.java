@@ -358,7 +358,7 @@ public final class DestinationRegistry {
     public void setProperties(MessageQueue queue, DestinationProperties properties) {
         policies.set(queue.name(), false, properties);
         sendDestinations.applyPolicies(sendDestinations.of(queue));
-        onWork.accept(queue);
+        onPropertiesSet(queue);
         effects.propertiesSet(queue.number(), properties.values());
         duplicateIds.resize(
                 queue.number(), policies.duplicateDetection(queue.name(), false).window(), effects);
@@ -371,12 +371,24 @@ public final class DestinationRegistry {
         if (!topic.isPattern()) {
             sendDestinations.applyPolicies(sendDestinations.of(topic));
         }
-        topic.ownSubscriptions().forEach(onWork);
+        topic.ownSubscriptions().forEach(this::onPropertiesSet);
         effects.propertiesSet(topic.number(), properties.values());
         duplicateIds.resize(
                 topic.number(), policies.duplicateDetection(topic.name(), true).window(), effects);
         listeners.forEach(listener -> listener.onDefined(topic.number()));
         listeners.forEach(DestinationListener::onAllKindsInDoubt);
+    }
+
+    private void onPropertiesSet(MessageQueue queue) {
+        configureDispatch(queue);
+        onWork.accept(queue);
+    }
+
+    /** Applies the settings that choose among the consumers of a queue or subscription. */
+    public void configureDispatch(MessageQueue queue) {
+        QueueName name = queue.fullName();
+        queue.setExclusive(properties(name.destination(), name.isTopic()).isExclusive());
+        queue.setStickyGroups(policies.hasStickyGroups(name));
     }
 
     public int lastNumber() {

@@ -239,7 +239,11 @@ final class ConsumerDispatcher {
     void setExclusive(boolean isNowExclusive) {
         if (isNowExclusive != isExclusive) {
             isExclusive = isNowExclusive;
-            exclusiveConsumer = null;
+            // A consumer that has all messages in flight goes on, since it may need more before it settles them.
+            exclusiveConsumer = attached.stream()
+                    .filter(each -> isExclusive && lockedCount > 0 && each.inFlightCount() == lockedCount)
+                    .findAny()
+                    .orElse(null);
             chooseExclusiveConsumer();
             enqueueAll();
         }
@@ -249,6 +253,11 @@ final class ConsumerDispatcher {
     void enqueueAll() {
         attached.forEach(this::add);
         onWork.run();
+    }
+
+    void setExclusiveConsumer(QueueConsumer consumer) {
+        exclusiveConsumer = consumer;
+        add(consumer);
     }
 
     /** Passes an exclusive queue on if this consumer owns it, once its messages are settled. */

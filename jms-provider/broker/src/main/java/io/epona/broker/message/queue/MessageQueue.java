@@ -4,6 +4,7 @@ import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.PriorityRanges;
 import io.epona.broker.message.collections.DeadlineHeap;
 import io.epona.broker.message.recall.CrashSuspects;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -28,7 +29,7 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
     final QueueMemory memory;
     private final QueueEntries entries = new QueueEntries(PRIORITIES);
     private final ConsumerDispatcher dispatcher = new ConsumerDispatcher(entries.lanes, this::wake);
-    private final ConsumersAwaitingResume awaitedHolders = new ConsumersAwaitingResume(this::wake);
+    private final ConsumersAwaitingResume awaitedHolders = new ConsumersAwaitingResume(this::onHoldersResumed);
     private final QueueRecovery recovery = new QueueRecovery(this);
 
     private NotYetDeliverableMessages notYetDeliverable;
@@ -429,6 +430,20 @@ public final class MessageQueue implements DeliveryBudget.Waiter {
 
     public boolean isExclusive() {
         return dispatcher.isExclusive();
+    }
+
+    /**
+     * After a restart, the first consumer to resume has got an exclusive queue. If that is a spare, the queue returns
+     * to the consumer that has had deliveries, which may still work on one that it has acknowledged automatically.
+     */
+    private void onHoldersResumed() {
+        if (isExclusive() && lockedCount() == 0) {
+            consumers()
+                    .filter(consumer -> consumer.lastDeliveryId() > 0 && !consumer.isSuspended())
+                    .min(Comparator.comparing(QueueConsumer::isStandby))
+                    .ifPresent(dispatcher::setExclusiveConsumer);
+        }
+        wake();
     }
 
     /** Sets whether a message group stays with its consumer until that closes. Not for an exclusive queue. */

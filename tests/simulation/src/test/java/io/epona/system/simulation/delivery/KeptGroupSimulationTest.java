@@ -14,6 +14,7 @@ import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedProcess;
 import io.epona.testing.SeedTests;
 import io.epona.testing.Seeds;
+import jakarta.jms.Connection;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -137,6 +138,26 @@ class KeptGroupSimulationTest {
 
             assertNull(other.receive(DeliveryFixture.TIMEOUT_MS / 2));
             assertEquals("1#1", describe(other.receive(DeliveryFixture.LATEST_MS)));
+        });
+    }
+
+    @Test
+    void shouldLeaveAnExclusiveQueueWithItsWorkingConsumerIfTheSpareResumesFirst() {
+        run(() -> {
+            world.set(Jobs.NAME, "exclusive", true);
+            Connection connection = world.connection(world.process(), "");
+            Session resumedFirst = connection.createSession();
+            MessageConsumer active = Jobs.open(connection.createSession());
+            MessageConsumer spare = Jobs.open(resumedFirst);
+            Jobs.send(world, 1, 0);
+            active.receive();
+            pass(2_000);
+
+            disrupt(world, Disruption.RESTART);
+            Jobs.send(world, 1, 1, 0);
+
+            assertNull(spare.receive(1_000));
+            assertEquals(List.of("1#1"), drain(active));
         });
     }
 

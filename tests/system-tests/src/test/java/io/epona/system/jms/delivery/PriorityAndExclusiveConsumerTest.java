@@ -8,14 +8,18 @@ import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.system.jms.JmsTest;
 import jakarta.jms.Connection;
+import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TextMessage;
+import jakarta.jms.Topic;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumer priorities and exclusive consumers on a queue. */
 class PriorityAndExclusiveConsumerTest extends JmsTest {
@@ -65,6 +69,38 @@ class PriorityAndExclusiveConsumerTest extends JmsTest {
             send(session, "4");
             assertEquals("4", next(standby));
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldApplyExclusiveToTheConsumersThatAreOpen(boolean isTopic) throws Exception {
+        try (Connection connection = connect();
+                EponaAdmin admin = EponaAdmin.connect(uri())) {
+            Session one = connection.createSession(Session.SESSION_TRANSACTED);
+            Session two = connection.createSession();
+            Destination orders = isTopic ? one.createTopic("orders") : one.createQueue("orders");
+            MessageProducer producer = two.createProducer(orders);
+            MessageConsumer first = open(one, orders);
+            producer.send(two.createTextMessage("1"));
+            assertEquals("1", next(first));
+            MessageConsumer second = open(two, orders);
+
+            if (isTopic) {
+                admin.setTopicProperties("orders", false, Map.of("exclusive", "true"));
+            } else {
+                admin.setQueueProperties("orders", false, Map.of("exclusive", "true"));
+            }
+            producer.send(two.createTextMessage("2"));
+
+            assertNull(second.receiveNoWait());
+            assertEquals("2", next(first));
+        }
+    }
+
+    private static MessageConsumer open(Session session, Destination source) throws JMSException {
+        return source instanceof Topic topic
+                ? session.createSharedConsumer(topic, "workers")
+                : session.createConsumer(source);
     }
 
     @Test
