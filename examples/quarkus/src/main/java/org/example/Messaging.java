@@ -25,9 +25,7 @@ public class Messaging {
             embedded = EponaBroker.builder().inMemory().port(0).start();
             return new EponaConnectionFactory(embedded.uri());
         }
-        // Without this option, a listener stops for good after an outage of more than a minute.
-        String patientUrl = url.get() + (url.get().contains("?") ? "&" : "?") + "resumeForever=1";
-        return new EponaConnectionFactory(patientUrl, user.orElse(null), password.orElse(null));
+        return new EponaConnectionFactory(url.get(), user.orElse(null), password.orElse(null));
     }
 
     void close(@Disposes ConnectionFactory factory) {

@@ -40,7 +40,7 @@ class BrokerFailureIT {
             int offset = testbed.server().output().length();
 
             killLeaderUnderLoad(orders, 1);
-            testbed.server().awaitOutput(offset, "bean gets no messages.*EPONA-1013");
+            testbed.server().awaitOutput(offset, "resume timeout has passed");
             testbed.cluster().startStoppedNodes();
             testbed.cluster().awaitLeader();
             orders.send(100);

@@ -265,7 +265,7 @@ class OutboundTest {
     void shouldReplaceAConnectionThatDidNotSurviveTheBrokersRestart() throws Exception {
         String uri = broker.uri();
         EponaManagedConnectionFactory managed = server.newFactory();
-        managed.setUrl(uri + "?resumeTimeoutMs=1");
+        managed.setUrl(uri + "?resumeTimeoutMs=1&resumeForever=0");
         ServerConnectionFactory factory = server.pool(managed, TransactionSupportLevel.XATransaction);
         send(factory, "out", "before");
         int port = Integer.parseInt(uri.substring(uri.lastIndexOf(':') + 1));

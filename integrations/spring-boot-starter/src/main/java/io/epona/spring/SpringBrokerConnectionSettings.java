@@ -67,11 +67,6 @@ final class SpringBrokerConnectionSettings {
         return url + separator + option;
     }
 
-    private static String enabledUnlessSet(UriOption option, String url) {
-        String assignment = option.key() + "=";
-        return isSet(assignment, url) ? url : withOption(url, assignment + 1);
-    }
-
     /** The URL without its options. */
     String address() {
         return url.split("\\?", 2)[0];
@@ -120,8 +115,8 @@ final class SpringBrokerConnectionSettings {
      * A transaction manager accepts a rollback from prepare or commit, so start and end need not wait for the broker.
      */
     EponaXAConnectionFactory xaFactory() {
-        String xaUrl = enabledUnlessSet(UriOption.EARLY_BRANCH_STARTS, url);
-        xaUrl = enabledUnlessSet(UriOption.EARLY_BRANCH_ENDS, xaUrl);
+        String xaUrl = UriOption.EARLY_BRANCH_STARTS.setDefaultIn(url, 1);
+        xaUrl = UriOption.EARLY_BRANCH_ENDS.setDefaultIn(xaUrl, 1);
         EponaXAConnectionFactory factory = new EponaXAConnectionFactory(xaUrl, user, password).with(runtime);
         followSslContext(factory::setSslContext);
         return factory;

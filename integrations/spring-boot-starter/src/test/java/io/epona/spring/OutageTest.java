@@ -6,6 +6,7 @@ import static io.epona.spring.TestApplication.await;
 import static io.epona.spring.TestApplication.awaitHealth;
 import static io.epona.spring.TestApplication.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.jms.JmsException;
 import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.messaging.handler.annotation.SendTo;
@@ -113,6 +115,32 @@ class OutageTest {
             outside.convertAndSend("requests", "again");
             assertEquals("again", outside.receiveAndConvert("responses"));
             assertEchoes(context);
+        }
+    }
+
+    @Test
+    void shouldResumeAfterAnOutageThatHasFailedItsCalls() throws BrokerStartException {
+        startBroker();
+        try (var context = TestApplication.with(url + "?resumeTimeoutMs=100")
+                .and(Echo.class)
+                .start()) {
+            assertEchoes(context);
+            stopBroker();
+            assertThrows(
+                    JmsException.class, () -> context.getBean(JmsTemplate.class).convertAndSend("other", "text"));
+            startBroker();
+
+            await("template is reconnected", () -> canSend(context));
+            assertEchoes(context);
+        }
+    }
+
+    private static boolean canSend(ConfigurableApplicationContext context) {
+        try {
+            context.getBean(JmsTemplate.class).convertAndSend("other", "text");
+            return true;
+        } catch (JmsException e) {
+            return false;
         }
     }
 

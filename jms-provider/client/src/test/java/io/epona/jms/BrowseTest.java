@@ -23,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The requests of a browser, and the selectors that are sent. */
 class BrowseTest {
@@ -112,9 +114,10 @@ class BrowseTest {
         }
     }
 
-    @Test
-    void shouldEndWhenTheConnectionFailsPermanently() throws Exception {
-        try (Connection connection = connect("prefetchMessages=1&resumeTimeoutMs=1")) {
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void shouldEndAfterTheResumeTimeout(int resumeForever) throws Exception {
+        try (Connection connection = connect("prefetchMessages=1&resumeTimeoutMs=1&resumeForever=" + resumeForever)) {
             addPage(true, false);
             addPage(true, false, 1);
             Enumeration<?> messages =

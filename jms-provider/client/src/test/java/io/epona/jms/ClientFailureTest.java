@@ -52,9 +52,8 @@ class ClientFailureTest {
     }
 
     private Connection connect() throws JMSException {
-        Connection connection = new EponaConnectionFactory(broker.uri("resumeForever=1"))
-                .with(runtime)
-                .createConnection();
+        Connection connection =
+                new EponaConnectionFactory(broker.uri()).with(runtime).createConnection();
         connection.setExceptionListener(e -> reported.add(e.getErrorCode()));
         return connection;
     }

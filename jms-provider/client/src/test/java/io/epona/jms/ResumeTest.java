@@ -39,7 +39,8 @@ class ResumeTest {
 
     @BeforeEach
     void open() throws JMSException {
-        connection = new EponaConnectionFactory(broker.uri("clientId=c&resumeTimeoutMs=300")).createConnection();
+        connection = new EponaConnectionFactory(broker.uri("clientId=c&resumeForever=0&resumeTimeoutMs=300"))
+                .createConnection();
         connection.setExceptionListener(e -> outcomes.add(e.getErrorCode()));
     }
 

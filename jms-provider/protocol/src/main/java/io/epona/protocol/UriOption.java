@@ -81,17 +81,17 @@ public enum UriOption {
     /** Whether the resume timeout fails only the calls, and not the connection. */
     RESUME_FOREVER(
             "resumeForever",
-            0,
+            1,
             0,
             1,
-            "1: after `resumeTimeoutMs` calls fail, but the client [keeps reconnecting](#replacing-failover)"),
-    /** Longest time to reconnect. */
+            "0: the connection [fails for good](#replacing-failover) after `resumeTimeoutMs`, instead of only its calls"),
+    /** Longest time that calls wait for a reconnect. */
     RESUME_TIMEOUT_MS(
             "resumeTimeoutMs",
             60_000,
             0,
             Integer.MAX_VALUE,
-            "how long the client keeps trying to reconnect; 0: forever"),
+            "how long calls wait while the client reconnects; 0: forever"),
     /** Longest time that a send waits for the broker to have room. */
     SEND_TIMEOUT_MS(
             "sendTimeoutMs", 30_000, 0, Integer.MAX_VALUE, "how long a send blocks under backpressure; 0: forever"),
@@ -176,7 +176,18 @@ public enum UriOption {
     public String setIn(String uri, int value) {
         Matcher present = Pattern.compile("(?<=[?&])" + key + "=[^&]*").matcher(uri);
         String option = key + "=" + value;
-        return present.find() ? present.replaceAll(option) : uri + (uri.contains("?") ? "&" : "?") + option;
+        String separator = !uri.contains("?") ? "?" : uri.endsWith("&") || uri.endsWith("?") ? "" : "&";
+        return present.find() ? present.replaceAll(option) : uri + separator + option;
+    }
+
+    /** Returns a URI in which this option has the value, unless the given one has set it. */
+    public String setDefaultIn(String uri, int value) {
+        return uri.contains("?" + key + "=") || uri.contains("&" + key + "=") ? uri : setIn(uri, value);
+    }
+
+    /** Returns the URI for a command or an administrator, whose connection by default ends with the resume timeout. */
+    public static String forTool(String uri) {
+        return RESUME_FOREVER.setDefaultIn(uri, 0);
     }
 
     static Optional<UriOption> named(String key) {

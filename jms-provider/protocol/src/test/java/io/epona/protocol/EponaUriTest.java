@@ -23,6 +23,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class EponaUriTest {
     @Test
+    void shouldResumeForeverByDefaultExceptInATool() {
+        assertEquals(1, EponaUri.parse("epona://a").option(UriOption.RESUME_FOREVER));
+        assertEquals("epona://a?resumeForever=0", UriOption.forTool("epona://a"));
+        assertEquals("epona://a?resumeForever=1", UriOption.forTool("epona://a?resumeForever=1"));
+    }
+
+    @Test
     void shouldReadHostsPortsAndOptions() {
         EponaUri uri = EponaUri.parse("epona://a:1,b,[::1]:65535,[fe80::2]?resumeTimeoutMs=0&clientId=me%20too");
 

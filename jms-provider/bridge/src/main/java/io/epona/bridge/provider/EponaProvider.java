@@ -60,6 +60,8 @@ record EponaProvider(ProviderSettings settings) implements Provider {
     public ProviderSession connect(boolean isXa, String clientId) throws JMSException {
         // A forced promotion may bring back prepared branches, which a flow recovers only when it connects again.
         String url = UriOption.REPORT_WARNINGS.setIn(UriOption.REPLACE_SUBSCRIPTIONS.setIn(settings.url(), 0), 1);
+        // A flow connects again by itself, and must not take an unreachable source for an empty one.
+        url = UriOption.forTool(url);
         EponaRuntime runtime = new EponaRuntime();
         Connection connection = isXa
                 ? new EponaXAConnectionFactory(url)

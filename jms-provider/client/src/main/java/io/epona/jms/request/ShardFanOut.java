@@ -19,6 +19,7 @@ import io.epona.jms.shard.ShardedSession;
 import io.epona.jms.shard.SlowChangeCheck;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.UriOption;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
@@ -70,7 +71,7 @@ public final class ShardFanOut implements AutoCloseable {
 
     private static EponaUri parse(String uri) {
         try {
-            return EponaUri.parse(uri);
+            return EponaUri.parse(UriOption.forTool(uri));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(ErrorCode.INVALID_URI.label() + " " + e.getMessage(), e);
         }

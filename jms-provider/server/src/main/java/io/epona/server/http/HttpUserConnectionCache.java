@@ -68,7 +68,7 @@ final class HttpUserConnectionCache implements AutoCloseable {
      * @param isRouting whether the login connects to all shards
      */
     HttpUserBrokerConnection acquire(String header, HttpPeer peer, boolean isRouting) throws HttpException {
-        String options = "?resumeTimeoutMs=1000&shardRouting=" + (isRouting ? "1" + shardTrust : "0");
+        String options = "?resumeForever=0&resumeTimeoutMs=1000&shardRouting=" + (isRouting ? "1" + shardTrust : "0");
         String credentials = header == null ? "" : header;
         if (credentials.isEmpty() && !peer.certificateNames().isEmpty()) {
             return acquire(List.of(peer, options), () -> connect(peer, options));

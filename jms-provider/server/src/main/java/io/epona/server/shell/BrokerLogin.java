@@ -17,7 +17,7 @@ public record BrokerLogin(EponaUri uri, String url, String user, String password
     /** @throws CommandFailedException if the URL is invalid */
     public static BrokerLogin of(String url, String user, String password) throws CommandFailedException {
         try {
-            return new BrokerLogin(EponaUri.parse(url), url, user, password);
+            return new BrokerLogin(EponaUri.parse(UriOption.forTool(url)), url, user, password);
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(
                     CliExitCode.USAGE, ErrorCode.INVALID_URI.label() + " " + CommandErrorReporter.cause(e), e);
@@ -35,10 +35,11 @@ public record BrokerLogin(EponaUri uri, String url, String user, String password
     }
 
     /**
-     * Opens a connection for a tool, on which the broker never replaces a durable subscription. The caller closes it.
+     * Opens a connection for a tool, on which the broker never replaces a durable subscription, and which fails after
+     * the resume timeout. The caller closes it.
      */
     public static Connection connect(String url, String user, String password) throws JMSException {
-        return new EponaConnectionFactory(withOptionOff(url, UriOption.REPLACE_SUBSCRIPTIONS))
+        return new EponaConnectionFactory(UriOption.forTool(withOptionOff(url, UriOption.REPLACE_SUBSCRIPTIONS)))
                 .createConnection(user, password);
     }
 

@@ -6,6 +6,7 @@ import io.epona.broker.site.link.RoleChange;
 import io.epona.broker.site.link.ShardedSiteAdmin;
 import io.epona.broker.site.link.SiteAdmin;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
 import io.epona.server.shell.BrokerLoginOptions;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandErrorReporter;
@@ -59,7 +60,7 @@ final class SiteOptions {
         }
         String password = login.password();
         try {
-            EponaUri uri = EponaUri.parse(login.url());
+            EponaUri uri = EponaUri.parse(UriOption.forTool(login.url()));
             return addresses(uri)
                     .map(addresses ->
                             new SiteEndpoint(addresses, uri.tls(), uri.loginMechanism(), login.user(), () -> password))

@@ -2,6 +2,7 @@ package io.epona.server.transaction;
 
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriOption;
 import io.epona.protocol.row.Row;
 import io.epona.protocol.wire.BranchVerb;
 import io.epona.server.shell.BrokerLoginOptions;
@@ -25,7 +26,7 @@ final class XaAdminCommandRunner {
     private XaAdminClient client() throws CommandFailedException, JMSException, IOException {
         String password = broker.password();
         try {
-            return XaAdminClient.of(EponaUri.parse(broker.url()), broker.user(), password);
+            return XaAdminClient.of(EponaUri.parse(UriOption.forTool(broker.url())), broker.user(), password);
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(CliExitCode.USAGE, CommandErrorReporter.cause(e), e);
         }

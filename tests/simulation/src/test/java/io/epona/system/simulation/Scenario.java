@@ -259,7 +259,7 @@ record Scenario(
     /** The URI of a shard, with these options besides the scenario's own. */
     String uri(int shard, String options) {
         return address(shard) + "?reportWarnings=1&heartbeatMs=" + heartbeatMs + "&resumeTimeoutMs=" + resumeTimeoutMs
-                + (has(Feature.RESUME_FOREVER) ? "&resumeForever=1" : "")
+                + (has(Feature.RESUME_FOREVER) ? "" : "&resumeForever=0")
                 + (has(Feature.SHARED_SOCKETS) ? "" : "&connectionsPerSocket=1") + options;
     }
 

@@ -259,7 +259,7 @@ class SilentSocketTest {
     @Test
     void shouldOutlastAPauseOfTheBrokerThatExceedsTheResumeTimeout() {
         world.run(() -> {
-            connect("?resumeTimeoutMs=5000");
+            connect("?resumeTimeoutMs=5000&resumeForever=0");
             world.broker().pause(ms(20_000));
 
             send(session, "once");

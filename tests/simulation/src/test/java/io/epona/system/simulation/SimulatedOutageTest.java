@@ -49,7 +49,7 @@ class SimulatedOutageTest {
     @Test
     void shouldFailCallsAndResumeConsumers() {
         world.run(() -> {
-            Connection connection = world.connectTo(URI + "?resumeForever=1&reportWarnings=1");
+            Connection connection = world.connectTo(URI + "?reportWarnings=1");
             connection.setExceptionListener(e -> errors.add(e.getErrorCode()));
             Session session = connection.createSession();
             MessageConsumer consumer = consumer(session);
@@ -71,7 +71,7 @@ class SimulatedOutageTest {
     @CsvSource({"true, 1, EPONA-4003", "true, 1000, EPONA-4003", "false, 1, EPONA-4001", "false, 1000, EPONA-4001"})
     void shouldForwardEachMessageOnce(boolean isCommitSent, int prefetch, String code) {
         world.run(() -> {
-            startForwarder("?resumeForever=1&prefetchMessages=" + prefetch, isCommitSent);
+            startForwarder("?prefetchMessages=" + prefetch, isCommitSent);
 
             assertAllForwarded();
             assertEquals(code, errors.get(0));

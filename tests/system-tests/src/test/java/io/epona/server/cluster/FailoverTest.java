@@ -163,7 +163,7 @@ class FailoverTest {
     void shouldNotDeliverUntilLeadershipIsConfirmed() throws Exception {
         InMemoryNodes.await(() -> nodes.node(0).serving().isPresent(), "node serves");
         String former = nodes.node(0).serving().orElseThrow().uri();
-        String options = "?prefetchMessages=0&resumeTimeoutMs=1000&requestTimeoutMs=1000";
+        String options = "?prefetchMessages=0&resumeForever=0&resumeTimeoutMs=1000&requestTimeoutMs=1000";
         try (JMSContext context = new EponaConnectionFactory(former + options).createContext()) {
             JMSConsumer consumer = context.createConsumer(context.createQueue("once"));
             context.createProducer().send(context.createQueue("once"), "1");

@@ -101,6 +101,7 @@ class CommitOutcomeTest {
 
     @Test
     void shouldReportNoCommitWhenTheConnectionHadFailedBefore() throws Exception {
+        factory = new EponaConnectionFactory(proxy.uri() + "?resumeTimeoutMs=1000&resumeForever=0");
         try (Connection connection = factory.createConnection();
                 Session session = connection.createSession(true, Session.SESSION_TRANSACTED)) {
             session.createProducer(session.createQueue("orders")).send(session.createMessage());

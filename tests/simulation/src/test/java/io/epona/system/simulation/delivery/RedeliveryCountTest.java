@@ -350,7 +350,7 @@ class RedeliveryCountTest {
     void shouldNotCountWhileAnotherBrokerIsUnreachable() {
         world.run(() -> {
             world.set(Jobs.NAME, "maxDeliveries", 2);
-            Connection target = world.connectTo(world.secondAddress() + "?resumeForever=1&resumeTimeoutMs=1000");
+            Connection target = world.connectTo(world.secondAddress() + "?resumeTimeoutMs=1000");
             Jobs.open(world, "").setMessageListener(Jobs.listener((number, job) -> {
                 try (Session session = target.createSession()) {
                     session.createProducer(session.createQueue("out")).send(job);

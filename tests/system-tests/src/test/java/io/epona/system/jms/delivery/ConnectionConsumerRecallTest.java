@@ -89,8 +89,8 @@ class ConnectionConsumerRecallTest extends JmsTest {
         CountDownLatch failed = new CountDownLatch(1);
         heard.clear();
         try (FrameProxy proxy = new FrameProxy(URI.create(uri()).getPort());
-                Connection connection =
-                        new EponaConnectionFactory(proxy.uri() + "?resumeTimeoutMs=50").createConnection();
+                Connection connection = new EponaConnectionFactory(proxy.uri() + "?resumeForever=0&resumeTimeoutMs=50")
+                        .createConnection();
                 TestServerSessionPool pool = pool(connection, Session.CLIENT_ACKNOWLEDGE, sessionCount)) {
             ServerSessionPool busy = () -> {
                 idle.acquireUninterruptibly();

@@ -103,7 +103,7 @@ class ExternalBodyTest extends DamagedJournalTest {
         JMSContext slow;
         CompletableFuture<Void> sending;
         try (SlowLink link = new SlowLink(URI.create(uri()).getPort(), Protocol.VERSION, 2 * MIB)) {
-            slow = new EponaConnectionFactory("epona://127.0.0.1:" + link.port() + "?resumeTimeoutMs=1")
+            slow = new EponaConnectionFactory("epona://127.0.0.1:" + link.port() + "?resumeForever=0&resumeTimeoutMs=1")
                     .createContext();
             sending = CompletableFuture.runAsync(() -> slow.createProducer().send(slow.createQueue("q"), body));
             assertTrue(ConditionPoller.await(() -> DiskDamage.isWritten(directory, VICTIM), LONG_TIMEOUT_MS));

@@ -250,7 +250,7 @@ class ShardOutageTest extends ShardedJmsTest {
 
     @Test
     void shouldFailTheConnectionOnceAllShardsAreOverdue() throws Exception {
-        Session session = connect(uri(0) + SHORT_OUTAGE).createSession();
+        Session session = connect(uri(0) + SHORT_OUTAGE + "&resumeForever=0").createSession();
         MessageConsumer consumer = session.createConsumer(LOCAL);
 
         stop(0);

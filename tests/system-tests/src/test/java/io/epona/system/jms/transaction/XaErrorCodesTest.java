@@ -65,7 +65,8 @@ class XaErrorCodesTest extends XaTest {
     void shouldReportALostConnection() throws Exception {
         Xid xid = newXid();
         resource.start(xid, XAResource.TMNOFLAGS);
-        XAConnection lost = new EponaXAConnectionFactory(proxy.uri() + "?resumeTimeoutMs=200&connectTimeoutMs=200")
+        XAConnection lost = new EponaXAConnectionFactory(
+                        proxy.uri() + "?resumeForever=0&resumeTimeoutMs=200&connectTimeoutMs=200")
                 .createXAConnection();
         XASession lostSession = openThroughProxy(lost);
         lostSession.getXAResource().start(xid, XAResource.TMJOIN);

@@ -212,7 +212,8 @@ class XaOutageTest extends XaTest {
     /** Does part of a branch's work, and then fails permanently. */
     private XAResource workAndFail(Xid xid, int startFlags) throws Exception {
         CountDownLatch failed = new CountDownLatch(1);
-        XAConnection lost = new EponaXAConnectionFactory(proxy.uri() + "?resumeTimeoutMs=200&connectTimeoutMs=200")
+        XAConnection lost = new EponaXAConnectionFactory(
+                        proxy.uri() + "?resumeForever=0&resumeTimeoutMs=200&connectTimeoutMs=200")
                 .createXAConnection();
         lost.setExceptionListener(e -> failed.countDown());
         XASession lostSession = lost.createXASession();
