@@ -85,6 +85,8 @@ public enum ErrorCode {
     SUBSCRIPTION_MISMATCH(3005),
     /** The broker has closed a connection or an AMQP link, because a consumer exceeded the acknowledgement timeout. */
     CONSUMER_TIMED_OUT(3006),
+    /** A non-durable subscription was lost and created again, so its consumer may have missed messages. */
+    SUBSCRIPTION_INTERRUPTED(3007),
 
     /** The transaction was rolled back. */
     TRANSACTION_ROLLED_BACK(4001),

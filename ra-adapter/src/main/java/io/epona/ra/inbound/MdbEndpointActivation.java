@@ -2,6 +2,7 @@ package io.epona.ra.inbound;
 
 import io.epona.jms.EponaRuntime;
 import io.epona.logging.AsyncLogger;
+import io.epona.protocol.ErrorCode;
 import io.epona.protocol.loop.SharedDaemonThreadFactory;
 import io.epona.ra.config.ConnectionParameters;
 import io.epona.ra.recovery.MdbXaResourceFactory;
@@ -205,7 +206,12 @@ public final class MdbEndpointActivation {
                 .xaFactory(runtime)
                 .createXAConnection();
         XAConnection connected = connection;
-        connection.setExceptionListener(failure -> runInNewThread(() -> reopen(connected, failure)));
+        connection.setExceptionListener(failure -> {
+            // The subscriber receives again, and a new connection would only make it miss more.
+            if (!ErrorCode.SUBSCRIPTION_INTERRUPTED.label().equals(failure.getErrorCode())) {
+                runInNewThread(() -> reopen(connected, failure));
+            }
+        });
         connection.start();
     }
 

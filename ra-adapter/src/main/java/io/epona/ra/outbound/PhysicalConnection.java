@@ -4,6 +4,7 @@ import io.epona.jms.PoolableXAContext;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
+import io.epona.protocol.ErrorCode;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
@@ -83,16 +84,19 @@ final class PhysicalConnection {
             context.setAutoStart(false);
             hasClientId = context.getClientID() != null;
             resource = wrapper.apply(context.getXAResource());
-            context.setExceptionListener(this::fail);
+            context.setExceptionListener(this::onException);
         } catch (JMSRuntimeException e) {
             close(context);
             throw e;
         }
     }
 
-    private void fail(JMSException cause) {
-        isBroken = true;
-        onFailure.accept(cause);
+    private void onException(JMSException cause) {
+        // After that error, the connection and its subscriber go on.
+        if (!ErrorCode.SUBSCRIPTION_INTERRUPTED.label().equals(cause.getErrorCode())) {
+            isBroken = true;
+            onFailure.accept(cause);
+        }
     }
 
     boolean hasFailed() {

@@ -277,7 +277,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
                 routingTable.sessions().forEach(session -> session.events().onForcedPromotion());
                 listener.onWarning(loss.toException());
             }
-            resumer.begin(isSameIncarnation, absentMs);
+            resumer.begin(isSameIncarnation, welcome.resumed() == 1, absentMs);
             checkResumed();
         }
     }
@@ -338,6 +338,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
                         reconnects.lostForMs());
             }
             reconnects.onLive();
+            resumer.reportInterruptions();
             shards.onAttemptEnded(true);
         }
     }

@@ -11,6 +11,9 @@ public interface ConnectionListener {
     /** The broker has closed a consumer, which gets no more messages. The caller has logged it. */
     default void onConsumerClosed(JMSException failure) {}
 
+    /** Non-durable subscribers may have missed messages, and receive again. The caller has logged it. */
+    default void onSubscriptionInterrupted(JMSException gap) {}
+
     /** Reports an error that leaves the connection usable. The caller has logged it. */
     default void onWarning(JMSException warning) {}
 }

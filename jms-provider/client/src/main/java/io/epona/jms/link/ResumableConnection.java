@@ -95,7 +95,7 @@ public final class ResumableConnection implements XaSessionTransport {
                 scope,
                 writer,
                 routingTable,
-                new ConnectionResumer(writer, routingTable, temporaryNames, consumerHistory),
+                new ConnectionResumer(writer, routingTable, temporaryNames, consumerHistory, listener),
                 shards,
                 listener);
         loop.failures().watch(failureWatcher);

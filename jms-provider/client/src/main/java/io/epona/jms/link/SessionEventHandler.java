@@ -12,6 +12,7 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.wire.SessionOpenedDecoder;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Applies connection events and broker responses to a session. Event loop; takes the session lock. */
@@ -102,6 +103,11 @@ final class SessionEventHandler {
     /** See {@link SessionOpener#onRestartFound}. */
     void onRestartFound(long absentMs) {
         locked(() -> opener.onRestartFound(absentMs));
+    }
+
+    /** Adds the {@linkplain SessionOpener#nonDurableTopics topics of its non-durable subscribers}. */
+    void addNonDurableTopicsTo(Set<String> topics) {
+        locked(() -> topics.addAll(opener.nonDurableTopics()));
     }
 
     /** See {@link SessionOpener#onForcedPromotion}. */

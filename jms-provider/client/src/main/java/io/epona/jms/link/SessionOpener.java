@@ -80,6 +80,11 @@ final class SessionOpener {
         branches.onForcedPromotion();
     }
 
+    /** See {@link ConsumerOpener#nonDurableTopics}. */
+    List<String> nonDurableTopics() {
+        return requests.isSealed() ? List.of() : consumers.nonDurableTopics();
+    }
+
     /** Precedes {@link #reopen} if the broker has restarted during an absence of at most this length. */
     void onRestartFound(long absentMs) {
         if (sends.mayBeForgotten(absentMs)) {

@@ -6,6 +6,7 @@ import io.epona.jms.session.RequestsAwaitingResponse;
 import io.epona.jms.session.SessionLock;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.wire.DestinationKind;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -91,6 +92,17 @@ public final class ConsumerOpener {
                 loseAll(consumer);
             }
         }
+    }
+
+    /** The topics of the open non-durable subscribers that a broker has known. */
+    public List<String> nonDurableTopics() {
+        return consumers.all().stream()
+                .filter(each -> each.state() == ClientConsumer.State.OPEN && each.failure() == null)
+                .filter(each -> each.openRequest() != null)
+                .map(ClientConsumer::spec)
+                .filter(spec -> spec.kind() == DestinationKind.TOPIC && !spec.survivesRestart())
+                .map(ConsumerDestinationSpec::destination)
+                .toList();
     }
 
     private void loseAll(ClientConsumer consumer) {
