@@ -93,7 +93,6 @@ class ResumeSimulationTest {
                 }
             } else if (chance < 400) {
                 client.carry();
-                client.succeed(clients);
                 broker.cycle();
             } else if (chance < 700) {
                 client.read();

@@ -176,7 +176,8 @@ class ResumeUnacknowledgedWireTest {
     @Test
     void shouldAcceptClaimedDeliveriesAfterARestart() throws Exception {
         restart();
-        waitWithAnother();
+        other = connect(1234, Protocol.VERSION, false);
+        other.openQueueConsumer(1, 1, "orders").credit(1, 10);
         resume();
         open(4, 1);
         name(3, 4);
@@ -184,6 +185,7 @@ class ResumeUnacknowledgedWireTest {
         assertEquals(List.of(), opened());
         client.resumeComplete();
 
+        other.read(ConsumerOpenedDecoder.TEMPLATE_ID);
         assertEquals(2, next(other));
         client.acknowledge(1, 1, 1, 1, COUNT).askConfirmed(1, 1).read(AcknowledgeConfirmedDecoder.TEMPLATE_ID);
         client.send(1, COUNT + 1, false, "orders", "m" + (COUNT + 1));

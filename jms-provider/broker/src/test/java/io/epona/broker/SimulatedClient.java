@@ -37,8 +37,6 @@ final class SimulatedClient {
     private boolean isOpen;
     private boolean isResumed;
     private int requestCount = 1_000;
-    /** Whether the running broker may have read the client's {@code Hello}. */
-    private boolean hasMetBroker;
 
     SimulatedClient(SimulatedCore broker, MessageLedger ledger, Random random, long id) {
         this.broker = broker;
@@ -118,7 +116,6 @@ final class SimulatedClient {
     /** Called when the broker crashes. The resume of a late session may not be durable. */
     void loseBroker() {
         lose();
-        hasMetBroker = false;
         sessions.stream().filter(SimulatedSession::isLate).forEach(SimulatedSession::endGracePeriod);
     }
 
@@ -135,30 +132,8 @@ final class SimulatedClient {
         }
     }
 
-    /**
-     * Called when the broker has read some of this client's frames. A new client's consumer ends the grace period of
-     * the disconnected sessions that have its source, unless it has a live competitor. Their clients' other sessions
-     * keep their messages, and so does a client that has yet to resume after a restart.
-     */
-    void succeed(List<SimulatedClient> clients) {
-        if (isResumed || isOpen) {
-            return;
-        }
-        for (SimulatedSession session : sessions) {
-            List<SimulatedSession> others = clients.stream()
-                    .filter(other -> other != this && other.hasMetBroker)
-                    .flatMap(other -> other.sessions.stream())
-                    .filter(other -> other.source().equals(session.source()))
-                    .toList();
-            if (others.stream().noneMatch(SimulatedSession::isServed)) {
-                others.forEach(SimulatedSession::endGracePeriod);
-            }
-        }
-    }
-
     /** Passes some of the client's frames to the broker. */
     void carry() {
-        hasMetBroker = true;
         for (int i = random.nextInt(10); i > 0 && socket.carry(); i--) {
             // Continue with the next frame.
         }

@@ -47,7 +47,8 @@ final class ClientResumeGracePeriod {
         connections.redeliveryFlags().recover(followsForcedPromotion);
         for (MessageQueue queue : destinations.durableQueues()) {
             if (!queue.awaitedHolders().isEmpty()) {
-                queue.awaitedHolders().setLastNumberBeforeRestart(lastNumber);
+                queue.awaitedHolders()
+                        .onRestart(lastNumber, connections.predecessors().onRestart(queue));
                 queues.add(queue);
             }
         }

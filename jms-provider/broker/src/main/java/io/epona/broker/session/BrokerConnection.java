@@ -22,7 +22,6 @@ import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Collection;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -42,7 +41,6 @@ public final class BrokerConnection implements SendingClient {
     private final Int2ObjectHashMap<BrokerSession> sessions = new Int2ObjectHashMap<>();
     private final ConsumedQueueRecorder consumedQueues;
     private final ConsumerRegistry consumers;
-    private final NewcomerStatus newcomerStatus;
     private final Set<OwnedTemporaryDestination> temporaries = new LinkedHashSet<>();
 
     private final SessionPermits permits = new SessionPermits(this::admitInAdvance);
@@ -67,7 +65,6 @@ public final class BrokerConnection implements SendingClient {
             CurrentConnectionSocket socket,
             ConnectionAuthorizer authorizer,
             ConsumedQueueRecorder consumedQueues,
-            NewcomerStatus newcomerStatus,
             AllConnectionsTotals totals,
             SessionFactory sessionFactory,
             AbandonedSubscribers abandoned,
@@ -80,7 +77,6 @@ public final class BrokerConnection implements SendingClient {
         this.socket = socket;
         this.authorizer = authorizer;
         this.consumedQueues = consumedQueues;
-        this.newcomerStatus = newcomerStatus;
         this.totals = totals;
         this.sessionFactory = sessionFactory;
         this.subscriptionScope = sender.clientId();
@@ -237,10 +233,6 @@ public final class BrokerConnection implements SendingClient {
         return consumedQueues;
     }
 
-    public NewcomerStatus newcomerStatus() {
-        return newcomerStatus;
-    }
-
     /** Returns the client's permissions. */
     @Override
     public ConnectionAuthorizer authorizer() {
@@ -373,7 +365,6 @@ public final class BrokerConnection implements SendingClient {
     void attach(ClientSocket newPeer, String newName, boolean isResume) {
         isResuming = isResume;
         permits.clear();
-        consumedQueues.onNewSocket();
         socket.attach(newPeer, newName);
         consumers.isolationTurn().onNewSocket();
     }
@@ -488,41 +479,15 @@ public final class BrokerConnection implements SendingClient {
     void close(boolean isOrderly) {
         socket.detach();
         promotions.onClosed(id(), isOrderly);
-        beginRelease(isOrderly);
-        for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
-            releaseSession(session, !isOrderly || isGateway());
-            if (isOrderly || isGateway()) {
-                session.forgetProducer();
-            }
-        }
-        consumedQueues.recordDetachments();
-    }
-
-    private void beginRelease(boolean isOrderly) {
-        consumedQueues.beginRelease(isOrderly);
+        consumedQueues.onConnectionClosing(isOrderly);
         if (!isOrderly && !isGateway() && !consumers.sharedNonDurable().isEmpty()) {
             abandoned.add(id(), consumers.sharedNonDurable());
         }
         consumers.onEnding();
-    }
-
-    /**
-     * Ends the grace period of a detached connection for one queue, and discards the open work of the sessions that
-     * consume it or hold its messages in an XA branch. The journal records a reservation by connection and queue, so
-     * nothing of the connection may go on holding that queue's messages. Its consumers of other sources stay.
-     */
-    void abandon(MessageQueue queue) {
-        assert clientSocket() == null;
-        beginRelease(false);
         for (BrokerSession session : sessions.values().toArray(new BrokerSession[0])) {
-            List<BrokerConsumer> ending = session.consumersOf(queue);
-            ending.forEach(consumer -> consumers.closeAndRequeue(consumer, true));
-            if (ending.isEmpty() && !session.acknowledger().holdsInBranch(queue)) {
-                continue;
-            } else if (session.consumers().isEmpty()) {
-                releaseSession(session, true);
-            } else {
-                session.discardOpenWork();
+            releaseSession(session, !isOrderly || isGateway());
+            if (isOrderly || isGateway()) {
+                session.forgetProducer();
             }
         }
         consumedQueues.recordDetachments();

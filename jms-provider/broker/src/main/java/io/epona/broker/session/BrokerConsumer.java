@@ -1,6 +1,5 @@
 package io.epona.broker.session;
 
-import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.TemporaryDestinations;
 import io.epona.broker.destination.delivery.ConsumerProgress;
 import io.epona.broker.destination.delivery.DeliveryRateLimiter;
@@ -47,7 +46,9 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     private final NonDurableSubscription subscription;
 
     private final boolean isLoaded;
-    private final String selector;
+    /** A loaded consumer has that of its source. */
+    private final PredecessorWait predecessorWait;
+
     private final long sinceMs;
 
     /** Tracks the unacknowledged deliveries that a resuming client claims. */
@@ -80,6 +81,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             BrokerConnection connection,
             int number,
             ConsumerSource source,
+            PredecessorWait predecessorWait,
             long sinceMs,
             DeliveryScheduler deliveries,
             MessageStageLatencies stages,
@@ -103,7 +105,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         this.subscription = source.subscription();
         this.consumer = new QueueConsumer(source.queue(), this, source.filter());
         this.isLoaded = false;
-        this.selector = SelectorTextParser.text(source.selector());
+        this.predecessorWait = predecessorWait;
         this.sinceMs = sinceMs;
         source.queue().attach(consumer);
         if (subscription != null) {
@@ -131,7 +133,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         this.subscription = source.subscription;
         this.consumer = new QueueConsumer(source.queue(), this);
         this.isLoaded = true;
-        this.selector = source.selector;
+        this.predecessorWait = source.predecessorWait;
         this.sinceMs = source.sinceMs;
         this.isClosed = true;
         if (subscription != null) {
@@ -175,7 +177,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
 
     /** Returns the empty string if there is no selector. */
     String selector() {
-        return selector;
+        return predecessorWait.selection().selector();
     }
 
     long prefetchedCount() {
@@ -231,14 +233,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         lastReplacedId = consumer.firstInFlight(lastReplacedId + 1);
     }
 
-    /** Whether its client has a socket. */
-    boolean isLive() {
-        return connection.clientSocket() != null;
-    }
-
-    /** Whether it reads a non-durable subscription, which ends with its last consumer. */
-    boolean isNonDurableSubscriber() {
-        return subscription != null;
+    PredecessorWait predecessorWait() {
+        return predecessorWait;
     }
 
     ResumedDeliveryClaims claims() {
@@ -485,6 +481,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
             return;
         }
         isClosed = true;
+        predecessorWait.onClosed();
         consumer.queue().detach(consumer);
         if (deliveredTo != Long.MAX_VALUE) {
             requeue(deliveredTo + 1, Long.MAX_VALUE, RedeliveryCause.UNSEEN);

@@ -1,5 +1,6 @@
 package io.epona.broker.session;
 
+import io.epona.broker.destination.SelectorTextParser;
 import io.epona.broker.destination.delivery.DeliveryRateLimiter;
 import io.epona.broker.destination.delivery.DeliveryReader;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
@@ -8,6 +9,7 @@ import io.epona.broker.destination.delivery.ExpiredMessageHandler;
 import io.epona.broker.destination.delivery.RedeliveryHandler;
 import io.epona.broker.destination.flow.ConsumerBackpressure;
 import io.epona.broker.runtime.MessageStageLatencies;
+import io.epona.broker.session.Predecessors.Selection;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import org.agrona.concurrent.EpochClock;
 
@@ -47,7 +49,13 @@ public final class BrokerConsumerFactory {
         this.clock = clock;
     }
 
-    BrokerConsumer create(BrokerConnection connection, BrokerSession session, int number, ConsumerSource source) {
+    BrokerConsumer create(
+            BrokerConnection connection,
+            BrokerSession session,
+            int number,
+            ConsumerSource source,
+            Predecessors predecessors) {
+        Selection selection = new Selection(source.queue(), SelectorTextParser.text(source.selector()));
         DeliveryWriter writer = new DeliveryWriter(
                 connection.socket(), connection::describeClient, number, deliveries, reader, trace, frames);
         return new BrokerConsumer(
@@ -55,6 +63,7 @@ public final class BrokerConsumerFactory {
                 connection,
                 number,
                 source,
+                new PredecessorWait(predecessors, selection),
                 clock.time(),
                 deliveries,
                 stages,

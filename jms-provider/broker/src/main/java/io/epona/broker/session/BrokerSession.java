@@ -14,8 +14,8 @@ import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaParticipantSession;
 import io.epona.protocol.Protocol;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
-import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The broker's side of a JMS session: its producer identity, consumers and open transaction. Event loop only.
@@ -149,36 +149,22 @@ public final class BrokerSession implements XaParticipantSession {
         return acknowledger.consumers();
     }
 
-    /** Returns the consumers of one queue, including closed ones that have unsettled deliveries. */
-    List<BrokerConsumer> consumersOf(MessageQueue queue) {
-        return consumers().values().stream()
-                .filter(each -> each.queue() == queue)
-                .toList();
+    /** The queues of which its unprepared XA branches hold messages. */
+    Stream<MessageQueue> queuesInBranches() {
+        return branches.unpreparedOf(this).stream().flatMap(branch -> branch.work().consumed().keySet().stream());
     }
 
     /** Opens the session, or reopens it after a resume. The client then resends everything unconfirmed. */
     void open(int newGeneration, long sendTimeoutMs) {
         generation = newGeneration;
         transaction.clear();
-        interruptBranch();
+        if (association != null) {
+            consumers().values().forEach(consumer -> consumer.claims().onBranchInterrupted());
+        }
         branches.onReopened(this);
         confirmer.adoptProducer();
         blocked.begin(sendTimeoutMs);
         sendPipeline.onOpen();
-    }
-
-    private void interruptBranch() {
-        if (association != null) {
-            consumers().values().forEach(consumer -> consumer.claims().onBranchInterrupted());
-        }
-    }
-
-    /** Discards the transaction, the unprepared branches and what is blocked. A client that resumes resends them. */
-    void discardOpenWork() {
-        transaction.clear();
-        interruptBranch();
-        branches.onEnded(this);
-        blocked.clear();
     }
 
     /** Responds to the request that opened the session, with its first credit and this many {@link SessionPermits}. */

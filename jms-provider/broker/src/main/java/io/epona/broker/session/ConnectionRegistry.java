@@ -68,6 +68,7 @@ public final class ConnectionRegistry implements JournaledState {
     private final AbandonedSubscribers abandoned;
     private final PromotionGuard promotions;
     private final QuotaAccounts quotaAccounts;
+    private final Predecessors predecessors;
     private final Map<String, BrokerConnection> byClientId = new HashMap<>();
     private final NavigableMap<Integer, BrokerConnection> byNumber = new TreeMap<>();
     private final Map<BrokerConnection, BrokerEventLoop.Timer> graceTimers = new LinkedHashMap<>();
@@ -105,12 +106,17 @@ public final class ConnectionRegistry implements JournaledState {
         this.sessionFactory = sessionFactory;
         this.totals = new AllConnectionsTotals(this::slowestAt, heap, loop::nanoTime);
         this.flags = flags;
+        this.predecessors = new Predecessors(loop);
         this.quotaAccounts =
                 new QuotaAccounts(access, loop, destinations.creators().counts());
     }
 
     public QuotaAccounts quotaAccounts() {
         return quotaAccounts;
+    }
+
+    public Predecessors predecessors() {
+        return predecessors;
     }
 
     public PromotionGuard promotions() {
@@ -245,7 +251,6 @@ public final class ConnectionRegistry implements JournaledState {
                 new ConnectionAuthorizer(
                         access, heap, effects.reserve(), shards, destinations.addresses(), user, quotas, socket),
                 new ConsumedQueueRecorder(socket.isGateway() ? id.asGateway() : id, flags, effects, destinations, loop),
-                new NewcomerStatus(loop::nanoTime, settings.resumeGraceMs()),
                 totals,
                 sessionFactory,
                 abandoned,
@@ -342,6 +347,7 @@ public final class ConnectionRegistry implements JournaledState {
                 clientSocket.remoteAddress(),
                 graceMs);
         graceTimers.put(connection, loop.schedule(graceMs, () -> abandon(connection)));
+        connection.consumers().onLost(predecessors, () -> abandon(connection));
     }
 
     private void abandon(BrokerConnection connection) {
@@ -419,11 +425,6 @@ public final class ConnectionRegistry implements JournaledState {
     /** Returns the number of connections, including detached ones. */
     public int count() {
         return byId.size();
-    }
-
-    /** Returns the connections that are within their grace period. */
-    Collection<BrokerConnection> detached() {
-        return graceTimers.keySet();
     }
 
     /** Returns the number of detached connections that may still resume. */

@@ -60,7 +60,7 @@ public final class ConsumedQueueRecorder {
      */
     private final Set<MessageQueue> claimedForBranches = new HashSet<>();
 
-    /** Whether the broker has closed the consumers without the client's knowledge. */
+    /** Whether the broker has closed the connection without the client's knowledge. */
     private boolean isAbandoned;
 
     ConsumedQueueRecorder(
@@ -192,16 +192,8 @@ public final class ConsumedQueueRecorder {
         }
     }
 
-    void onNewSocket() {
-        isAbandoned = false;
-    }
-
-    /**
-     * Called before all consumers of one durable queue, or of all, are closed.
-     *
-     * @param isOrderly whether the client closed the connection itself
-     */
-    void beginRelease(boolean isOrderly) {
+    /** @param isOrderly whether the client closed the connection itself */
+    void onConnectionClosing(boolean isOrderly) {
         isAbandoned = !isOrderly;
         List.copyOf(lingering.keySet()).forEach(this::leave);
         recordDetachments();

@@ -5,6 +5,8 @@ import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.session.Predecessors.Absence;
+import io.epona.broker.session.Predecessors.Selection;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.users.Quota;
 import io.epona.protocol.ErrorCode;
@@ -41,6 +43,9 @@ public final class ConsumerRegistry {
     /** The responses to the polls that wait for room in the socket. */
     private final Map<BrokerConsumer, Runnable> deferredPolls = new LinkedHashMap<>();
 
+    /** Null unless the client has lost its socket, and has not resumed yet. */
+    private Absence absence;
+
     private long rolledBackMs;
     private boolean hadSeveralInWork;
 
@@ -62,8 +67,32 @@ public final class ConsumerRegistry {
         connection.write(socket -> BrokerFrameEncoder.requestIsolation(socket, hasEnded));
     }
 
+    /** Called when the grace period begins. A branch does not know the selectors with which it has received. */
+    void onLost(Predecessors predecessors, Runnable endGracePeriod) {
+        Set<Selection> held = new LinkedHashSet<>();
+        for (BrokerConsumer consumer : consumers.values()) {
+            consumer.predecessorWait().onDisconnected();
+            if (consumer.queueConsumer().holdsMessagesOrGroups()) {
+                held.add(consumer.predecessorWait().selection());
+            }
+        }
+        for (BrokerSession session : connection.sessions()) {
+            session.queuesInBranches().forEach(queue -> held.add(new Selection(queue, "")));
+        }
+        endAbsence();
+        absence = predecessors.onLost(held, endGracePeriod);
+    }
+
+    private void endAbsence() {
+        if (absence != null) {
+            absence.end();
+            absence = null;
+        }
+    }
+
     /** Called when the connection ends, before its consumers are closed one by one. */
     void onEnding() {
+        endAbsence();
         hadSeveralInWork = consumers.values().stream()
                         .map(BrokerConsumer::queueConsumer)
                         .filter(each -> each.inFlightCount() > 0 && !each.isLoading())
@@ -162,7 +191,6 @@ public final class ConsumerRegistry {
             connection.quotas().add(Quota.CONSUMERS, -1);
             if (consumer.queue().isDurable()) {
                 consumersByQueue.decrementAndGet(consumer.queue().number());
-                connection.newcomerStatus().onConsumerClosed(consumer.queue());
             }
         }
         removeIfSettled(consumer);
@@ -272,6 +300,7 @@ public final class ConsumerRegistry {
 
     /** Closes the consumers that the client has not reopened on its new socket, and keeps the others attached. */
     void finishResume() {
+        endAbsence();
         for (BrokerConsumer consumer : consumers.values().toArray(new BrokerConsumer[0])) {
             if (consumer.generation() != connection.generation()) {
                 closeAndRequeue(consumer, false);

@@ -106,6 +106,7 @@ public final class ConsumerRequestHandler {
                     ErrorCode.PROTOCOL_VIOLATION, "consumer number in use: consumer=" + request.consumer());
         }
         BrokerConsumer consumer = known != null ? known : add(connection, session, request);
+        consumer.predecessorWait().onOpened();
         long nextDeliveryId = Math.max(1, request.nextDeliveryId());
         if (nextDeliveryId > MAX_DELIVERY_ID) {
             throw new ProtocolViolationException(
@@ -130,7 +131,7 @@ public final class ConsumerRequestHandler {
         long settledTo = request.settledTo() < 0 && known != null ? nextDeliveryId : request.settledTo();
         consumer.claims()
                 .begin(request.request(), nextDeliveryId, countHeld(request, held), hasReservationEnded, settledTo);
-        claim(connection, consumer, held);
+        claim(connection, consumer, held, request.isResumed() || connection.isResuming());
     }
 
     private static long countHeld(OpenRequest request, List<Claim> held) {
@@ -155,10 +156,10 @@ public final class ConsumerRequestHandler {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "consumer is not being opened: consumer=" + number);
         }
-        claim(connection, consumer, held);
+        claim(connection, consumer, held, true);
     }
 
-    private void claim(BrokerConnection connection, BrokerConsumer consumer, List<Claim> held) {
+    private void claim(BrokerConnection connection, BrokerConsumer consumer, List<Claim> held, boolean isInResume) {
         BrokerSession session = consumer.session();
         LongArrayList rejected = new LongArrayList();
         for (Claim claim : held) {
@@ -180,7 +181,11 @@ public final class ConsumerRequestHandler {
                     && connection.hasLostSharedDeliveries()) {
                 rejected.addLong(Protocol.ALL_DELIVERIES);
             }
-            respond(connection, consumer, rejected);
+            if (consumer.predecessorWait().isWaiting()) {
+                respondToWaiting(connection, consumer, rejected, isInResume);
+            } else {
+                respond(connection, consumer, rejected);
+            }
         } else if (!rejected.isEmpty()) {
             responses.frames().heldRefused(connection.clientSocket(), consumer.number(), rejected);
         }
@@ -218,6 +223,27 @@ public final class ConsumerRequestHandler {
                 consumer.activate();
             }
         });
+    }
+
+    /**
+     * The opening returns when the wait is over. In a resume only the deliveries and polls wait, since the client needs
+     * the response to go on, and other consumers may be waiting for that client.
+     */
+    private void respondToWaiting(
+            BrokerConnection connection, BrokerConsumer consumer, LongArrayList rejected, boolean isInResume) {
+        int generation = consumer.generation();
+        if (isInResume) {
+            consumer.session().afterDurable(socket -> sendOpened(connection, consumer, rejected));
+        }
+        consumer.predecessorWait()
+                .then(() -> consumer.session().afterDurable(socket -> {
+                    if (connection.generation() == generation) {
+                        if (!isInResume) {
+                            sendOpened(connection, consumer, rejected);
+                        }
+                        consumer.activate();
+                    }
+                }));
     }
 
     private void sendOpened(BrokerConnection connection, BrokerConsumer consumer, LongArrayList rejected) {
@@ -270,7 +296,9 @@ public final class ConsumerRequestHandler {
                 responses.done(connection, request);
             }
         };
-        if (consumer.isActive() && !PendingGroupReleases.hasAny(consumer.queue())) {
+        if (consumer.predecessorWait().isWaiting()) {
+            consumer.predecessorWait().then(() -> responses.whenDurable(() -> poll(consumer, respond)));
+        } else if (consumer.isActive() && !PendingGroupReleases.hasAny(consumer.queue())) {
             poll(consumer, respond);
         } else {
             // The consumer becomes active, and those groups are released, once everything appended so far is durable.
@@ -293,11 +321,9 @@ public final class ConsumerRequestHandler {
                         .properties(name.destination(), name.isTopic())
                         .isExclusive());
         source.queue().setStickyGroups(destinations.policies().hasStickyGroups(name));
-        BrokerConsumer consumer = factory.create(connection, session, request.consumer(), source);
+        BrokerConsumer consumer =
+                factory.create(connection, session, request.consumer(), source, connections.predecessors());
         connection.consumers().add(consumer, request.isResumed());
-        if (!connection.isResuming() && destinations.shards().mayEndGracePeriodEarly()) {
-            ConsumerSuccession.onOpened(connection, consumer, connections.detached());
-        }
         return consumer;
     }
 

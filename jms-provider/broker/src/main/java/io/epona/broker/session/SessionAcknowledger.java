@@ -12,9 +12,6 @@ import io.epona.broker.transaction.XaBranchWork;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * Settles the deliveries of one session: acknowledges them, requeues them or moves them to an XA branch. Event loop
@@ -27,17 +24,12 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
     private final JournalEffectWriter effects;
     private final MessageRemover removal;
     private final LongArrayList removed = new LongArrayList();
-    /** The number of delivery ranges that the session has moved to branches that are still unprepared. */
-    private final Map<RangeSource, Integer> rangesInBranches = new HashMap<>();
 
     /** Counts for the range that a transaction is removing. */
     private long nonPersistentCount;
 
     /** Whether the last commit has failed under backpressure, and its rollback is still to come. */
     private boolean isCommitBlocked;
-
-    /** The queue and selector of the consumer that received a delivery range, which may have closed since. */
-    private record RangeSource(MessageQueue queue, String selector) {}
 
     SessionAcknowledger(
             ConsumerRegistry connectionConsumers,
@@ -129,23 +121,8 @@ public final class SessionAcknowledger implements LocalTransactionCommitter.Unac
             }
             consumer.takeInFlight(range.from(), range.to(), (chunk, index) -> work.addConsumed(queue, chunk, index));
             work.addAttachment(connectionConsumers.keepAttached(queue));
-            RangeSource source = new RangeSource(queue, consumer.selector());
-            rangesInBranches.merge(source, 1, Integer::sum);
-            work.addAttachment(() -> rangesInBranches.compute(source, (key, count) -> count == 1 ? null : count - 1));
             connectionConsumers.removeIfSettled(consumer);
         }
-    }
-
-    /** Whether an unprepared XA branch holds messages that the session has received from this queue. */
-    boolean holdsInBranch(MessageQueue queue) {
-        return selectorsInBranches(queue).findAny().isPresent();
-    }
-
-    /** Returns the selectors with which the session has received the queue's messages in unprepared branches. */
-    Stream<String> selectorsInBranches(MessageQueue queue) {
-        return rangesInBranches.keySet().stream()
-                .filter(source -> source.queue() == queue)
-                .map(RangeSource::selector);
     }
 
     /** Requeues messages that were delivered to the application. */

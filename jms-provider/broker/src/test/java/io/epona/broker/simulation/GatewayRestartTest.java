@@ -32,15 +32,17 @@ class GatewayRestartTest {
 
     /** Client 0 uses a gateway, and client 1 does not. */
     @ParameterizedTest
-    @CsvSource({"0, KILL, 1", "0, GRACEFUL, 1", "1, KILL, 0"})
-    void shouldHoldAQueueOnlyForAClientThatCanResume(int holder, RestartKind how, int deliveredAtOnce) {
+    @CsvSource({"0, KILL, false", "0, GRACEFUL, false", "1, KILL, true"})
+    void shouldHoldAQueueOnlyForAClientThatCanResume(int holder, RestartKind how, boolean isHeld) {
         send(holder, "m");
         assertEquals(1, receive(1, holder).size());
 
         simulation.broker.restart(how);
         simulation.replace(SUCCESSOR);
+        long startMs = simulation.broker.elapsedMs();
 
-        assertEquals(deliveredAtOnce, receive(2, SUCCESSOR).size());
+        assertEquals(1, receive(2, SUCCESSOR).size());
+        assertEquals(isHeld, simulation.broker.elapsedMs() - startMs > SimulatedSettings.GRACE_MS / 2);
     }
 
     @ParameterizedTest

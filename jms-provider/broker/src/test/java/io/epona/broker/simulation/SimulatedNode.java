@@ -364,6 +364,11 @@ final class SimulatedNode {
         return nowMs;
     }
 
+    /** The time of the event loop, which {@link #setClock} does not change. */
+    long elapsedMs() {
+        return TimeUnit.NANOSECONDS.toMillis(loop.nowNs());
+    }
+
     void setClock(long newNowMs) {
         nowMs = newNowMs;
     }

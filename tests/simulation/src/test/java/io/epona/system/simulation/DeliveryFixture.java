@@ -71,8 +71,12 @@ public final class DeliveryFixture implements AutoCloseable {
     }
 
     public DeliveryFixture(long seed, boolean isCluster) {
+        this(seed, isCluster, 5_000);
+    }
+
+    public DeliveryFixture(long seed, boolean isCluster, int graceMs) {
         Set<Feature> features = isCluster ? Set.of(Feature.NO_LOGINS, Feature.CLUSTER) : Set.of(Feature.NO_LOGINS);
-        scenario = new Scenario(features, Set.of(), Durability.FSYNC, 30_000, 5_000, 0);
+        scenario = new Scenario(features, Set.of(), Durability.FSYNC, 30_000, graceMs, 0);
         random = new Random(seed);
         scheduler = new VirtualScheduler(random);
         network = new SimulatedNetwork(scheduler);

@@ -17,7 +17,7 @@ public final class CountedBroker implements Supplier<String>, Closeable {
     private final EponaBroker broker;
 
     /** @param ruleCount how many patterns have settings, none of which matches a destination of the test */
-    public CountedBroker(Path directory, int ruleCount) throws BrokerStartException {
+    public CountedBroker(Path directory, int ruleCount, int graceMs) throws BrokerStartException {
         List<DestinationSettings.Rule> rules = IntStream.range(0, ruleCount)
                 .mapToObj(i -> new DestinationSettings.Rule(NamePattern.of("rule." + i + ".#"), DeliveryPolicy.DEFAULT))
                 .toList();
@@ -25,7 +25,7 @@ public final class CountedBroker implements Supplier<String>, Closeable {
                 .dataDirectory(directory)
                 .port(0)
                 .durability(Durability.OS)
-                .resumeGraceMs(0)
+                .resumeGraceMs(graceMs)
                 .scrubRate(0)
                 .destinations(new DestinationSettings(true, rules))
                 .start();

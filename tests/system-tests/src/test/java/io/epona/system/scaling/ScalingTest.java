@@ -5,8 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.demo.ConditionPoller;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.system.proxy.FrameProxy;
 import io.epona.testing.Extended;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.JMSContext;
 import java.io.Closeable;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -29,6 +34,7 @@ class ScalingTest {
     private static final int N = 150;
     private static final int FACTOR = 10;
 
+    private static final int HOUR_MS = 3_600_000;
     private static final int RUNS = 9;
     private static final long QUIET_NS = TimeUnit.MILLISECONDS.toNanos(30);
     private static final long TIMEOUT_MS = 60_000;
@@ -102,9 +108,15 @@ class ScalingTest {
 
     @Test
     void shouldWorkInProportionToTheJob() throws Exception {
-        Map<String, Work> few = measure(N);
-        Map<String, Work> many = measure(FACTOR * N);
+        compare(measure(N), measure(FACTOR * N));
+    }
 
+    @Test
+    void shouldOpenAConsumerWithoutVisitingTheDisconnectedClients() throws Exception {
+        compare(measureOpenings(N), measureOpenings(FACTOR * N));
+    }
+
+    private static void compare(Map<String, Work> few, Map<String, Work> many) {
         List<String> tooCostly = new ArrayList<>();
         few.forEach((name, work) -> {
             String row =
@@ -154,6 +166,42 @@ class ScalingTest {
         return works;
     }
 
+    /** Each disconnected client holds a reply under a selector of its own, and a job that has a live competitor. */
+    private Map<String, Work> measureOpenings(int size) throws Exception {
+        try (Closeable broker = start(size, HOUR_MS);
+                ScalingClient client =
+                        new ScalingClient(((Supplier<?>) broker).get().toString())) {
+            disconnectHolders(client, ((Supplier<?>) broker).get().toString(), size);
+            Map<String, Work> works = new LinkedHashMap<>();
+            for (String queue : List.of("replies", "jobs", "other")) {
+                String selector = queue.equals("replies") ? "id = 'new'" : null;
+                Population.Step open = (own, i) -> own.listen(own.queue(queue), selector);
+                works.put("open a consumer of " + queue, measure(WorkCounter::total, Growth.CONSTANT, client, 0, open));
+            }
+            return works;
+        }
+    }
+
+    private static void disconnectHolders(ScalingClient client, String uri, int count) throws Exception {
+        List<JMSContext> holders = new ArrayList<>();
+        try (FrameProxy proxy = new FrameProxy(URI.create(uri).getPort())) {
+            ConnectionFactory factory = new EponaConnectionFactory(proxy.uri() + "?prefetchMessages=0");
+            for (int i = 0; i < count; i++) {
+                client.send(client.queue("replies"), "id", "r" + i);
+                client.send(client.queue("jobs"));
+                JMSContext holder = factory.createContext(JMSContext.CLIENT_ACKNOWLEDGE);
+                holders.add(holder);
+                assertNotNull(holder.createConsumer(client.queue("replies"), "id = 'r" + i + "'")
+                        .receive(TIMEOUT_MS));
+                assertNotNull(holder.createConsumer(client.queue("jobs")).receive(TIMEOUT_MS));
+            }
+            client.listen(client.queue("jobs"), null);
+        } finally {
+            holders.forEach(JMSContext::close);
+        }
+        assertEquals(count, client.admin.queue("jobs").inFlight());
+    }
+
     private static Work measure(
             LongSupplier meter, Growth growth, ScalingClient client, int firstIndex, Population.Step step)
             throws Exception {
@@ -176,8 +224,12 @@ class ScalingTest {
     }
 
     private Closeable start(int size) throws ReflectiveOperationException {
+        return start(size, 0);
+    }
+
+    private Closeable start(int size, int graceMs) throws ReflectiveOperationException {
         return (Closeable) loader.loadClass(CountedBroker.class.getName())
-                .getConstructor(Path.class, int.class)
-                .newInstance(directory.resolve(Integer.toString(size)), size);
+                .getConstructor(Path.class, int.class, int.class)
+                .newInstance(directory.resolve(Integer.toString(size) + "-" + graceMs), size, graceMs);
     }
 }

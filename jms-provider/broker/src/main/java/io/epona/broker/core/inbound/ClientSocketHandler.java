@@ -298,10 +298,6 @@ public final class ClientSocketHandler {
             socket.setProtocolVersion(version);
             boolean isShardLink = routing != null && routing.mapId() != 0;
             acceptor.connections().promotions().onHello(hello.id(), version, hello.isResuming(), isShardLink);
-            // The first link to a further shard looks like a resume, too.
-            if (admission.isResumed() || hello.isResuming() && !isShardLink) {
-                connection.newcomerStatus().onReconnected();
-            }
             connection.authorizer().shards().setRouting(routing != null, version);
             heartbeatMs = Math.max(MIN_HEARTBEAT_MS, wantedMs);
             lastSentNs = loop.nanoTime();

@@ -164,11 +164,6 @@ public final class ShardMembership implements JournaledState {
         return mayHaveConceded ? Math.max(configuredMs, CONCESSION_GRACE_MS) : configuredMs;
     }
 
-    /** False while {@link #resumeGraceMs} protects the order of a move. */
-    public boolean mayEndGracePeriodEarly() {
-        return !mayHaveConceded;
-    }
-
     /**
      * The earliest map version since which no shard's address has changed, as far as the journal goes back; 0 if this
      * broker is not a shard.

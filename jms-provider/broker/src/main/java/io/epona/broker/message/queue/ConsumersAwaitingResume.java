@@ -8,10 +8,13 @@ import java.util.Set;
  * delivers nothing until each of them has resumed or been abandoned.
  */
 public final class ConsumersAwaitingResume {
+    private static final Runnable NOTHING = () -> {};
+
     private final Runnable onNone;
     /** Most queues never have any holders and share the empty set. */
     private Set<Object> holders = Set.of();
 
+    private Runnable onResolved = NOTHING;
     private boolean isSuspended;
     private long lastNumberBeforeRestart = Long.MAX_VALUE;
 
@@ -40,8 +43,10 @@ public final class ConsumersAwaitingResume {
         }
     }
 
-    public void setLastNumberBeforeRestart(long number) {
-        lastNumberBeforeRestart = number;
+    /** @param newOnResolved runs when no holder is awaited any more */
+    public void onRestart(long lastNumber, Runnable newOnResolved) {
+        lastNumberBeforeRestart = lastNumber;
+        onResolved = newOnResolved;
     }
 
     /** Whether a message with this number would have arrived since the restart, and cannot have been delivered yet. */
@@ -57,6 +62,7 @@ public final class ConsumersAwaitingResume {
     public boolean remove(Object holder) {
         boolean wasAwaited = holders.contains(holder) && holders.remove(holder);
         if (wasAwaited && holders.isEmpty()) {
+            clear();
             onNone.run();
         }
         return wasAwaited;
@@ -69,5 +75,7 @@ public final class ConsumersAwaitingResume {
 
     void clear() {
         holders = Set.of();
+        onResolved.run();
+        onResolved = NOTHING;
     }
 }

@@ -232,6 +232,12 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         }
     }
 
+    /** Whether it keeps messages from other consumers: in flight, through their groups, or in an exclusive queue. */
+    public boolean holdsMessagesOrGroups() {
+        boolean mayHaveStickyGroups = groupOwner != 0 && queue.dispatcher().hasStickyGroups();
+        return inFlightCount() > 0 || keptGroup.key() != 0 || mayHaveStickyGroups || queue.isExclusive();
+    }
+
     public KeptGroup keptGroup() {
         return keptGroup;
     }

@@ -24,6 +24,7 @@ import io.epona.protocol.reason.ReasonTexts;
 import io.epona.protocol.reason.RejectionKind;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
+import java.util.List;
 import javax.transaction.xa.XAException;
 
 /**
@@ -412,16 +413,21 @@ public final class XaBranchAssociations {
     /** Called when a session has closed. Rolls back the unprepared branches that involve it. */
     public void onEnded(XaParticipantSession session) {
         leave(session);
-        for (XaBranch branch : store.all().toArray(new XaBranch[0])) {
-            if (branch.isActive() && branch.involves(session.producerId())) {
-                if (XidFormat.isCrossShard(branch.xid())) {
-                    // Only a commit creates such a branch, so the application has not failed at its messages.
-                    branch.work().markUncounted();
-                }
-                rollBack(branch, XAException.XA_RBCOMMFAIL, "connection of a participating session was closed");
+        for (XaBranch branch : unpreparedOf(session)) {
+            if (XidFormat.isCrossShard(branch.xid())) {
+                // Only a commit creates such a branch, so the application has not failed at its messages.
+                branch.work().markUncounted();
             }
+            rollBack(branch, XAException.XA_RBCOMMFAIL, "connection of a participating session was closed");
         }
         windows.abandon(session.producerId());
+    }
+
+    /** The branches that the end of a session would roll back. */
+    public List<XaBranch> unpreparedOf(XaParticipantSession session) {
+        return store.all().stream()
+                .filter(branch -> branch.isActive() && branch.involves(session.producerId()))
+                .toList();
     }
 
     /** Called after {@link #onEnded} if the client will not resume the session. */

@@ -146,8 +146,7 @@ class CompetingWorkersSimulationTest {
                     world.admin().resumeQueue(Jobs.NAME);
                 }
                 case 5 -> {
-                    // A new client would take over from workers that are still reconnecting.
-                    pass(2_000);
+                    Coroutine.await(world.broker()::isServing);
                     SimulatedProcess crashing = new SimulatedProcess(world.scheduler());
                     List<Connection> connected = new ArrayList<>();
                     Coroutine.start(crashing, "main", () -> {
@@ -173,7 +172,6 @@ class CompetingWorkersSimulationTest {
                 case POLLING, BATCH -> world.session(Session.SESSION_TRANSACTED, options);
                 case XA -> world.xaSession();
             };
-            // The worker shares this outage. If it connected afterwards, it could take over from the others.
             disturb();
             String selector = random.nextInt(4) == 0 ? "number >= 0" : null;
             MessageConsumer consumer = session.createConsumer(session.createQueue(Jobs.NAME), selector);

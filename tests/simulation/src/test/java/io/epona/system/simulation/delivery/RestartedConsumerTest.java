@@ -5,26 +5,28 @@ import static io.epona.system.simulation.DeliveryFixture.drain;
 import static io.epona.system.simulation.DeliveryFixture.pass;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.protocol.BranchXid;
 import io.epona.system.simulation.DeliveryFixture;
+import io.epona.system.simulation.GatewayProtocol;
+import io.epona.system.simulation.gateway.ProtocolClient;
 import io.epona.system.simulation.world.Coroutine;
 import io.epona.system.simulation.world.SimulatedProcess;
 import io.epona.system.simulation.world.VirtualScheduler;
+import io.epona.testing.Seeds;
 import jakarta.jms.Connection;
-import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XAConnection;
 import jakarta.jms.XASession;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -32,21 +34,33 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A new consumer ends the grace period of a disconnected one, unless a live consumer competes with that. */
+/** Which disconnected clients a new consumer waits for. {@link LostConsumerSimulationTest} covers the usual case. */
 class RestartedConsumerTest {
+    private static final int LONG_GRACE_MS = 60_000;
+    private static final int FREEZE_MS = 20_000;
     private static final String NO_PREFETCH = "&prefetchMessages=0";
 
-    private final DeliveryFixture world = new DeliveryFixture();
-    private final SimulatedProcess worker = new SimulatedProcess(world.scheduler());
-
+    private DeliveryFixture world;
+    private SimulatedProcess worker;
     private Connection connection;
     private Session holding;
 
     @AfterEach
     void stop() {
         world.close();
+    }
+
+    private void run(Coroutine.Body script) {
+        run(5_000, script);
+    }
+
+    private void run(int graceMs, Coroutine.Body script) {
+        world = new DeliveryFixture(Seeds.any(), false, graceMs);
+        worker = new SimulatedProcess(world.scheduler());
+        world.run(script);
     }
 
     private void inWorker(Coroutine.Body work) {
@@ -83,12 +97,11 @@ class RestartedConsumerTest {
     }
 
     /** Receives one message in a new session, and ends its branch without preparing it. */
-    private static Branch receiveInBranch(
-            XAConnection connection, String queue, String selector, boolean closesConsumer) throws JMSException {
+    private static Branch receiveInBranch(XAConnection connection, boolean closesConsumer) throws JMSException {
         XASession session = connection.createXASession();
-        Xid xid = BranchXid.of(1, queue.getBytes(StandardCharsets.UTF_8), new byte[] {1});
+        Xid xid = BranchXid.of(1, new byte[] {1}, new byte[] {1});
         assertDoesNotThrow(() -> session.getXAResource().start(xid, XAResource.TMNOFLAGS));
-        MessageConsumer consumer = session.createConsumer(session.createQueue(queue), selector);
+        MessageConsumer consumer = Jobs.open(session);
         consumer.receive();
         if (closesConsumer) {
             consumer.close();
@@ -106,15 +119,30 @@ class RestartedConsumerTest {
         pass(100);
     }
 
+    /** Cuts the worker off for longer than a new consumer waits. */
+    private void freezeWorker() {
+        worker.pause(VirtualScheduler.ms(FREEZE_MS));
+        world.cutOff(worker, 0);
+        pass(100);
+    }
+
     private void cutOffWorker() {
         world.cutOff(worker, 1_000);
         pass(100);
     }
 
+    /** Opens a consumer, and checks whether that takes longer than some round trips, in simulated time. */
+    private MessageConsumer open(Session session, String selector, boolean waits) throws JMSException {
+        long startMs = world.scheduler().nowMs();
+        MessageConsumer consumer = open(session, selector);
+        assertEquals(waits, world.scheduler().nowMs() - startMs > 300, "whether the opening has waited");
+        return consumer;
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldBeginAtOnceWithTheMessageOfItsPredecessor(boolean wasClosed) {
-        world.run(() -> {
+    void shouldBeginWithTheMessageOfItsPredecessor(boolean wasClosed) {
+        run(() -> {
             holdFirstJob(null, wasClosed);
             killWorker();
 
@@ -122,62 +150,61 @@ class RestartedConsumerTest {
         });
     }
 
-    @Test
-    void shouldBeginAtOnceBesideAConsumerWithAnotherSelector() {
-        world.run(() -> {
-            holdFirstJob("number < 2", false);
-            open(newSession(), "number >= 2");
+    @ParameterizedTest
+    @CsvSource({
+        "number < 2, number < 2,           , true",
+        "number < 2,           ,           , true",
+        "          , number < 2,           , true",
+        "number < 2, number = 2,           , false",
+        "          ,           , ''        , false",
+        "number < 2,           , ''        , false",
+        "number < 2, number < 2, number < 2, false",
+        "number < 2,           , number < 2, false",
+        "          , number < 2, number < 2, false",
+        "number < 2, number < 2, number = 2, true",
+        "          ,           , number = 2, true"
+    })
+    void shouldWaitForMessagesThatItCouldGetAndNoCompetitorCan(
+            String lost, String opened, String competitor, boolean waits) {
+        run(() -> {
+            holdFirstJob(lost, false);
+            if (competitor != null) {
+                open(newSession(), competitor);
+            }
             killWorker();
 
-            assertEquals("0#2", describe(open(newSession(), "number < 2").receiveNoWait()));
+            open(newSession(), opened, waits);
         });
     }
 
     @Test
-    void shouldBeginAtOnceAndKeepASubscriberOfTheSameSession() {
-        world.run(() -> {
+    void shouldNotWaitForAClientThatHoldsNothing() {
+        run(() -> {
             holdFirstJob();
-            List<MessageConsumer> subscribers = new ArrayList<>();
-            inWorker(() -> subscribers.add(holding.createConsumer(holding.createTopic("news"))));
-            Session session = newSession();
-            cutOffWorker();
+            inWorker(holding::commit);
+            killWorker();
 
-            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
-            session.createProducer(session.createTopic("news")).send(session.createTextMessage("kept"));
-
-            inWorker(() -> {
-                assertThrows(TransactionRolledBackException.class, holding::commit);
-                assertEquals("kept#1", describe(subscribers.get(0).receive(10_000)));
-                holding.commit();
-            });
+            assertEquals("1#1", describe(open(newSession(), null, false).receiveNoWait()));
         });
     }
 
     @Test
-    void shouldNotRollBackTheWorkOnAnotherQueue() {
-        world.run(() -> {
-            holdFirstJob();
-            world.fill("other", 1);
-            List<Session> others = new ArrayList<>();
-            inWorker(() -> {
-                Session other = connection.createSession(Session.SESSION_TRANSACTED);
-                other.createConsumer(other.createQueue("other")).receive();
-                others.add(other);
-            });
-            Session session = newSession();
-            MessageConsumer competitor = session.createConsumer(session.createQueue("other"));
-            cutOffWorker();
+    void shouldWaitForAClientThatHoldsOnlyAGroup() {
+        run(() -> {
+            world.set(Jobs.NAME, "stickyGroups", true);
+            world.fill(Jobs.NAME, 2);
+            inWorker(() -> Jobs.open(world.connection(worker, NO_PREFETCH).createSession())
+                    .receive());
+            pass(500);
+            killWorker();
 
-            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
-
-            assertNull(competitor.receive(200));
-            inWorker(others.get(0)::commit);
+            assertEquals("1#1", describe(Jobs.open(world, "").receiveNoWait()));
         });
     }
 
     @Test
-    void shouldBeginAtOnceOnEveryShard() {
-        world.run(() -> {
+    void shouldWaitOnEveryShard() {
+        run(() -> {
             Jobs.spreadOverShards(world);
             Jobs.send(world, 20, 20);
             inWorker(() -> {
@@ -186,18 +213,16 @@ class RestartedConsumerTest {
             });
             killWorker();
 
-            MessageConsumer consumer = Jobs.open(world, "");
-            pass(500);
-
-            assertEquals(20, drain(consumer).size());
+            assertEquals(20, drain(Jobs.open(world, "")).size());
         });
     }
 
-    @Test
-    void shouldBeginAtOnceWithTheMessageOfAnUnpreparedBranch() {
-        world.run(() -> {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldBeginWithTheMessageOfAnUnpreparedBranch(boolean closesConsumer) {
+        run(() -> {
             Jobs.send(world, 3, 0);
-            inWorker(() -> receiveInBranch(world.xaConnection(worker, NO_PREFETCH), Jobs.NAME, null, true));
+            inWorker(() -> receiveInBranch(world.xaConnection(worker, NO_PREFETCH), closesConsumer));
             pass(500);
             killWorker();
 
@@ -205,187 +230,83 @@ class RestartedConsumerTest {
         });
     }
 
-    @ParameterizedTest
-    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
-    void shouldRollBackOnlyTheBranchThatHoldsItsMessages(boolean closesConsumers, boolean isBrokerRestarted) {
-        world.run(() -> {
+    @Test
+    void shouldLetAReconnectingClientCommitItsBranch() {
+        run(() -> {
             Jobs.send(world, 3, 0);
-            world.fill("other", 1);
             List<Branch> branches = new ArrayList<>();
-            inWorker(() -> {
-                XAConnection shared = world.xaConnection(worker, NO_PREFETCH);
-                branches.add(receiveInBranch(shared, Jobs.NAME, null, closesConsumers));
-                branches.add(receiveInBranch(shared, "other", null, closesConsumers));
-            });
+            inWorker(() -> branches.add(receiveInBranch(world.xaConnection(worker, NO_PREFETCH), true)));
             pass(500);
             Session session = newSession();
-            MessageConsumer competitor = session.createConsumer(session.createQueue("other"));
             cutOffWorker();
 
-            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
-            assertNull(competitor.receive(200));
-            if (isBrokerRestarted) {
-                world.restartBroker();
-            }
+            assertEquals("1#1", describe(open(session, null, true).receiveNoWait()));
 
+            inWorker(() -> assertDoesNotThrow(branches.get(0)::commit));
+        });
+    }
+
+    @Test
+    void shouldNotWaitForAPreparedBranch() {
+        run(() -> {
+            Jobs.send(world, 3, 0);
             inWorker(() -> {
-                XAException failure = assertThrows(XAException.class, branches.get(0)::commit);
-                assertTrue(failure.errorCode >= XAException.XA_RBBASE, "code=" + failure.errorCode);
-                assertDoesNotThrow(branches.get(1)::commit);
+                Branch branch = receiveInBranch(world.xaConnection(worker, NO_PREFETCH), false);
+                assertDoesNotThrow(() -> branch.resource().prepare(branch.xid()));
             });
-            assertNull(competitor.receive(200));
-        });
-    }
-
-    @Test
-    void shouldKeepASharedNonDurableSubscriptionForAReconnectingClient() {
-        world.run(() -> {
-            List<MessageConsumer> consumers = new ArrayList<>();
-            inWorker(() -> {
-                Session own = world.connection(worker, NO_PREFETCH).createSession();
-                consumers.add(own.createSharedConsumer(own.createTopic("news"), "shared"));
-            });
-            Session session = newSession();
-            session.createProducer(session.createTopic("news")).send(session.createTextMessage("kept"));
-            cutOffWorker();
-
-            session.createSharedConsumer(session.createTopic("news"), "shared").close();
-
-            inWorker(() -> assertEquals("kept#1", describe(consumers.get(0).receive(10_000))));
-        });
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldRollBackAPredecessorThatWasOnlyReconnecting(boolean isBrokerRestarted) {
-        world.run(() -> {
-            holdFirstJob();
-            Session session = world.session(Session.SESSION_TRANSACTED, NO_PREFETCH);
-            cutOffWorker();
-
-            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
-            session.commit();
-            if (isBrokerRestarted) {
-                world.restartBroker();
-            }
-
-            inWorker(() -> assertThrows(TransactionRolledBackException.class, holding::commit));
-        });
-    }
-
-    @Test
-    void shouldLeaveAReconnectingPredecessorWhatOnlyItCanReceive() {
-        world.run(() -> {
-            holdFirstJob();
-            List<Destination> destinations = new ArrayList<>();
-            List<MessageConsumer> consumers = new ArrayList<>();
-            inWorker(() -> {
-                Session other = connection.createSession();
-                destinations.addAll(List.of(other.createTemporaryQueue(), other.createTopic("news")));
-                for (Destination destination : destinations) {
-                    consumers.add(other.createConsumer(destination));
-                }
-            });
-            Session session = newSession();
-            cutOffWorker();
-
-            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
-            for (Destination destination : destinations) {
-                session.createProducer(destination).send(session.createTextMessage("kept"));
-            }
-
-            for (MessageConsumer consumer : consumers) {
-                inWorker(() -> assertEquals("kept#1", describe(consumer.receive(10_000))));
-            }
-        });
-    }
-
-    @Test
-    void shouldNotRollBackOneOfSeveralCompetitors() {
-        world.run(() -> {
-            holdFirstJob();
-            Session session = newSession();
-            Jobs.open(newSession());
-            cutOffWorker();
-
-            assertEquals("1#1", describe(Jobs.open(session).receiveNoWait()));
-
-            inWorker(holding::commit);
-        });
-    }
-
-    @Test
-    void shouldNotRollBackForACompetitorThatOpensAConsumerForEachMessage() {
-        world.run(() -> {
-            holdFirstJob();
-            Jobs.send(world, 3, 5, 0);
-            Session session = world.session(Session.AUTO_ACKNOWLEDGE, "");
-
-            for (int number = 1; number < 8; number++) {
-                if (number == 5) {
-                    cutOffWorker();
-                }
-                try (MessageConsumer competitor = Jobs.open(session)) {
-                    assertEquals(number + "#1", describe(competitor.receive()));
-                }
-            }
-
-            inWorker(holding::commit);
-        });
-    }
-
-    @Test
-    void shouldNotRollBackForACompetitorWhoseLastPollFoundNothing() {
-        world.run(() -> {
-            Session session = newSession();
-            try (MessageConsumer competitor = Jobs.open(session)) {
-                assertNull(competitor.receiveNoWait());
-            }
-            holdFirstJob();
-            pass(2_000);
-            cutOffWorker();
-
-            assertEquals("1#1", describe(Jobs.open(session).receiveNoWait()));
-
-            inWorker(holding::commit);
-        });
-    }
-
-    @ParameterizedTest
-    @CsvSource({"jobs, 6000", "other, 0"})
-    void shouldBeginAtOnceUnlessItHasPolledTheSameQueueWithinTheGracePeriod(String polled, long pauseMs) {
-        world.run(() -> {
-            holdFirstJob();
-            Session session = newSession();
-            session.createConsumer(session.createQueue(polled)).close();
-            pass(pauseMs);
             killWorker();
 
-            assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
+            assertEquals("1#1", describe(open(newSession(), null, false).receiveNoWait()));
+        });
+    }
+
+    @Test
+    void shouldBeginWithTheMessageOfASharedNonDurableSubscription() {
+        run(() -> {
+            Session session = newSession();
+            inWorker(() -> {
+                Session own = world.connection(worker, "").createSession(Session.SESSION_TRANSACTED);
+                own.createSharedConsumer(own.createTopic("news"), "shared");
+            });
+            session.createProducer(session.createTopic("news")).send(session.createTextMessage("kept"));
+            pass(500);
+            killWorker();
+
+            MessageConsumer consumer = session.createSharedConsumer(session.createTopic("news"), "shared");
+
+            assertEquals("kept#2", describe(consumer.receiveNoWait()));
         });
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void shouldNotRedeliverAnAcknowledgedMessageToTheFirstClientThatReturnsFromAnOutage(boolean isBrokerRestarted) {
-        world.run(() -> {
+    @EnumSource
+    void shouldLetAGatewaysConsumerBeginWithTheMessageOfItsPredecessor(GatewayProtocol protocol) {
+        run(() -> {
+            holdFirstJob();
+            killWorker();
+
+            DeliveryFixture.GatewayClient gateway = world.connect(protocol);
+            Queue<ProtocolClient.Delivery> deliveries = gateway.wire().newDeliveryQueue();
+            gateway.client().subscribe("/queue/" + Jobs.NAME, null, ProtocolClient.AckMode.INDIVIDUAL, 10);
+            gateway.wire().await(() -> !deliveries.isEmpty());
+
+            assertEquals("0", deliveries.peek().properties().get("number").toString());
+        });
+    }
+
+    @Test
+    void shouldNotRedeliverAnAcknowledgedMessageToAClientThatPollsWithANewConnection() {
+        run(() -> {
             Jobs.send(world, 2, 0);
-            Session session = newSession();
-            if (isBrokerRestarted) {
-                world.restartBroker();
-            }
             inWorker(() -> {
                 holding = world.connection(worker, NO_PREFETCH).createSession(Session.DUPS_OK_ACKNOWLEDGE);
                 assertEquals("0#1", describe(Jobs.open(holding).receive()));
             });
             worker.pause(VirtualScheduler.ms(3_000));
             world.cutOff(worker, 0);
-            if (!isBrokerRestarted) {
-                world.cutOff(world.process(), 0);
-            }
             pass(1_000);
 
-            MessageConsumer consumer = Jobs.open(session);
+            MessageConsumer consumer = Jobs.open(newSession());
             assertEquals("1#1", describe(consumer.receiveNoWait()));
 
             inWorker(holding::close);
@@ -394,59 +315,90 @@ class RestartedConsumerTest {
     }
 
     @Test
-    void shouldBeginAtOnceIfItsOwnReconnectIsLongerAgoThanTheGracePeriod() {
-        world.run(() -> {
-            Session session = newSession();
-            world.cutOff(world.process(), 0);
-            pass(6_000);
+    void shouldEndALongGracePeriodForTheWholeClient() {
+        run(LONG_GRACE_MS, () -> {
             holdFirstJob();
-            killWorker();
+            world.fill("other", 1);
+            inWorker(() -> holding.createConsumer(holding.createQueue("other")).receive());
+            Session session = newSession();
+            MessageConsumer competitor = session.createConsumer(session.createQueue("other"));
+            freezeWorker();
 
             assertEquals("0#2", describe(Jobs.open(session).receiveNoWait()));
-        });
-    }
+            assertEquals("0#2", describe(competitor.receiveNoWait()));
 
-    @Test
-    void shouldNotRollBackAConsumerWithAnotherSelector() {
-        world.run(() -> {
-            holdFirstJob("number < 2", false);
-            Session session = newSession();
-            cutOffWorker();
-
-            assertEquals("2#1", describe(open(session, "number = 2").receiveNoWait()));
-
-            inWorker(holding::commit);
+            inWorker(() -> assertThrows(TransactionRolledBackException.class, holding::commit));
         });
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void shouldNotRollBackABranchWithAnotherSelector(boolean closesConsumer) {
-        world.run(() -> {
-            Jobs.send(world, 3, 0);
-            List<Branch> branches = new ArrayList<>();
-            inWorker(() -> branches.add(
-                    receiveInBranch(world.xaConnection(worker, NO_PREFETCH), Jobs.NAME, "number < 2", closesConsumer)));
-            pass(500);
-            Session session = newSession();
-            cutOffWorker();
+    void shouldNotEndALongGracePeriodIfItLeavesWhileItWaits(boolean isKilled) {
+        run(LONG_GRACE_MS, () -> {
+            holdFirstJob();
+            SimulatedProcess successor = new SimulatedProcess(world.scheduler());
+            List<Session> sessions = new ArrayList<>();
+            freezeWorker();
+            Coroutine opening = Coroutine.start(successor, "main", () -> {
+                sessions.add(world.connection(successor, "").createSession());
+                assertThrows(JMSException.class, () -> Jobs.open(sessions.get(0)));
+            });
+            pass(1_000);
+            assertFalse(opening.isOver());
 
-            assertEquals("2#1", describe(open(session, "number = 2").receiveNoWait()));
+            if (isKilled) {
+                world.network().kill(successor, false);
+            } else {
+                Coroutine.start(successor, "closer", sessions.get(0)::close);
+                Coroutine.await(opening::isOver);
+            }
+            pass(10_000);
 
-            inWorker(() -> assertDoesNotThrow(branches.get(0)::commit));
+            assertEquals(1, world.admin().queue(Jobs.NAME).inFlight());
+            inWorker(holding::commit);
         });
     }
 
     @Test
-    void shouldNotRollBackAClientThatResumesAfterARestart() {
-        world.run(() -> {
+    void shouldNotEndALongGracePeriodAfterARestart() {
+        run(LONG_GRACE_MS, () -> {
+            holdFirstJob();
+            worker.pause(VirtualScheduler.ms(FREEZE_MS));
+            world.restartBroker();
+
+            MessageConsumer consumer = open(newSession(), null, true);
+            assertNull(consumer.receiveNoWait());
+
+            assertEquals("1#1", describe(consumer.receive()));
+            inWorker(holding::commit);
+        });
+    }
+
+    @Test
+    void shouldWaitUntilAClientHasResumedAfterARestart() {
+        run(() -> {
             holdFirstJob();
             worker.pause(VirtualScheduler.ms(3_000));
             world.restartBroker();
 
-            assertEquals("1#1", describe(Jobs.open(newSession()).receive()));
+            assertEquals("1#1", describe(open(newSession(), null, true).receiveNoWait()));
 
             inWorker(holding::commit);
+        });
+    }
+
+    @Test
+    void shouldNotTellAResumedConsumerThatTheQueueIsEmptyAfterARestart() {
+        run(() -> {
+            holdFirstJob();
+            Session session = newSession();
+            MessageConsumer consumer = Jobs.open(session);
+            worker.pause(VirtualScheduler.ms(3_000));
+            world.restartBroker();
+            // This returns once the client has resumed.
+            session.createTemporaryQueue();
+
+            assertEquals("1#1", describe(consumer.receiveNoWait()));
         });
     }
 }

@@ -14,7 +14,6 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.Queue;
-import jakarta.jms.Session;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -71,11 +70,6 @@ final class CloseStressRound {
         context = factory.createContext();
         context.setExceptionListener(failures::add);
         context.start();
-        // A connection's first consumer could take over from the other, if the broker notices that one's cut first.
-        try (Session first = connection.createSession()) {
-            first.createConsumer(queue);
-        }
-        context.createConsumer(queue).close();
     }
 
     void run(Random random) throws InterruptedException {
