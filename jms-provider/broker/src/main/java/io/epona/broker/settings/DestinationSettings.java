@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Settings of queues and topics.
+ * Settings of queues and topics. Unlike a pattern in the configuration file, a rule has a value for every setting. To
+ * share values, derive a narrow rule's from the broad rule's, as in {@code common.withMaxDeliveries(5)}.
  *
  * @param isAutoCreated whether a destination is created on first use
  * @param rules rules by name pattern; the first match applies, and without one {@link DeliveryPolicy#DEFAULT}
