@@ -123,6 +123,16 @@ intf jakarta.jms.XAJMSContext
 meth public abstract boolean hasFailed()
 meth public void forgetEndedBranch()
 
+CLSS public final io.epona.jms.admin.DeadLettersReturned
+cons public init(long,long,long)
+meth public final boolean equals(java.lang.Object)
+meth public final int hashCode()
+meth public final java.lang.String toString()
+meth public long count()
+meth public long leftInFlight()
+meth public long leftWithoutOrigin()
+supr java.lang.Record
+
 CLSS public final io.epona.jms.admin.DelayedMessages
 meth public io.epona.jms.admin.MessagesHandled cancel(java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.MessagesHandled reschedule(java.lang.String,java.time.Instant,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
@@ -189,6 +199,7 @@ supr java.lang.Object
 CLSS public final io.epona.jms.admin.EponaAdmin
 fld public final static long NO_LIMIT = 9223372036854775807
 intf java.lang.AutoCloseable
+meth public io.epona.jms.admin.DeadLettersReturned returnDeadLetters(java.lang.String,java.lang.String,long,java.util.function.LongConsumer) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.DelayedMessages delayed(java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.DestinationInfo queue(java.lang.String) throws jakarta.jms.JMSException
 meth public io.epona.jms.admin.DestinationInfo topic(java.lang.String) throws jakarta.jms.JMSException

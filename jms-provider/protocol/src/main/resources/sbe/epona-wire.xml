@@ -792,6 +792,9 @@
         <data name="queue" id="6" type="shortText" />
         <data name="selector" id="7" type="shortText" />
         <data name="target" id="8" type="shortText" />
+        <!-- With a subscription, the target is a topic, and only that durable subscription gets the messages -->
+        <data name="clientId" id="10" type="shortText" sinceVersion="31" />
+        <data name="subscription" id="11" type="shortText" sinceVersion="31" />
     </sbe:message>
     <sbe:message name="MessagesHandled" id="81">
         <field name="request" id="1" type="uint32" />

@@ -146,6 +146,8 @@ final class FuzzAdminRequests {
                 .queue(messages.queue())
                 .selector(values.oneIn(2) ? "" : "colour = 1")
                 .target(messages.queue())
+                .clientId("")
+                .subscription(values.oneIn(8) ? "durable" : "")
                 .encodedLength();
     }
 

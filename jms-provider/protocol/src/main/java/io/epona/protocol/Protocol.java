@@ -162,6 +162,9 @@ public final class Protocol {
      */
     public static final int ACROSS_SHARDS_VERSION = 28;
 
+    /** The first version in which messages can be moved to a durable subscription. */
+    public static final int MOVE_TO_SUBSCRIPTION_VERSION = 31;
+
     /** The most messages that {@code StartFetch} lists as cached. */
     public static final int MAX_CACHED_COUNT = 1024;
 

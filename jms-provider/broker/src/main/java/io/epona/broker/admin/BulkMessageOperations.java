@@ -2,7 +2,7 @@ package io.epona.broker.admin;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SelectorTextParser;
-import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.destination.delivery.DeliveryScheduler;
 import io.epona.broker.destination.delivery.DeliveryStatistics;
@@ -12,8 +12,6 @@ import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.MessageRemover;
 import io.epona.broker.destination.delivery.QueuedMessageReader;
 import io.epona.broker.destination.delivery.SelectorFilterFactory;
-import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryAttributes;
 import io.epona.broker.message.queue.QueueEntryChunk;
@@ -26,7 +24,6 @@ import io.epona.broker.runtime.BrokerEventLoop;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
-import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
@@ -80,7 +77,7 @@ public final class BulkMessageOperations {
     private final DestinationRegistry destinations;
     private final JournalEffectWriter effects;
     private final MessageNumberSequence numbers;
-    private final SentMessageRouter router;
+    private final MoveTargets targets;
     private final MessageHistoryMetadata history;
     private final OutgoingHandover handover;
     private final CrossShardMover mover;
@@ -92,7 +89,6 @@ public final class BulkMessageOperations {
     private final MessageBrowser browser;
     private final BrokerEventLoop loop;
     private final ReservePause pause;
-    private final EncodedMessageCopier copier = new EncodedMessageCopier();
     private final ArrayDeque<Runnable> pending = new ArrayDeque<>();
     private final QueueScanBudget budget = new QueueScanBudget();
     private final List<QueueEntryChunk> foundChunks = new ArrayList<>();
@@ -111,7 +107,7 @@ public final class BulkMessageOperations {
             DestinationRegistry destinations,
             JournalEffectWriter effects,
             MessageNumberSequence numbers,
-            SentMessageRouter router,
+            MoveTargets targets,
             MessageHistoryMetadata history,
             DeliveryScheduler deliveries,
             QueuedMessageReader reader,
@@ -124,7 +120,7 @@ public final class BulkMessageOperations {
         this.destinations = destinations;
         this.effects = effects;
         this.numbers = numbers;
-        this.router = router;
+        this.targets = targets;
         this.history = history;
         this.handover = destinations.shards().outgoing();
         this.mover = new CrossShardMover(destinations.shards(), effects.versions(), transfers);
@@ -141,8 +137,12 @@ public final class BulkMessageOperations {
     /** Processes one batch of a queue's messages, for a user who administers the queue and the target. */
     public void sweep(AdminRequest request, String queue, BulkRequest bulkRequest) throws RequestRejectedException {
         request.require(Permission.ADMINISTER, PermissionScope.queue(queue));
-        if (bulkRequest.target() != null) {
-            request.require(Permission.ADMINISTER, PermissionScope.queue(bulkRequest.target()));
+        QueueName target = bulkRequest.target();
+        if (target != null && target.isTopic()) {
+            SubscriptionKey key = new SubscriptionKey(target.clientId(), target.subscription());
+            request.check(() -> request.authorizer().requireSubscription(Permission.ADMINISTER, destinations, key));
+        } else if (target != null) {
+            request.require(Permission.ADMINISTER, PermissionScope.queue(target.destination()));
         }
         sweep(request, DestinationAdminHandler.requireQueue(destinations, queue), bulkRequest);
     }
@@ -150,11 +150,10 @@ public final class BulkMessageOperations {
     /** Processes one batch once all messages now in the queue are durable, because a move has to read them. */
     void sweep(AdminRequest request, MessageQueue queue, BulkRequest bulkRequest) throws RequestRejectedException {
         MessageSelector selector = request.get(() -> SelectorTextParser.parse(bulkRequest.selector()));
-        if (bulkRequest.target() != null
-                && (mover.isLeaving(bulkRequest)
-                                ? destinations.findQueue(bulkRequest.target())
-                                : DestinationAdminHandler.requireQueue(destinations, bulkRequest.target()))
-                        == queue) {
+        if (bulkRequest.target() != null && !mover.isLeaving(bulkRequest)) {
+            targets.require(bulkRequest.target());
+        }
+        if (queue.fullName().equals(bulkRequest.target())) {
             throw new RequestRejectedException(
                     ErrorCode.INVALID_DESTINATION, "source and target are the same queue: queue=" + queue.name());
         }
@@ -315,8 +314,13 @@ public final class BulkMessageOperations {
                     bulkRequest.dueMs() < 0 ? "cancelled" : "rescheduled", "destination", queue, "messages", count);
         } else if (bulkRequest.target() == null) {
             authorizer.audit("purged", "destination", queue, "messages", count);
+        } else if (bulkRequest.target().isTopic()) {
+            QueueName target = bulkRequest.target();
+            PermissionScope topic = PermissionScope.topic(target.destination());
+            authorizer.audit(
+                    "moved", "destination", queue, "target", topic, "subscription", target.text(), "messages", count);
         } else {
-            PermissionScope target = PermissionScope.queue(bulkRequest.target());
+            PermissionScope target = PermissionScope.queue(bulkRequest.target().destination());
             authorizer.audit("moved", "destination", queue, "target", target, "messages", count);
         }
     }
@@ -449,7 +453,7 @@ public final class BulkMessageOperations {
     /**
      * The add and the removal form one group of records, so after a crash each message is in exactly one of the queues.
      */
-    private void move(MessageQueue queue, String targetName, BulkReads reads) throws RequestRejectedException {
+    private void move(MessageQueue queue, QueueName targetName, BulkReads reads) throws RequestRejectedException {
         long length = 0;
         for (int i = 0; i < foundChunks.size(); i++) {
             length += lengthToMove(reads, foundChunks.get(i), foundIndexes.getInt(i));
@@ -458,8 +462,7 @@ public final class BulkMessageOperations {
         if (!effects.reserve().admit(DiskUse.MESSAGES, 2 * foundChunks.size(), length)) {
             throw effects.reserve().rejection();
         }
-        DestinationAdminHandler.requireQueue(destinations, targetName);
-        SendDestination destination = destinations.target(targetName, true, DestinationAuthorizer.BROKER);
+        MoveTargets.Target target = targets.require(targetName);
         for (int i = 0; i < foundChunks.size(); i++) {
             QueueEntryChunk chunk = foundChunks.get(i);
             int index = foundIndexes.getInt(i);
@@ -468,9 +471,8 @@ public final class BulkMessageOperations {
                 // The message was damaged after it was collected, and is left to the quarantine.
                 continue;
             }
-            StoredMessage moved = copier.toQueue(original, targetName, chunk.dueMs(index));
             try (RecordGroup group = effects.openGroup()) {
-                router.publish(destination, moved, null);
+                targets.append(target, original, chunk.dueMs(index));
                 removed.clear();
                 statistics.trace().onLeft(queue, chunk.number(index), "moved");
                 removal.remove(queue, chunk, index, removed);

@@ -1,17 +1,25 @@
 package io.epona.broker.admin;
 
+import io.epona.broker.message.queue.QueueName;
 import io.epona.protocol.wire.MoveMessagesDecoder;
 
 /**
  * A request to purge, move or reschedule one batch of messages.
  *
- * @param target the queue to move to; null if the messages are not moved
+ * @param target the queue to move to, or a durable subscription with the topic that the messages get; null if they
+ *     are not moved
  * @param targetShard selects the messages that belong on this shard of the target, or is {@link #SAME_SHARD}
  * @param isForced whether to proceed before the consumers from before a restart have resumed
  * @param dueMs the new delivery time of delayed messages; 0 for now, negative to remove them
  */
 public record BulkRequest(
-        int limit, BulkCursor cursor, String selector, String target, int targetShard, boolean isForced, long dueMs) {
+        int limit,
+        BulkCursor cursor,
+        String selector,
+        QueueName target,
+        int targetShard,
+        boolean isForced,
+        long dueMs) {
     /** All messages stay on this shard. The frame of an older client has this value too. */
     static final int SAME_SHARD = MoveMessagesDecoder.targetShardNullValue();
 
@@ -22,7 +30,7 @@ public record BulkRequest(
         return new BulkRequest(limit, cursor, selector, null, SAME_SHARD, isForced, NO_TIME);
     }
 
-    public static BulkRequest move(int limit, BulkCursor cursor, String selector, String target, int targetShard) {
+    public static BulkRequest move(int limit, BulkCursor cursor, String selector, QueueName target, int targetShard) {
         return new BulkRequest(limit, cursor, selector, target, targetShard, false, NO_TIME);
     }
 

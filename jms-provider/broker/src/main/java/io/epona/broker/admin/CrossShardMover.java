@@ -3,6 +3,7 @@ package io.epona.broker.admin;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.queue.MessageQueue;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
@@ -23,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /**
- * Moves messages to a queue on another shard. One step of the bulk operation locks them as a handover's transfer, and
+ * Moves messages to a target on another shard. One step of the bulk operation locks them as a handover's transfer, and
  * leaves the cursor where it was. The client, or else the supervisor, carries the transfer to its target. The
  * repetition of that step then gets the outcome. Event loop only.
  */
@@ -48,7 +49,11 @@ public final class CrossShardMover {
          * @param onSettled gets the reason of the target's refusal, or null if it has stored them
          */
         void openForOtherQueue(
-                MessageQueue queue, List<TakenMessage> messages, String target, int shard, Consumer<String> onSettled);
+                MessageQueue queue,
+                List<TakenMessage> messages,
+                QueueName target,
+                int shard,
+                Consumer<String> onSettled);
     }
 
     private record Step(int queue, BulkRequest request) {}
@@ -70,8 +75,8 @@ public final class CrossShardMover {
      * queue has slots here. If the queue itself is moving, its old shards are used until that move is assigned, because
      * it could still be cancelled.
      */
-    public static int shardFor(ShardMembership shards, String queue, long group) {
-        ShardRule rule = shards.map().ruleFor(queue, true);
+    public static int shardFor(ShardMembership shards, QueueName queue, long group) {
+        ShardRule rule = shards.map().ruleFor(queue.destination(), !queue.isTopic());
         boolean isAssigned = rule.phase() == MovePhase.ASSIGNED;
         if (group != MessageGroupKey.NONE) {
             int slot = ShardRule.slotOfGroup(group);
@@ -183,7 +188,7 @@ public final class CrossShardMover {
             throw new RequestRejectedException(
                     ErrorCode.NOT_SUPPORTED,
                     "messages cannot move to another shard " + problem + ": queue=" + queue.name() + " shard="
-                            + shards.shard() + " target=" + request.target());
+                            + shards.shard() + " target=" + request.target().text());
         }
         long mapVersion = shards.map().version();
         source.openForOtherQueue(queue, messages, request.target(), request.targetShard(), refusal -> {

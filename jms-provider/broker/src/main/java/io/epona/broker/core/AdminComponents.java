@@ -4,6 +4,7 @@ import io.epona.broker.admin.BrokerControlHandler;
 import io.epona.broker.admin.BulkMessageOperations;
 import io.epona.broker.admin.DestinationAdminHandler;
 import io.epona.broker.admin.DestinationDeleter;
+import io.epona.broker.admin.MoveTargets;
 import io.epona.broker.admin.ReplayRequestHandler;
 import io.epona.broker.admin.ScheduleRequestHandler;
 import io.epona.broker.admin.ShardMapHandler;
@@ -58,7 +59,7 @@ final class AdminComponents {
                 destinations,
                 effects,
                 numbers,
-                core.router,
+                new MoveTargets(destinations, core.router, core.catchUp),
                 state.history(),
                 core.deliveries,
                 core.delivery.reader,

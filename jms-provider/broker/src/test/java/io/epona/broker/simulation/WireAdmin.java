@@ -175,6 +175,8 @@ final class WireAdmin implements AdminDriver {
                         .queue(queue.name())
                         .selector(selector.text())
                         .target(target.name())
+                        .clientId("")
+                        .subscription("")
                         .limit());
     }
 

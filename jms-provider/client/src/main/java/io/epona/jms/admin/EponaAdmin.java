@@ -378,8 +378,28 @@ public final class EponaAdmin implements AutoCloseable {
      */
     public MessagesHandled move(String queue, String target, String selector, long limit, LongConsumer progress)
             throws JMSException {
+        return move(queue, MoveTarget.ofQueue(target), selector, limit, progress);
+    }
+
+    MessagesHandled move(String queue, MoveTarget target, String selector, long limit, LongConsumer progress)
+            throws JMSException {
         MessageMovePlan plan = new MessageMovePlan(shards, listings, queue, target, selector);
         return bulk.run(ShardRouting.WHERE_PRESENT, plan, limit, progress);
+    }
+
+    /**
+     * Moves dead letters or expired messages back to the queues and durable subscriptions that they came from, as
+     * {@link #move} does. A missing queue is created again. The topic's other subscriptions get nothing. Requires the
+     * permissions to browse and administer the queue, and to administer the origins.
+     *
+     * @param selector a message selector; empty for all
+     * @param limit the maximum number of messages, which are taken from one origin after the other
+     * @param progress periodically receives the number returned so far
+     * @throws JMSException with code {@code EPONA-5003} if a subscription is catching up or seeking
+     */
+    public DeadLettersReturned returnDeadLetters(String queue, String selector, long limit, LongConsumer progress)
+            throws JMSException {
+        return new DeadLetterReturn(this, queue, selector).run(limit, progress);
     }
 
     /**

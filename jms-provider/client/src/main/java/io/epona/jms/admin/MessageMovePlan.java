@@ -19,20 +19,20 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Plans a move of messages between two queues, so that each arrives on the shard that has its key in the target. For
- * one thread; methods block.
+ * Plans a move of messages out of a queue, so that each arrives on the shard that has its key in the target. For one
+ * thread; methods block.
  */
 final class MessageMovePlan implements BulkOperations.Plan {
     private final ShardFanOut shards;
     private final MergedListings listings;
     private final String queue;
-    private final String target;
+    private final MoveTarget target;
     private final String selector;
 
     /** Whether this client carries the transfers between the shards. Otherwise their supervisors do. */
     private boolean isCarrier;
 
-    MessageMovePlan(ShardFanOut shards, MergedListings listings, String queue, String target, String selector) {
+    MessageMovePlan(ShardFanOut shards, MergedListings listings, String queue, MoveTarget target, String selector) {
         this.shards = shards;
         this.listings = listings;
         this.queue = queue;
@@ -47,9 +47,11 @@ final class MessageMovePlan implements BulkOperations.Plan {
             return withinShards;
         }
         List<DestinationRow> rows = new ArrayList<>();
-        listings.forEach(ReportType.DESTINATIONS, "queue://" + target, rows::add);
+        if (target.isQueue()) {
+            listings.forEach(ReportType.DESTINATIONS, "queue://" + target.destination(), rows::add);
+        }
         boolean isEverywhere = rows.stream().anyMatch(DestinationRow::isDeadLetterQueue);
-        int owners = isEverywhere ? shards.map().shards() : shards.shardsOf(target, true);
+        int owners = isEverywhere ? shards.map().shards() : shards.shardsOf(target.destination(), target.isQueue());
         List<AdminSession> sources = new ArrayList<>();
         for (AdminSession shard : all) {
             if (hasMessages(shard)) {
@@ -66,7 +68,7 @@ final class MessageMovePlan implements BulkOperations.Plan {
                 .anyMatch(row -> row.permission().equals("administer") && row.isAllowed());
         List<BulkRequest> requests = new ArrayList<>();
         for (int owner : ShardSets.list(owners)) {
-            shards.on(owner).call(DestinationRequests.create(DestinationKind.QUEUE, target));
+            createTarget(shards.on(owner));
             requests.add(MessageRequests.move(queue, target, selector, owner));
         }
         for (AdminSession source : isCarrier ? sources : List.<AdminSession>of()) {
@@ -74,6 +76,13 @@ final class MessageMovePlan implements BulkOperations.Plan {
             ShardHandover.carryOpenTransfer(shards, source);
         }
         return requests;
+    }
+
+    /** Every shard has all durable subscriptions. */
+    private void createTarget(AdminSession shard) throws JMSException {
+        if (target.isQueue()) {
+            shard.call(DestinationRequests.create(DestinationKind.QUEUE, target.destination()));
+        }
     }
 
     private boolean hasMessages(AdminSession shard) throws JMSException {
@@ -87,12 +96,12 @@ final class MessageMovePlan implements BulkOperations.Plan {
     private void prepareWithinShards(List<AdminSession> sources, int owners) throws JMSException {
         for (AdminSession shard : sources) {
             if (ShardSets.contains(owners, shard.shard())) {
-                shard.call(DestinationRequests.create(DestinationKind.QUEUE, target));
+                createTarget(shard);
             } else if (selector.isEmpty() || hasMatch(shard.session())) {
                 throw JmsExceptionFactory.of(
                         ErrorCode.NOT_SUPPORTED,
                         "messages cannot move to another shard until all shards are upgraded: queue=" + queue
-                                + " shard=" + shard.shard() + " target=" + target);
+                                + " shard=" + shard.shard() + " target=" + target.destination());
             }
         }
     }

@@ -45,19 +45,20 @@ final class MessageRequests {
     }
 
     /** Moves messages within each shard. */
-    static BulkRequest move(String queue, String target, String selector) {
+    static BulkRequest move(String queue, MoveTarget target, String selector) {
         return move(queue, target, selector, MoveMessagesEncoder.targetShardNullValue());
     }
 
     /** Moves the messages that belong on one shard of the target. An older broker would ignore the shard. */
-    static BulkRequest move(String queue, String target, String selector, int targetShard) {
+    static BulkRequest move(String queue, MoveTarget target, String selector, int targetShard) {
         boolean namesShard = targetShard != MoveMessagesEncoder.targetShardNullValue();
+        MinVersion ofQueue = namesShard ? MinVersion.of(Protocol.ACROSS_SHARDS_VERSION) : MinVersion.ANY;
         return (cursor, count) -> new AdminRequest<>(
-                namesShard ? MinVersion.of(Protocol.ACROSS_SHARDS_VERSION) : MinVersion.ANY,
+                target.isQueue() ? ofQueue : MinVersion.of(Protocol.MOVE_TO_SUBSCRIPTION_VERSION),
                 ShardRouting.WHERE_PRESENT,
                 BulkStepResult.class,
-                "move queue=" + queue + " target=" + target,
-                List.of(queue, selector, target),
+                "move queue=" + queue + " target=" + target.destination(),
+                List.of(queue, selector, target.destination(), target.clientId(), target.subscription()),
                 (request, buffer, offset, header) -> new MoveMessagesEncoder()
                         .wrapAndApplyHeader(buffer, offset, header)
                         .request(request)
@@ -68,7 +69,9 @@ final class MessageRequests {
                         .targetShard((short) targetShard)
                         .queue(queue)
                         .selector(selector)
-                        .target(target)
+                        .target(target.destination())
+                        .clientId(target.clientId())
+                        .subscription(target.subscription())
                         .encodedLength());
     }
 

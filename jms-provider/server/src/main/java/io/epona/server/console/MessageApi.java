@@ -6,6 +6,7 @@ import io.epona.jms.admin.Replay;
 import io.epona.jms.admin.Shards;
 import io.epona.jms.message.EponaMessage;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.SelectorLiteral;
 import io.epona.protocol.row.Inline;
 import io.epona.protocol.row.Row;
 import io.epona.protocol.text.TimeArgumentParser;
@@ -14,7 +15,7 @@ import io.epona.server.http.HttpHandlerRequest;
 import io.epona.server.http.HttpHandlerResponse;
 import io.epona.server.http.HttpUserBrokerConnection;
 import io.epona.server.message.BrowsableQueueCheck;
-import io.epona.server.message.DeadLetterRedrive;
+import io.epona.server.message.DeadLetterReturnRow;
 import io.epona.server.message.MessageBodyFormat;
 import io.epona.server.message.MessageDisplayFields;
 import io.epona.server.message.MessageHeadersRow;
@@ -147,7 +148,7 @@ final class MessageApi {
     /** Returns the selector for a request: by message ID, as given, or empty for all messages. */
     static String selector(HttpHandlerRequest request) {
         String id = request.text("id", "");
-        return id.isEmpty() ? request.text("selector", "") : "JMSMessageID = " + DeadLetterRedrive.quoted(id);
+        return id.isEmpty() ? request.text("selector", "") : "JMSMessageID = " + SelectorLiteral.of(id);
     }
 
     /** Like {@link #selector}, but rejects a request with both an ID and a selector. */
@@ -173,14 +174,9 @@ final class MessageApi {
 
     HttpHandlerResponse sendBack(HttpHandlerRequest request) throws HttpException, JMSException {
         String queue = request.require("queue");
-        HttpUserBrokerConnection httpUserBrokerConnection = request.connection();
-        try (Connection connection = httpUserBrokerConnection.connect()) {
-            connection.start();
-            return handled(
-                    "returned",
-                    new DeadLetterRedrive(httpUserBrokerConnection.admin(), connection)
-                            .run(queue, selectorOfChange(request)));
-        }
+        EponaAdmin admin = request.connection().admin();
+        return HttpHandlerResponse.json(DeadLetterReturnRow.of(
+                admin.returnDeadLetters(queue, selectorOfChange(request), EponaAdmin.NO_LIMIT, count -> {})));
     }
 
     HttpHandlerResponse replay(HttpHandlerRequest request) throws HttpException, JMSException {

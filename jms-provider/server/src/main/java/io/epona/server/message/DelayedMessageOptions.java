@@ -1,5 +1,6 @@
 package io.epona.server.message;
 
+import io.epona.protocol.SelectorLiteral;
 import io.epona.server.shell.CliExitCode;
 import io.epona.server.shell.CommandFailedException;
 import picocli.CommandLine.Mixin;
@@ -23,7 +24,7 @@ final class DelayedMessageOptions {
             throw new CommandFailedException(
                     CliExitCode.USAGE, "--id, --selector and --all are mutually exclusive", null);
         } else if (id != null) {
-            return "JMSMessageID = " + DeadLetterRedrive.quoted(id);
+            return "JMSMessageID = " + SelectorLiteral.of(id);
         } else if (selector.isEmpty() && !isAll) {
             throw new CommandFailedException(CliExitCode.USAGE, "one of --id, --selector or --all is required", null);
         }

@@ -5,11 +5,13 @@ import picocli.CommandLine.Command;
 /** Administers the messages of queues. */
 @Command(
         name = "messages",
-        description = "Browse, purge, move, reschedule, find, trace and replay the messages of a running broker.",
+        description =
+                "Browse, purge, move, return, reschedule, find, trace and replay the messages of a running broker.",
         subcommands = {
             MessagesBrowseCommand.class,
             MessagesPurgeCommand.class,
             MessagesMoveCommand.class,
+            MessagesReturnCommand.class,
             MessagesReplayCommand.class,
             MessagesDelayedCommand.class,
             MessagesRescheduleCommand.class,

@@ -1,6 +1,7 @@
 package io.epona.server.message;
 
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.SelectorLiteral;
 import io.epona.protocol.report.HistoryMessageRow;
 import io.epona.protocol.report.ReportType;
 import io.epona.server.connection.ReportPrinter;
@@ -87,13 +88,13 @@ final class MessagesFindCommand implements Callable<Integer> {
     private String combinedSelector() {
         List<String> conditions = new ArrayList<>();
         if (id != null) {
-            conditions.add("JMSMessageID = " + DeadLetterRedrive.quoted(id));
+            conditions.add("JMSMessageID = " + SelectorLiteral.of(id));
         }
         if (correlationId != null) {
-            conditions.add("JMSCorrelationID = " + DeadLetterRedrive.quoted(correlationId));
+            conditions.add("JMSCorrelationID = " + SelectorLiteral.of(correlationId));
         }
         properties.forEach((name, value) -> {
-            String text = name + " = " + DeadLetterRedrive.quoted(value);
+            String text = name + " = " + SelectorLiteral.of(value);
             boolean isNumber = value.matches("-?\\d{1,18}");
             conditions.add(isNumber ? "(" + text + " OR " + name + " = " + value + ")" : text);
         });

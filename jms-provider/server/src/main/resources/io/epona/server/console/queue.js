@@ -141,12 +141,12 @@ function actions(queue, uri, messages) {
         return run(selector, selector ? `the messages of ${uri} matching ${selector}` : `all messages of ${uri}`);
     }, style);
     const back = bulk("Send back…", async (selector, selection) => {
-        if (!await confirmDialog(`Send ${selection} back to their original queues?`, "Send back")) {
+        if (!await confirmDialog(`Send ${selection} back to where they came from?`, "Send back")) {
             return null;
         }
         const done = await callApi("messages/return", { queue, selector }, "POST");
         await messages.load();
-        return `${count(done.returned)} sent back`;
+        return `${count(done.returned)} sent back${leftWithoutOrigin(done)}`;
     }, "main");
     back.hidden = true;
     messages.showOrigins = (isShown) => { back.hidden = !isShown; };
@@ -235,14 +235,16 @@ function message(source, row, load) {
     const origin = row.properties.JMS_Epona_OriginalDestination;
     const cause = row.properties.JMS_Epona_DeadLetterCause;
     const one = { ...source.key, id: row.id ?? "" };
-    const reason = cause ? ` · ${causes[cause] ?? cause}, from ${origin}` : "";
+    const subscription = origin?.startsWith?.("topic://") ? row.properties.JMS_Epona_OriginalSubscription : null;
+    const place = subscription ? `the subscription ${subscription} of ${origin}` : origin;
+    const reason = cause ? ` · ${causes[cause] ?? cause}, from ${place}` : "";
     const summary = h("summary", {}, `${time(row.timestampMs)} · ${row.id ?? "no ID"}`,
         h("span", { class: "bad" }, reason), h("div", { class: "faint" }, row.body.slice(0, 250)));
     const details = h("details", { class: "message" }, summary);
     details.addEventListener("toggle", () => {
         if (details.open && details.childElementCount === 1) {
             details.append(h("div", {}, body(source, row), fields(row), row.id ? needs("administer", h("div", { class: "bar" },
-                cause && one.queue && origin?.startsWith("queue://") ? sendBack(one, origin, load) : null,
+                cause && one.queue && (subscription || origin?.startsWith("queue://")) ? sendBack(one.queue, row, place, load) : null,
                 action("Remove…", async () => {
                     if (!await confirmDialog("Remove this message? This cannot be undone.", "Remove")) {
                         return null;
@@ -256,12 +258,21 @@ function message(source, row, load) {
     return details;
 }
 
-/** The button that returns one dead letter. That is a move, so the user must also administer the original queue. */
-function sendBack(message, origin, load) {
+function leftWithoutOrigin(done) {
+    return done.leftWithoutOrigin ? `, ${count(done.leftWithoutOrigin)} left with nowhere to return to` : "";
+}
+
+/** The button that returns one dead letter. That is a move, so the user must also administer its origin. */
+function sendBack(queue, row, place, load) {
+    const origin = row.properties.JMS_Epona_OriginalDestination;
+    const equals = (name, value) => value == null ? `${name} IS NULL` : `${name} = '${String(value).replaceAll("'", "''")}'`;
+    // The dead letters of a topic's subscriptions have the same id.
+    const selector = ["Destination", "ClientId", "Subscription"].map((part) => `JMS_Epona_Original${part}`)
+        .map((name) => equals(name, row.properties[name])).concat(equals("JMSMessageID", row.id)).join(" AND ");
     const button = action("Send back", async () => {
-        const done = await callApi("messages/return", message, "POST");
+        const done = await callApi("messages/return", { queue, selector }, "POST");
         await load();
-        return `${done.returned} sent back to ${origin}`;
+        return `${done.returned} sent back to ${place}${leftWithoutOrigin(done)}`;
     }, "main");
     button.hidden = true;
     permissionsOn(origin).then((may) => button.hidden = !may.administer, (error) => showStatus(error.message, true));

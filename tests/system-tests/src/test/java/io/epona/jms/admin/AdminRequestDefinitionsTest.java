@@ -114,7 +114,8 @@ class AdminRequestDefinitionsTest extends JmsTest {
                 repeatable(DestinationRequests.setProperties(QUEUE, "target", true, Map.of("maxDeliveries", "3"))),
                 repeatable(DestinationRequests.list(QUEUE, "").first(1)),
                 repeatable(MessageRequests.purge("q", "", false).step(start, 1)),
-                repeatable(MessageRequests.move("q", "target", "").step(start, 1)),
+                repeatable(MessageRequests.move("q", MoveTarget.ofQueue("target"), "")
+                        .step(start, 1)),
                 repeatable(MessageRequests.reschedule("q", "", 0).step(start, 1)),
                 repeatable(MessageRequests.replay(replay, "r", start, true)),
                 repeatable(SubscriptionRequests.create(subscription)),

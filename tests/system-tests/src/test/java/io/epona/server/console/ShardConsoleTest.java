@@ -161,6 +161,37 @@ class ShardConsoleTest {
     }
 
     @Test
+    void shouldReturnADeadLetterToItsSubscriptionOnTheShardThatHasTheTopicNow() throws Exception {
+        shards.startTwo();
+        shards.run(0, "destinations create topic://news --set maxDeliveries=1");
+        shards.run(0, "subscriptions create audit topic://news --client-id app");
+        try (JMSContext context =
+                        new EponaConnectionFactory(shards.uri(0)).createContext(JMSContext.SESSION_TRANSACTED);
+                JMSConsumer billing = context.createSharedDurableConsumer(context.createTopic("news"), "billing")) {
+            shards.run(0, "send topic://news --count 1");
+            assertTrue(billing.receive(30_000) != null);
+            context.rollback();
+        }
+        await(() -> shards.run(0, "messages browse queue://DLQ.news").out().size() == 1, "dead letter");
+        shards.run(0, "shards move topic://news --to 1");
+
+        assertEquals(
+                1,
+                ask(shards.http(0), "POST", "/api/messages/return?queue=DLQ.news")
+                        .get("returned"));
+
+        String metrics = shards.http(1).get("/metrics").body();
+        assertTrue(
+                metrics.contains("epona_destination_messages{destination=\"topic://news\",shard=\"1\"} 2.0"), metrics);
+        shards.run(0, "receive topic://news --durable billing --count 1 --timeout 30000");
+        assertEquals(
+                1,
+                shards.run(0, "subscriptions browse audit --client-id app")
+                        .out()
+                        .size());
+    }
+
+    @Test
     void shouldServeAConsoleThatWasOpenWhenItsBrokerJoined() throws Exception {
         shards.start(null);
         HttpBrokerFixture http = shards.start(null);

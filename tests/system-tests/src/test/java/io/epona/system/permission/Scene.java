@@ -10,6 +10,7 @@ import io.epona.jms.admin.Schedule;
 import io.epona.protocol.BranchXid;
 import io.epona.server.cli.CliResult;
 import jakarta.jms.Destination;
+import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.Message;
 import jakarta.jms.XAJMSContext;
@@ -90,6 +91,7 @@ final class Scene implements AutoCloseable {
             case "delayed" -> send(jms.createQueue(get("name")), 3_600_000);
             case "published" -> send(jms.createTopic(get("name")), 0);
             case "letter" -> deadLetter();
+            case "subscriptionLetter" -> subscriptionDeadLetter();
             case "connection" -> connectionId(fresh);
             case "xid" -> prepare(fresh);
             case "decided" -> decide(get("xid"));
@@ -117,6 +119,21 @@ final class Scene implements AutoCloseable {
             failing.createConsumer(failing.createQueue(get("target"))).receiveNoWait();
         }
         return messageId;
+    }
+
+    /** Puts a dead letter of the topic's subscription into the queue. */
+    private String subscriptionDeadLetter() throws Exception {
+        deployment.admin.setTopicProperties(
+                get("name"), false, Map.of("maxDeliveries", "1", "deadLetterQueue", get("name")));
+        try (JMSContext failing = deployment.jms.createContext(JMSContext.SESSION_TRANSACTED)) {
+            JMSConsumer consumer =
+                    failing.createSharedDurableConsumer(failing.createTopic(get("name")), get("subscription"));
+            String messageId = get("published");
+            consumer.receive();
+            failing.rollback();
+            consumer.receiveNoWait();
+            return messageId;
+        }
     }
 
     private JMSContext connect(String name) {

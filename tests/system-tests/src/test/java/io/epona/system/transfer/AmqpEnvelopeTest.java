@@ -12,7 +12,6 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.protocol.Protocol;
 import io.epona.server.cli.CliResult;
-import io.epona.server.message.DeadLetterRedrive;
 import io.epona.testing.Full;
 import jakarta.jms.Connection;
 import java.io.IOException;
@@ -102,8 +101,7 @@ class AmqpEnvelopeTest {
             client.receive("DLQ.orders", Released.getInstance());
             assertEquals(
                     1,
-                    new DeadLetterRedrive(admin, connection)
-                            .run("DLQ.orders", "")
+                    admin.returnDeadLetters("DLQ.orders", "", EponaAdmin.NO_LIMIT, total -> {})
                             .count());
             assertTrue(assertArrives(client, "orders", BARE).contains("x-opt-JMS_Epona_DeadLetterCause"));
         }

@@ -286,9 +286,9 @@ public final class HandoverSource implements CrossShardMover.TransferSource {
 
     @Override
     public void openForOtherQueue(
-            MessageQueue queue, List<TakenMessage> messages, String target, int shard, Consumer<String> onSettled) {
+            MessageQueue queue, List<TakenMessage> messages, QueueName target, int shard, Consumer<String> onSettled) {
         assert shards.outgoing().open() == null : "a batch is open";
-        otherQueue = new OtherQueue(QueueName.ofQueue(target), onSettled);
+        otherQueue = new OtherQueue(target, onSettled);
         BacklogSelection selection = new BacklogSelection(
                 HandoverScope.OTHER_QUEUE, ShardSets.of(shard), shards.map().version(), 0);
         open(selection, queue.number(), shard, messages);

@@ -1,6 +1,7 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.admin.AdminRequest;
+import io.epona.broker.admin.MoveTargets;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.queue.MessageQueue;
@@ -158,9 +159,9 @@ public final class HandoverTarget {
         } else if (transfer.scope() == HandoverScope.DUPLICATE_IDS) {
             duplicateIds.store(fragment, transfer);
         } else if (transfer.scope() == HandoverScope.OTHER_QUEUE) {
-            MessageQueue queue = store.admitMoved(transfer);
+            MoveTargets.Target target = store.admitMoved(transfer);
             if (assembler.isComplete()) {
-                store.publishMoved(fragment, assembler.finish(), queue);
+                store.publishMoved(fragment, assembler.finish(), target);
             }
         } else {
             MessageQueue queue = store.admit(authorizer, transfer, fragment.mapVersion());

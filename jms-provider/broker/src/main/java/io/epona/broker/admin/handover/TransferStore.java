@@ -1,14 +1,13 @@
 package io.epona.broker.admin.handover;
 
 import io.epona.broker.admin.CrossShardMover;
+import io.epona.broker.admin.MoveTargets;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
-import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SubscriptionKey;
 import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.destination.delivery.MessageNumberSequence;
 import io.epona.broker.destination.delivery.SentMessageRouter;
-import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.DeliveryHistory;
@@ -23,7 +22,6 @@ import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.settings.DestinationLimits;
 import io.epona.broker.storage.body.ExternalBodyStore;
-import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.effect.RecordGroup;
@@ -61,7 +59,7 @@ public final class TransferStore {
     private final HeapBudget heap;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final MessageGroupReader groups = new MessageGroupReader();
-    private final EncodedMessageCopier copier = new EncodedMessageCopier();
+    private final MoveTargets targets;
 
     public TransferStore(
             DestinationRegistry destinations,
@@ -82,6 +80,7 @@ public final class TransferStore {
         this.router = router;
         this.heap = heap;
         this.catchUp = catchUp;
+        this.targets = new MoveTargets(destinations, router, catchUp);
     }
 
     /** Returns the queue for a transfer, or throws if the queue cannot take the transfer now. */
@@ -227,32 +226,30 @@ public final class TransferStore {
     }
 
     /** Like {@link #admit}, for messages that an administrator moves here from another queue. */
-    MessageQueue admitMoved(BacklogTransfer transfer) throws RequestRejectedException {
-        String name = transfer.queue().destination();
+    MoveTargets.Target admitMoved(BacklogTransfer transfer) throws RequestRejectedException {
+        QueueName name = transfer.queue();
         require(!transfer.entries().isEmpty(), "source has no readable message left in the batch");
         for (BacklogTransfer.Entry entry : transfer.entries()) {
             long group = groups.groupOf(entry.message().decode());
             require(CrossShardMover.shardFor(shards, name, group) == shards.shard(), ReasonTexts.MAP_CHANGED);
         }
-        MessageQueue queue = transfer.queue().isTopic() ? null : destinations.findQueue(name);
-        require(queue != null, ReasonTexts.NO_SUCH_QUEUE);
-        return queue;
+        require(name.isTopic() || destinations.findQueue(name.destination()) != null, ReasonTexts.NO_SUCH_QUEUE);
+        return targets.require(name);
     }
 
     /** Like {@link #store}, but publishes the messages as a move between two queues of one broker does. */
-    void publishMoved(TransferFragment fragment, BacklogTransfer transfer, MessageQueue queue)
+    void publishMoved(TransferFragment fragment, BacklogTransfer transfer, MoveTargets.Target target)
             throws RequestRejectedException {
         int count = transfer.entries().size();
         heap.charge(HeapBudget.Use.STORAGE, (long) ObjectSizeEstimates.ENTRY * count);
-        SendDestination destination = destinations.target(queue.name(), true, DestinationAuthorizer.BROKER);
         long first = numbers.last() + 1;
         try (RecordGroup group = effects.openGroup()) {
             for (BacklogTransfer.Entry entry : transfer.entries()) {
-                router.publish(destination, copier.toQueue(entry.message(), queue.name(), entry.dueMs()), null);
+                targets.append(target, entry.message(), entry.dueMs());
             }
             incoming.decide(fragment, true, 0, effects);
             // Until the outcome is durable, a crash would bring the transfer again, with its non-persistent messages.
-            router.appender().withholdUnjournaled(first, List.of(destination));
+            router.appender().withholdUnjournaled(first, List.of(target.destination()));
             group.end();
         }
     }

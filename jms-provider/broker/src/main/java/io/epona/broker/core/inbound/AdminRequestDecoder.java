@@ -17,6 +17,7 @@ import io.epona.broker.admin.SubscriptionSeekHandler;
 import io.epona.broker.admin.backup.BackupRequestHandler;
 import io.epona.broker.admin.report.ReportRequestHandler;
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.BrokerConnection;
@@ -285,8 +286,14 @@ public final class AdminRequestDecoder {
     private void decode(BrokerConnection connection, MoveMessagesDecoder frame) {
         BulkCursor cursor = new BulkCursor(frame.lastMessage(), frame.priority(), frame.afterMessage());
         String queue = frame.queue();
-        BulkRequest move =
-                BulkRequest.move(frame.maxMessages(), cursor, frame.selector(), frame.target(), frame.targetShard());
+        String selector = frame.selector();
+        String name = frame.target();
+        String clientId = frame.clientId();
+        String subscription = frame.subscription();
+        QueueName target = subscription.isEmpty()
+                ? QueueName.ofQueue(name)
+                : QueueName.ofSubscription(name, clientId, subscription);
+        BulkRequest move = BulkRequest.move(frame.maxMessages(), cursor, selector, target, frame.targetShard());
         run(connection, frame.request(), request -> bulkOperations.sweep(request, queue, move));
     }
 

@@ -10,6 +10,7 @@ import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.storage.memory.JournalReferenceCounts;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.shaded.org.agrona.collections.IntArrayList;
+import io.epona.shaded.org.agrona.collections.LongArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -160,6 +161,17 @@ public final class MessageAppender {
         if (isPersistent) {
             onJournaled(destination, number, message.size());
         }
+        enqueue(destination, queues, message, number, position, isSpilled);
+        return isPersistent;
+    }
+
+    private void enqueue(
+            SendDestination destination,
+            List<MessageQueue> queues,
+            SentMessage message,
+            long number,
+            long position,
+            boolean isSpilled) {
         destination.onQueued(number, number);
         try {
             entries.add(message, queues);
@@ -167,7 +179,29 @@ public final class MessageAppender {
         } finally {
             entries.clear();
         }
-        return isPersistent;
+    }
+
+    /**
+     * Adds a topic's message to one durable subscription alone. It is journaled as a relocation, like those of
+     * compaction, so it does not enter the topic's history, from which other subscriptions could get it.
+     */
+    public void addToSubscription(SendDestination topic, MessageQueue subscription, SentMessage message) {
+        List<MessageQueue> queues = List.of(subscription);
+        if (!isJournalDurable || !message.isPersistent()) {
+            store(topic, queues, false, message, null);
+            return;
+        }
+        long number = numbers.take();
+        bodies.addReference(message.stored(), 0, number, false);
+        listDurable(queues, durableTargets);
+        long position = effects.messageRelocated(
+                number,
+                false,
+                durableTargets,
+                new IntArrayList(new int[1], 1, -1),
+                new LongArrayList(new long[] {message.stored().decode().dueMs()}, 1, -1),
+                message.stored());
+        enqueue(topic, queues, message, number, position, false);
     }
 
     /**

@@ -72,7 +72,10 @@ final class TracedCopyClassifier {
         String givenUp = cause.valueOf(message);
         boolean isNewStamp = givenUp != null && seenStamps.add(stampOf(message));
         boolean isReplayed = isReplayed(message);
-        if (!isAdded) {
+        if (!isAdded && givenUp != null && !message.isForQueue() && isFollowedByOwnRemoval(record)) {
+            // A dead letter has returned to its subscription.
+            return new CopyEvent("moved", "");
+        } else if (!isAdded) {
             // A catch-up writes its copies as compaction does.
             return isReplayed && !message.isForQueue()
                     ? new CopyEvent("replayed", "")
