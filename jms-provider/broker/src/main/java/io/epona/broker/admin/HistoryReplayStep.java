@@ -1,5 +1,6 @@
 package io.epona.broker.admin;
 
+import java.util.Map;
 import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
@@ -157,10 +158,11 @@ final class HistoryReplayStep implements ProducerThrottle.Waiter {
     }
 
     private void publishSome(SendDestination destination) throws RequestRejectedException {
+        Map<String, Object> properties = history.copyProperties();
         history.refill();
         while (history.next(last)) {
             StoredMessage copy =
-                    copier.replayToQueue(history.message(), parameters.target(), history.dueMs(replays.nowMs()));
+                    copier.toQueue(history.message(), parameters.target(), properties, history.dueMs(replays.nowMs()));
             if (!effects.reserve().admit(DiskUse.MESSAGES, 1, copy.length())) {
                 throw effects.reserve().rejection();
             }

@@ -29,6 +29,7 @@ public final class GatewayMessage {
             "JMSXDeliveryCount",
             "JMS_Epona_FirstInGroup",
             "JMS_Epona_Replayed",
+            "JMS_Epona_ReplayedFrom",
             "JMS_Epona_HistoryGap",
             "JMS_Epona_RoutedFrom");
 

@@ -65,6 +65,7 @@ public final class BulkOperationsModel {
             ModelMessageArrival arrival =
                     new ModelMessageArrival(moved, copy.arrival.cause, copy.arrival.isReplayed, dueMs);
             arrival.isFlagOptional = copy.arrival.isFlagOptional;
+            arrival.replayedFrom = copy.arrival.replayedFrom;
             topology.publish(arrival, null);
         }
         return taken.size();

@@ -99,11 +99,13 @@ public final class MessageHistoryModel {
             ModelDestinationName source, ModelDestinationName target, ModelSelector selector, long fromMs, long toMs) {
         List<ModelMessageArrival> replayed = since(source, fromMs).stream()
                 .filter(arrival -> (toMs == 0 || arrival.timeMs < toMs) && selector.selects(arrival.message))
+                .filter(arrival -> !source.equals(arrival.replayedFrom))
                 .toList();
         for (ModelMessageArrival arrival : replayed) {
-            topology.publish(
-                    new ModelMessageArrival(arrival.message.movedTo(target, 0), arrival.cause, true, arrival.dueMs),
-                    null);
+            ModelMessageArrival copy =
+                    new ModelMessageArrival(arrival.message.movedTo(target, 0), arrival.cause, true, arrival.dueMs);
+            copy.replayedFrom = source;
+            topology.publish(copy, null);
         }
         return replayed.size();
     }

@@ -163,6 +163,7 @@ final class MessageLifecycleModel {
                     new ModelMessageArrival(copy.message().movedTo(queue, 0), cause, copy.arrival.isReplayed, dueMs);
             // A non-durable subscription may mark messages from history only as it delivers them.
             moved.isFlagOptional = copy.arrival.isFlagOptional || moved.isReplayed && !copy.source.isDurable();
+            moved.replayedFrom = copy.arrival.replayedFrom;
             topology.unordered.addAll(topology.publish(moved, null));
         }
     }

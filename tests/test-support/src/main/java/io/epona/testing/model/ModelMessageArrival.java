@@ -1,5 +1,6 @@
 package io.epona.testing.model;
 
+import io.epona.testing.driver.ModelDestinationName;
 import io.epona.testing.driver.ModelMessage;
 import java.util.List;
 
@@ -20,6 +21,9 @@ final class ModelMessageArrival {
 
     /** Whether the broker may have left out the flag that {@link #isReplayed} stands for. */
     boolean isFlagOptional;
+
+    /** The destination from whose history a replay has last copied it; null if none has. */
+    ModelDestinationName replayedFrom;
 
     boolean isCancelled;
     /**

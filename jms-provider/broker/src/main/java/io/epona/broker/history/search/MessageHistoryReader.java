@@ -1,5 +1,8 @@
 package io.epona.broker.history.search;
 
+import java.util.TreeMap;
+import java.util.Map;
+import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.message.MessageNumbers;
 import io.epona.broker.message.selector.MessageSelector;
@@ -18,15 +21,21 @@ import java.time.Instant;
 
 /**
  * Reads the history of one queue or topic: exactly the committed, uncancelled messages that arrived since it was
- * created, each once and in order. Throws if the journal cannot provide that. Replays, seeks and catch-up subscriptions
- * all use it. It reads the destination's runs first, and then the original records of later messages. Event loop only.
+ * created, each once and in order, without the copies that its own replays have made. Throws if the journal cannot
+ * provide that. Replays, seeks and catch-up subscriptions all use it. It reads the destination's runs first, and then
+ * the original records of later messages. Event loop only.
  */
 public final class MessageHistoryReader {
+    private static final String REPLAYED = "JMS_Epona_Replayed";
+    private static final String REPLAYED_FROM = "JMS_Epona_ReplayedFrom";
+
     private final IndexedJournal journal;
     private final MessageHistoryMetadata history;
     private final SendDestination source;
     private final MessageSelector selector;
     private final EncodedMessage encoded = new EncodedMessage();
+    private final MessagePropertyReader replayed = new MessagePropertyReader(REPLAYED);
+    private final MessagePropertyReader replayedFrom = new MessagePropertyReader(REPLAYED_FROM);
     private final JournalReadBudget budget = new JournalReadBudget();
 
     /** Holds the whole log while runs are read: they expire only when a segment is dropped. */
@@ -192,13 +201,29 @@ public final class MessageHistoryReader {
         return encoded.wrap(message.buffer(), message.offset(), message.length())
                 && encoded.isForQueue() == source.isQueue()
                 && encoded.has(MessagePart.DESTINATION, source.name())
+                && !isOwnCopy()
                 && (selector == null || selector.matches(message.buffer(), message.offset(), message.length()));
+    }
+
+    /**
+     * Only a queue can be the target of a replay. A message that a client has forwarded is a new one: it has lost the
+     * flag, even if the client is too old to remove the other property.
+     */
+    private boolean isOwnCopy() {
+        return source.isQueue()
+                && replayed.valueOf(encoded) != null
+                && source.uri().equals(replayedFrom.valueOf(encoded));
     }
 
     /** The current message, valid until this reader or the journal is next used. */
     public StoredMessage message() {
         StoredMessage message = runs == null ? scanner.message().stored() : runs.message();
         return new StoredMessage(message.buffer(), message.offset(), message.length());
+    }
+
+    /** The properties that a replay must add to its copies, by which later readers recognize them. */
+    public Map<String, Object> copyProperties() {
+        return new TreeMap<>(Map.of(REPLAYED, true, REPLAYED_FROM, source.uri()));
     }
 
     /** The message's earliest delivery time, or 0 if it is due. */

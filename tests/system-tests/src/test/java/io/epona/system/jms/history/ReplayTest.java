@@ -103,6 +103,29 @@ class ReplayTest extends SmallSegmentsTest {
     }
 
     @Test
+    void shouldLeaveOutTheCopiesOfEarlierReplaysOfTheSameQueue() throws Exception {
+        admin.setQueueProperties("again", false, Map.of("retentionMs", "3600000"));
+        send(0, 3);
+        drain("orders");
+
+        for (int i = 0; i < 3; i++) {
+            replay(Replay.ofQueue("orders", start));
+            assertEquals(3, drain("orders").size());
+            if (i == 1) {
+                awaitDrops(session);
+            }
+        }
+        replay(Replay.ofQueue("orders", start).into("again"));
+        assertEquals(3, drain("again").size());
+
+        // The copies from another queue are this queue's only record of those messages.
+        for (int i = 0; i < 2; i++) {
+            replay(Replay.ofQueue("again", start));
+            assertEquals(3, drain("again").size());
+        }
+    }
+
+    @Test
     void shouldNotPassTheFlagOnToACopyOrAForwardedMessage() throws Exception {
         send(0, 1);
         drain("orders");
@@ -254,10 +277,12 @@ class ReplayTest extends SmallSegmentsTest {
         send(0, COUNT);
 
         assertEquals(COUNT, replay(Replay.ofQueue("orders", start)));
-        assertEquals(2 * COUNT, replay(Replay.ofQueue("orders", start)), "what was replayed has come, too");
-        assertEquals(COUNT, replay(Replay.ofQueue("orders", start).selecting(REPLAYED + " IS NULL")));
+        Replay later = Replay.ofQueue("orders", start);
+        long number = admin.beginReplay(later);
+        send(COUNT, 2 * COUNT);
+        assertEquals(COUNT, admin.continueReplay(later, number, count -> {}));
 
-        assertEquals(5 * COUNT, drain("orders").size());
+        assertEquals(4 * COUNT, drain("orders").size());
     }
 
     @Test
