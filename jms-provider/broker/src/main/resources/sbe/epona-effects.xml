@@ -2,7 +2,7 @@
 <!-- The effects: the state changes that the journal records. The template id is the record's type. A field is only ever
      added at the end of a block, with sinceVersion; an id is never reused. A new effect or field is written only when
      EffectsSchemaVersions allows its version. -->
-<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="24" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
+<sbe:messageSchema xmlns:sbe="http://fixprotocol.io/2016/sbe" package="io.epona.broker.effects" id="17777" version="25" semanticVersion="1.0" byteOrder="littleEndian" description="Epona effect records">
     <types>
         <composite name="messageHeader">
             <type name="blockLength" primitiveType="uint16" />
@@ -541,5 +541,9 @@
             <field name="first" id="2" type="int64" />
             <field name="last" id="3" type="int64" />
         </group>
+    </sbe:message>
+    <!-- A random number that tells this broker from others. Replicas, standby sites and backups have the same. -->
+    <sbe:message name="BrokerIdSet" id="130" sinceVersion="25">
+        <field name="brokerId" id="1" type="int64" />
     </sbe:message>
 </sbe:messageSchema>

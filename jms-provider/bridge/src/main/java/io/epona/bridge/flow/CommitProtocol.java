@@ -9,12 +9,12 @@ import javax.transaction.xa.XAException;
  * connection, after either has failed. After any other failure, both connections are replaced.
  */
 interface CommitProtocol {
-    static CommitProtocol of(Guarantee guarantee, String flowId) {
-        return guarantee == Guarantee.XA ? new TwoPhaseCommit(flowId) : new TargetFirstCommit();
+    static CommitProtocol of(FlowSettings settings, FlowIdentity flow) {
+        return settings.guarantee() == Guarantee.XA ? new TwoPhaseCommit(settings, flow) : new TargetFirstCommit();
     }
 
     /** Completes what earlier connections have left in doubt. */
-    default void recover(ProviderSession source, ProviderSession target) throws XAException {}
+    default void recover(ProviderSession source, ProviderSession target) throws JMSException, XAException {}
 
     default void beginBatch() {}
 

@@ -27,13 +27,16 @@ public final class Flow {
 
     private final FlowSettings settings;
     private final FlowEnds ends;
-    private final String id;
     private final MessageReader reader;
-    private final CommitProtocol protocol;
     private final ParkingQueue parking;
     private final BatchLimit limit;
     private final FlowStatus status = new FlowStatus();
     private final CountDownLatch stopped = new CountDownLatch(1);
+
+    /** These two are replaced whenever the flow connects to its source. */
+    private FlowIdentity identity;
+
+    private CommitProtocol protocol;
 
     /** Null while disconnected. */
     private FlowTarget target;
@@ -50,10 +53,8 @@ public final class Flow {
     public Flow(FlowSettings settings, FlowEnds ends) {
         this.settings = settings;
         this.ends = ends;
-        id = "epona-bridge-" + FlowSettings.hash(settings.name(), ends.source(), ends.target());
         reader = new MessageReader(settings, ends);
-        protocol = CommitProtocol.of(settings.guarantee(), id);
-        parking = new ParkingQueue(settings, ends, id);
+        parking = new ParkingQueue(settings, ends);
         limit = new BatchLimit(settings.batchSize(), status);
     }
 
@@ -103,6 +104,9 @@ public final class Flow {
     private boolean runUntilHalted(long idleNs) throws MessageStaysException {
         while (true) {
             try {
+                identity = FlowIdentity.of(settings, ends);
+                protocol = CommitProtocol.of(settings, identity);
+                reader.identify(identity);
                 retryTarget(connected -> {});
                 return runConnected(idleNs);
             } catch (CancellationException e) {
@@ -124,6 +128,7 @@ public final class Flow {
     }
 
     private boolean runConnected(long idleNs) throws JMSException, XAException, MessageStaysException {
+        String id = identity.atSource();
         try (ProviderSession connection = settings.source().connect(settings.guarantee() == Guarantee.XA, id)) {
             protocol.recover(connection, target.connection());
             // A consumer would create the queue, which only a flow that waits for messages needs.
@@ -133,7 +138,7 @@ public final class Flow {
                             .lacksQueue(connection.session(), ends.source().name())) {
                 return true;
             }
-            parking.check();
+            parking.check(identity);
             MessageFeed feed = settings.source().consume(connection.session(), ends.source(), id, settings.selector());
             try {
                 if (!hasCheckedFeed) {
@@ -270,7 +275,7 @@ public final class Flow {
         try {
             if (target == null) {
                 checkDuplicateDetection();
-                target = new FlowTarget(settings, ends.target(), id + "-target");
+                target = new FlowTarget(settings, ends.target(), FlowIdentity.targetClientId(identity.atTarget()));
             }
             step.run(target);
             return true;

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * The settings that all flows between two brokers share.
  *
- * @param name identifies the bridge across its incarnations; null for one that is derived from the brokers' addresses
+ * @param name identifies the bridge across its incarnations; null to let the brokers' identities do that
  * @param guarantee null for the best one that suits the brokers
  * @param selector null for all messages
  * @param batchSize the maximum number of messages in a transaction
@@ -36,9 +36,6 @@ public record FlowSettings(
 
     /** @throws IllegalArgumentException if a value is out of range, or the brokers cannot give the guarantee */
     public FlowSettings {
-        name = name == null
-                ? hash(source.settings().address(), target.settings().address())
-                : name;
         if (guarantee == null) {
             guarantee = source.settings().isEpona() ? Guarantee.XA : Guarantee.DUPLICATE_ID;
         }

@@ -46,7 +46,7 @@ public final class InDoubtBranches {
         return Stream.ofNullable(connection.resource().recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN))
                 .flatMap(Stream::of)
                 // The deliveries of a failed flow concern only its own queue, if the count of that shows it.
-                .filter(xid -> !(provider.countsPreparedReceives() && TwoPhaseCommit.isSourceBranch(xid)))
+                .filter(xid -> !(provider.countsPreparedReceives() && BatchBranch.isAtSource(xid)))
                 .map(xid -> hex.formatHex(xid.getGlobalTransactionId()) + " " + hex.formatHex(xid.getBranchQualifier()))
                 .collect(Collectors.toCollection(HashSet::new));
     }

@@ -16,12 +16,18 @@ import java.util.UUID;
 final class LoopDetector {
     private static final int INCARNATION_LENGTH = 8;
 
-    private final String sourceId;
-    private final String targetId;
-    private final String entry;
+    private final FlowEnds ends;
+    private final String incarnation = UUID.randomUUID().toString().substring(0, INCARNATION_LENGTH);
     private final boolean hasTopic;
     private final String targetUri;
-    private final boolean isWithinBroker;
+
+    /** The target in the entries of a bridge that knew only its address. */
+    private final String targetIdByAddress;
+
+    private String sourceId;
+    private String targetId;
+    private String entry;
+    private boolean isWithinBroker;
 
     /** Where a message has been before, as far as the target's duplicate detection is concerned. */
     enum History {
@@ -35,16 +41,22 @@ final class LoopDetector {
 
     /** @throws IllegalArgumentException if source and target are the same */
     LoopDetector(FlowSettings settings, FlowEnds ends) {
-        sourceId = FlowSettings.hash(settings.source().settings().address(), ends.source());
-        targetId = FlowSettings.hash(settings.target().settings().address(), ends.target());
-        if (sourceId.equals(targetId)) {
+        String targetAddress = settings.target().settings().address();
+        if (settings.source().settings().address().equals(targetAddress)
+                && ends.source().equals(ends.target())) {
             throw new IllegalArgumentException("source and target are the same: destination=" + ends.source());
         }
-        entry = sourceId + ":" + UUID.randomUUID().toString().substring(0, INCARNATION_LENGTH);
+        this.ends = ends;
         hasTopic = ends.source().isTopic() || ends.target().isTopic();
         targetUri = ends.target().toString();
-        String sourceAddress = settings.source().settings().address();
-        isWithinBroker = sourceAddress.equals(settings.target().settings().address());
+        targetIdByAddress = FlowSettings.hash(targetAddress, ends.target());
+    }
+
+    void identify(FlowIdentity flow) {
+        sourceId = FlowSettings.hash(flow.source(), ends.source());
+        targetId = FlowSettings.hash(flow.target(), ends.target());
+        entry = sourceId + ":" + incarnation;
+        isWithinBroker = flow.source().equals(flow.target());
     }
 
     /**
@@ -56,7 +68,9 @@ final class LoopDetector {
         if (path == null && !isWithinBroker) {
             return History.NEW;
         }
-        boolean hasLeftTarget = path != null && path.toString().contains(targetId)
+        boolean hasLeftTarget = path != null
+                        && (path.toString().contains(targetId)
+                                || path.toString().contains(targetIdByAddress))
                 || targetUri.equals(message.getObjectProperty("JMS_Epona_OriginalDestination"));
         return hasLeftTarget ? History.IN_TARGET : History.MAYBE_IN_BROKER;
     }
@@ -72,7 +86,7 @@ final class LoopDetector {
             return entry;
         }
         String entries = path.toString();
-        // Another bridge may spell the target's address differently. The loop then shows when the message returns here.
+        // Another bridge may know the target by another address. The loop then shows when the message returns here.
         if (hasTopic && (entries.contains(sourceId) || entries.contains(targetId))) {
             throw new MessageFormatException("loop: the message has been in the source or the target before");
         } else if (entries.contains(entry)) {

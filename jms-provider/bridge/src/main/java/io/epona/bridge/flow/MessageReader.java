@@ -37,6 +37,11 @@ final class MessageReader {
         loops = new LoopDetector(settings, ends);
     }
 
+    /** Must precede the first {@link #read}. */
+    void identify(FlowIdentity flow) {
+        loops.identify(flow);
+    }
+
     /** Never fails: a message that cannot be read is to be parked. */
     BatchEntry read(Message message, Session session) {
         try {

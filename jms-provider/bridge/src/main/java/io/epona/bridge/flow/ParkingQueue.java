@@ -32,7 +32,9 @@ final class ParkingQueue {
     private final FlowSettings settings;
     private final Provider provider;
     private final DestinationName name;
-    private final String flowId;
+
+    /** Null until the first check. */
+    private volatile FlowIdentity flow;
 
     /** Opens when the latest check has ended. */
     private CountDownLatch checked = new CountDownLatch(0);
@@ -44,15 +46,15 @@ final class ParkingQueue {
 
     private String loggedProblem;
 
-    ParkingQueue(FlowSettings settings, FlowEnds ends, String flowId) {
+    ParkingQueue(FlowSettings settings, FlowEnds ends) {
         this.settings = settings;
-        this.flowId = flowId;
         provider = settings.source();
         name = ends.parked();
     }
 
     /** @throws CancellationException if the thread is interrupted */
-    void check() {
+    void check(FlowIdentity identity) {
+        flow = identity;
         startCheck("the broker blocks a send to it");
         try {
             checked.await(CHECK_TIMEOUT_S, TimeUnit.SECONDS);
@@ -98,7 +100,7 @@ final class ParkingQueue {
         boolean isXa = settings.guarantee() == Guarantee.XA;
         try (ProviderSession connection = provider.connect(isXa, null)) {
             Session session = connection.session();
-            CommitProtocol protocol = CommitProtocol.of(settings.guarantee(), flowId);
+            CommitProtocol protocol = CommitProtocol.of(settings, flow);
             protocol.beginBatch();
             protocol.beginSource(connection);
             producer(session).send(session.createMessage());

@@ -8,7 +8,7 @@ import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
 
 /**
- * A forecast of what a flow would do with the messages now in its source queue. Taking it changes neither broker.
+ * A forecast of what a flow would do with the messages now in its source queue. Taking it moves no message.
  *
  * @param firstParkReason null if none would be parked
  */
@@ -16,6 +16,7 @@ public record QueueSurvey(Backlog backlog, long unconvertible, String firstParkR
     /** Browses and converts every message. Blocks. */
     public static QueueSurvey of(FlowSettings settings, FlowEnds ends) throws JMSException {
         MessageReader reader = new MessageReader(settings, ends);
+        reader.identify(FlowIdentity.of(settings, ends));
         long limit = settings.target().messageLimit();
         long count = 0;
         long unconvertible = 0;

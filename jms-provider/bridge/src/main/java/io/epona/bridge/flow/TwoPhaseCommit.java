@@ -1,14 +1,8 @@
 package io.epona.bridge.flow;
 
 import io.epona.bridge.provider.ProviderSession;
-import io.epona.protocol.BranchXid;
-import io.epona.protocol.XidFormat;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import jakarta.jms.JMSException;
 import java.util.List;
-import java.util.UUID;
-import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
@@ -20,12 +14,9 @@ import javax.transaction.xa.Xid;
  * <p>The flow's client id ensures that no earlier connection can still prepare a branch. Confined to the flow's thread.
  */
 final class TwoPhaseCommit implements CommitProtocol {
-    private static final int FORMAT_ID = XidFormat.BRIDGE.id();
-    private static final byte[] SOURCE = {0};
-    private static final byte TARGET = 1;
-
-    private final String flowId;
-    private byte[] globalId;
+    private final FlowSettings settings;
+    private final FlowIdentity flow;
+    private String batch;
     private Xid sourceXid;
     private Xid targetXid;
     private int attempt;
@@ -33,50 +24,28 @@ final class TwoPhaseCommit implements CommitProtocol {
     private boolean hasSourceWork;
     private boolean hasTargetWork;
 
-    TwoPhaseCommit(String flowId) {
-        this.flowId = flowId;
+    TwoPhaseCommit(FlowSettings settings, FlowIdentity flow) {
+        this.settings = settings;
+        this.flow = flow;
     }
 
     @Override
-    public void recover(ProviderSession source, ProviderSession target) throws XAException {
-        List<Xid> decided = prepared(target, false);
-        for (Xid xid : prepared(source, true)) {
-            if (decided.stream()
-                    .anyMatch(each -> Arrays.equals(each.getGlobalTransactionId(), xid.getGlobalTransactionId()))) {
-                source.resource().commit(xid, false);
-            } else {
-                source.resource().rollback(xid);
-            }
-        }
-        for (Xid xid : decided) {
-            target.resource().commit(xid, false);
-        }
+    public void recover(ProviderSession source, ProviderSession target) throws JMSException, XAException {
+        new BranchRecovery(settings, flow, source, target).run();
     }
 
-    /** Source and target may be the same broker. */
+    /** The branches of the current batch on one side. */
     private List<Xid> prepared(ProviderSession connection, boolean isSource) throws XAException {
-        Xid[] all = connection.resource().recover(XAResource.TMSTARTRSCAN | XAResource.TMENDRSCAN);
-        return Stream.ofNullable(all)
-                .flatMap(Stream::of)
-                .filter(xid -> isOfBridge(xid)
-                        && new String(xid.getGlobalTransactionId(), StandardCharsets.US_ASCII).startsWith(flowId)
-                        && Arrays.equals(xid.getBranchQualifier(), SOURCE) == isSource)
+        return BatchBranch.prepared(connection, isSource).stream()
+                .filter(branch -> branch.batch().equals(batch))
+                .map(BatchBranch::xid)
                 .toList();
-    }
-
-    private static boolean isOfBridge(Xid xid) {
-        return xid.getFormatId() == FORMAT_ID || xid.getFormatId() == XidFormat.LEGACY_BRIDGE.id();
-    }
-
-    /** Whether any flow has begun the branch at its source. */
-    static boolean isSourceBranch(Xid xid) {
-        return isOfBridge(xid) && Arrays.equals(xid.getBranchQualifier(), SOURCE);
     }
 
     @Override
     public void beginBatch() {
-        globalId = (flowId + UUID.randomUUID().toString().replace("-", "")).getBytes(StandardCharsets.US_ASCII);
-        sourceXid = BranchXid.of(FORMAT_ID, globalId, SOURCE);
+        batch = BatchBranch.newBatch();
+        sourceXid = BatchBranch.sourceXid(flow.atSource(), batch);
         attempt = 0;
     }
 
@@ -109,13 +78,7 @@ final class TwoPhaseCommit implements CommitProtocol {
                 target.resource().rollback(xid);
             }
         }
-        targetXid = BranchXid.of(
-                FORMAT_ID,
-                globalId,
-                ByteBuffer.allocate(1 + Integer.BYTES)
-                        .put(TARGET)
-                        .putInt(attempt)
-                        .array());
+        targetXid = BatchBranch.targetXid(flow.atTarget(), batch, attempt);
         target.resource().start(targetXid, XAResource.TMNOFLAGS);
     }
 
@@ -134,9 +97,7 @@ final class TwoPhaseCommit implements CommitProtocol {
 
     @Override
     public void checkSource(ProviderSession source) throws XAException {
-        if (hasSourceWork
-                && prepared(source, true).stream()
-                        .noneMatch(xid -> Arrays.equals(xid.getGlobalTransactionId(), globalId))) {
+        if (hasSourceWork && prepared(source, true).isEmpty()) {
             throw new XAException(XAException.XAER_NOTA);
         }
     }

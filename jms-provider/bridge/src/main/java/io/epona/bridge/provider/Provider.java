@@ -28,6 +28,19 @@ public interface Provider {
 
     boolean hasXa();
 
+    /**
+     * What tells the broker from others that have the same address, and stays the same across its restarts and
+     * failovers. Empty if the address has to do.
+     */
+    default Optional<String> findIdentity() throws JMSException {
+        return BrokerIdentities.find(settings());
+    }
+
+    /** Whether a durable subscription, whose client id is the same as its name, is known not to exist. */
+    default boolean lacksSubscription(String name) throws JMSException {
+        return BrokerIdentities.lacksSubscription(settings(), name);
+    }
+
     /** @param clientId null for none */
     ProviderSession connect(boolean isXa, String clientId) throws JMSException;
 

@@ -1,6 +1,5 @@
 package io.epona.broker.admin;
 
-import java.util.Map;
 import io.epona.broker.admin.ReplayRequestHandler.ReplayParameters;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
@@ -22,6 +21,7 @@ import io.epona.broker.storage.producer.DuplicateSendDetector;
 import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.journal.JournalFailedException;
 import io.epona.protocol.ErrorCode;
+import java.util.Map;
 
 /**
  * Executes one request of a replay: reads part of the log and republishes the matching messages, in short event loop

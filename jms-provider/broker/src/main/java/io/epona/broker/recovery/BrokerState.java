@@ -20,6 +20,7 @@ import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.storage.archive.HistoryGaps;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.effect.BrokerIdentity;
 import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.storage.effect.ExpectedJournalStart;
 import io.epona.broker.storage.effect.JournalEffectWriter;
@@ -60,7 +61,8 @@ public record BrokerState(
         CronScheduleRegistry schedules,
         MessageHistoryMetadata history,
         ExpectedJournalStart logStart,
-        SiteStore site) {
+        SiteStore site,
+        BrokerIdentity identity) {
     /**
      * Creates an empty state.
      *
@@ -120,7 +122,8 @@ public record BrokerState(
                 new CronScheduleRegistry(),
                 history,
                 new ExpectedJournalStart(),
-                new SiteStore());
+                new SiteStore(),
+                new BrokerIdentity());
     }
 
     /**
@@ -168,6 +171,7 @@ public record BrokerState(
         return List.of(
                 effects.versions(),
                 site,
+                identity,
                 destinations.shards(),
                 destinations.shards().changes(),
                 destinations.shards().task(),

@@ -10,6 +10,7 @@ import io.epona.broker.destination.delivery.RedeliveryFlags;
 import io.epona.broker.destination.schedule.CronScheduleRegistry;
 import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.effects.BatchLinkedDecoder;
+import io.epona.broker.effects.BrokerIdSetDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
 import io.epona.broker.effects.DefinitionChangedDecoder;
@@ -51,6 +52,7 @@ import io.epona.broker.message.selector.MessageGroupReader;
 import io.epona.broker.settings.DestinationProperties;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.body.ExternalBodyStore;
+import io.epona.broker.storage.effect.BrokerIdentity;
 import io.epona.broker.storage.effect.ChunkSummaryFields;
 import io.epona.broker.storage.effect.ConnectionId;
 import io.epona.broker.storage.effect.DestinationOrigin;
@@ -94,6 +96,7 @@ final class EffectApplier implements EffectHandler {
 
     private final ExpectedJournalStart logStart;
     private final SiteStore site;
+    private final BrokerIdentity identity;
     private final RedeliveryFlags flags;
 
     /** @param state an empty state */
@@ -106,6 +109,7 @@ final class EffectApplier implements EffectHandler {
         bodies = state.bodies();
         logStart = state.logStart();
         site = state.site();
+        identity = state.identity();
         flags = state.flags();
         versions = state.versions();
         largeTransactions = new LargeTransactionRecovery(state.large(), state.bodies(), numbers, this::queue);
@@ -209,6 +213,11 @@ final class EffectApplier implements EffectHandler {
     @Override
     public void onShardTaskSet(ShardTaskSetDecoder effect, long position) {
         destinations.shards().task().restore(effect, position);
+    }
+
+    @Override
+    public void onBrokerIdSet(BrokerIdSetDecoder effect, long position) {
+        identity.restore(effect, position);
     }
 
     @Override

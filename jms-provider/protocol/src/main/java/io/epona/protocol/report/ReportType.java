@@ -52,6 +52,8 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             new ReportType<>("ownPermissions", PermissionRow.class, Sharding.ONE_BROKER);
     public static final ReportType<PromotionRow> PROMOTION =
             new ReportType<>("promotion", PromotionRow.class, Sharding.CONCATENATED);
+    public static final ReportType<IdentityRow> IDENTITY =
+            new ReportType<>("identity", IdentityRow.class, Sharding.CONCATENATED);
     public static final ReportType<QuotaRow> QUOTAS = new ReportType<>("quotas", QuotaRow.class, Sharding.CONCATENATED);
     public static final ReportType<ScheduleRow> SCHEDULES =
             new ReportType<>("schedules", ScheduleRow.class, Sharding.CONCATENATED);
@@ -102,6 +104,7 @@ public record ReportType<R extends Row>(String name, Class<R> rowClass, Sharding
             SLOW_CONSUMERS,
             OWN_PERMISSIONS,
             PROMOTION,
+            IDENTITY,
             QUOTAS,
             SCHEDULES,
             SCHEDULE_MESSAGE,

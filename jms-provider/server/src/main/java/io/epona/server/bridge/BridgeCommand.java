@@ -61,8 +61,8 @@ public final class BridgeCommand implements Callable<Integer> {
         try (monitor) {
             command.commandLine()
                     .getOut()
-                    .println("bridge started: name=" + settings.name() + " guarantee=" + settings.guarantee()
-                            + " flows=" + flows.size());
+                    .println("bridge started: " + (settings.name() == null ? "" : "name=" + settings.name() + " ")
+                            + "guarantee=" + settings.guarantee() + " flows=" + flows.size());
             bridge.await();
         } finally {
             hook.disarm();

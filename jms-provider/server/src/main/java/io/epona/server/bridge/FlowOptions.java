@@ -118,7 +118,7 @@ final class FlowOptions {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "Identifies the flows across runs (default: derived from the two addresses).")
+            description = "Identifies the flows across runs (default: the brokers' identities do).")
     private String name;
 
     @Option(

@@ -2,6 +2,7 @@ package io.epona.tools.inspect;
 
 import io.epona.broker.effects.BatchAgreedDecoder;
 import io.epona.broker.effects.BatchLinkedDecoder;
+import io.epona.broker.effects.BrokerIdSetDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
 import io.epona.broker.effects.DefinitionChangedDecoder;
@@ -241,6 +242,11 @@ final class EffectFieldDescriber implements EffectHandler {
     @Override
     public void onShardTaskSet(ShardTaskSetDecoder effect, long position) {
         rows.accept(new EffectRows.ShardTaskSet(effect.text()));
+    }
+
+    @Override
+    public void onBrokerIdSet(BrokerIdSetDecoder effect, long position) {
+        rows.accept(new EffectRows.BrokerIdSet(effect.brokerId()));
     }
 
     @Override

@@ -66,6 +66,8 @@ final class EffectRows {
     record DefinitionChanged(long timeUs, long subject, long change, String clientId, String name)
             implements EffectRow {}
 
+    record BrokerIdSet(long brokerId) implements EffectRow {}
+
     record ShardTaskSet(String task) implements EffectRow {}
 
     record SiteStateSet(long deploymentId, long siteId, String role, long epoch, long forcedSequence)

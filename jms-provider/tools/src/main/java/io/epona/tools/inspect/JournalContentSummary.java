@@ -128,6 +128,7 @@ public final class JournalContentSummary implements AutoCloseable {
                     SHARD_MAP_SET,
                     DEFINITION_CHANGED,
                     SHARD_TASK_SET,
+                    BROKER_ID_SET,
                     DELIVERY_RANGES_SET,
                     SITE_STATE_SET,
                     SITE_MARKED,

@@ -7,13 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.broker.settings.Limits;
-import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.protocol.Protocol;
 import io.epona.server.cli.CliResult;
 import io.epona.testing.Full;
-import jakarta.jms.Connection;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -86,7 +84,6 @@ class AmqpEnvelopeTest {
     void shouldSurviveRoutesDeadLetteringRedriveAndReplay() throws Exception {
         try (EponaBroker broker = start("data");
                 EponaAdmin admin = EponaAdmin.connect(broker.uri());
-                Connection connection = new EponaConnectionFactory(broker.uri()).createConnection();
                 RawAmqpClient client = new RawAmqpClient(broker.amqpPort())) {
             admin.setQueueProperties("orders", true, Map.of("route.audit", "copy queue://audit", "retentionMs", "1d"));
             admin.createQueue("again");

@@ -119,6 +119,7 @@ public final class ReportComponents {
         handler.with(ReportType.QUOTAS, new QuotaReport(connections.quotaAccounts()));
         handler.with(ReportType.PROTOCOLS, new ProtocolReport(connections));
         handler.with(ReportType.SITE, site);
+        handler.with(ReportType.IDENTITY, new IdentityReport(state.identity(), state.effects(), settings.isDurable()));
         handler.with(ReportType.PROMOTION, new PromotionReport(state.site()::state));
     }
 

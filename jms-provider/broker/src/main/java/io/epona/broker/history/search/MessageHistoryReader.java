@@ -1,10 +1,8 @@
 package io.epona.broker.history.search;
 
-import java.util.TreeMap;
-import java.util.Map;
-import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.destination.SendDestination;
 import io.epona.broker.message.MessageNumbers;
+import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
@@ -18,6 +16,8 @@ import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * Reads the history of one queue or topic: exactly the committed, uncancelled messages that arrived since it was

@@ -12,6 +12,7 @@ import io.epona.broker.effects.BranchForgottenDecoder;
 import io.epona.broker.effects.BranchPendingDecoder;
 import io.epona.broker.effects.BranchPreparedDecoder;
 import io.epona.broker.effects.BranchSentDecoder;
+import io.epona.broker.effects.BrokerIdSetDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
 import io.epona.broker.effects.DefinitionChangedDecoder;
@@ -105,6 +106,8 @@ public interface EffectHandler {
     void onDefinitionChanged(DefinitionChangedDecoder effect, long position);
 
     void onShardTaskSet(ShardTaskSetDecoder effect, long position);
+
+    void onBrokerIdSet(BrokerIdSetDecoder effect, long position);
 
     void onSiteStateSet(SiteStateSetDecoder effect, long position);
 

@@ -12,6 +12,7 @@ import io.epona.broker.effects.BranchForgottenDecoder;
 import io.epona.broker.effects.BranchPendingDecoder;
 import io.epona.broker.effects.BranchPreparedDecoder;
 import io.epona.broker.effects.BranchSentDecoder;
+import io.epona.broker.effects.BrokerIdSetDecoder;
 import io.epona.broker.effects.ConsumersAttachedDecoder;
 import io.epona.broker.effects.ConsumersDetachedDecoder;
 import io.epona.broker.effects.DefinitionChangedDecoder;
@@ -344,7 +345,12 @@ public enum EffectType {
             DeliveryRangesSetDecoder.TEMPLATE_ID,
             23,
             MessageRole.NONE,
-            handler -> decode(new DeliveryRangesSetDecoder()::wrapAndApplyHeader, handler::onDeliveryRangesSet));
+            handler -> decode(new DeliveryRangesSetDecoder()::wrapAndApplyHeader, handler::onDeliveryRangesSet)),
+    BROKER_ID_SET(
+            BrokerIdSetDecoder.TEMPLATE_ID,
+            25,
+            MessageRole.NONE,
+            handler -> decode(new BrokerIdSetDecoder()::wrapAndApplyHeader, handler::onBrokerIdSet));
 
     private static final EffectType[] BY_ID = indexById();
 
