@@ -43,11 +43,11 @@ class OlderProtocolsTest {
     }
 
     /**
-     * Earlier builds have 7 (315fe54), 12 (7c3f67c2), 15 (6b6f2173), 20 (ca7401f4), 27 (a9438020), 28 (454e9b0d) and 29
-     * (0088d3ff).
+     * Earlier builds have 7 (315fe54), 12 (7c3f67c2), 15 (6b6f2173), 20 (ca7401f4), 27 (a9438020), 28 (454e9b0d), 29
+     * (0088d3ff) and 30 (ec3e590a).
      */
     static IntStream versions() {
-        return IntStream.of(7, 8, 9, 10, 11, 12, 15, 20, 27, 28, 29);
+        return IntStream.of(7, 8, 9, 10, 11, 12, 15, 20, 27, 28, 29, 30);
     }
 
     private static WireClient connect(int version, long id) throws IOException {

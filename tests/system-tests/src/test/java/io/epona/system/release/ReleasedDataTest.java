@@ -27,6 +27,7 @@ class ReleasedDataTest {
     private static final String FIFTH = "a9438020-single";
     private static final String SIXTH = "454e9b0d-single";
     private static final String SEVENTH = "0088d3ff-single";
+    private static final String EIGHTH = "ec3e590a-single";
 
     @TempDir
     private Path directory;
@@ -45,7 +46,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
     void shouldOpenFromTheCheckpoint(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         assertSucceeds("journal", "verify", directory.toString());
@@ -58,7 +59,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
     void shouldOpenFromTheLogAlone(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Files.delete(directory.resolve("journal/checkpoint.epc"));
@@ -69,7 +70,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {SECOND, FOURTH, FIFTH, SIXTH, SEVENTH})
+    @ValueSource(strings = {SECOND, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
     void shouldKeepSchedulesIndexesAndHistory(String release) throws Exception {
         ReleasedData.unpack(release, directory);
 
@@ -89,7 +90,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
     void shouldExportEverythingFromTheDirectory(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Path imported = directory.resolve("imported");
@@ -105,7 +106,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH})
+    @ValueSource(strings = {FIRST, SECOND, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH})
     void shouldImportTheExport(String release) throws Exception {
         ReleasedData.unpack(release, directory);
         Path imported = directory.resolve("imported");
