@@ -6,6 +6,7 @@ import io.epona.jms.link.Credentials;
 import io.epona.journal.disk.FileSystemDirectory;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.UriOption;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.BrokerLoginOptions;
@@ -132,7 +133,7 @@ public final class BackupCommand implements Callable<Integer> {
             throws CommandFailedException, IOException, JMSException {
         try {
             return new BrokerUriAndCredentials(
-                    EponaUri.parse(login.url()), Credentials.of(login.user(), login.password()));
+                    EponaUri.parse(UriOption.forTool(login.url())), Credentials.of(login.user(), login.password()));
         } catch (IllegalArgumentException e) {
             throw new CommandFailedException(
                     CliExitCode.USAGE, ErrorCode.INVALID_URI.label() + " " + e.getMessage(), e);

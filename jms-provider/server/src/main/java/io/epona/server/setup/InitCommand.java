@@ -134,10 +134,10 @@ public final class InitCommand implements Callable<Integer> {
     private void printClients(SetupPlan plan, SetupWriter writer, PrintWriter out) {
         out.println();
         out.println("Use commands as the administrator:");
-        SHELL.statusCommands(directory, writer.adminUri()).forEach(command -> out.println("  " + command));
+        SHELL.statusCommands(directory, writer.uri()).forEach(command -> out.println("  " + command));
         out.println();
         out.println("Connect an application, which may use the queues and topics that start with \"app.\":");
-        out.println("  URI       " + writer.applicationUri());
+        out.println("  URI       " + writer.uri());
         printLogin(SetupWriter.APPLICATION, out);
         out.println();
         out.println(plan.isCluster() ? "Open the console of a node, on its own machine:" : "Open the console:");

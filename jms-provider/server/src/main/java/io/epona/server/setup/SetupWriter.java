@@ -4,7 +4,6 @@ import io.epona.broker.users.User;
 import io.epona.broker.users.UsersFile;
 import io.epona.journal.disk.PrivateFileModes;
 import io.epona.logging.FileErrors;
-import io.epona.protocol.UriOption;
 import io.epona.protocol.scram.ScramVerifier;
 import io.epona.server.certificate.LocalCertificateAuthority;
 import java.io.IOException;
@@ -47,12 +46,7 @@ final class SetupWriter {
         this.root = root;
     }
 
-    /** An application should outlast any outage, whereas an administrator's command should fail. */
-    String applicationUri() {
-        return adminUri() + "&" + UriOption.RESUME_FOREVER.key() + "=1";
-    }
-
-    String adminUri() {
+    String uri() {
         return plan.uri(root.resolve(CERTIFICATES).resolve(AUTHORITY));
     }
 
@@ -64,7 +58,7 @@ final class SetupWriter {
         try {
             LocalCertificateAuthority authority =
                     LocalCertificateAuthority.in(certificates, "CN=Epona private authority");
-            List<User> users = List.of(writeLogin(ADMIN, adminUri()), writeLogin(APPLICATION, applicationUri()));
+            List<User> users = List.of(writeLogin(ADMIN), writeLogin(APPLICATION));
             for (SetupPlan.Node node : plan.nodes()) {
                 writeNode(node, authority, users);
             }
@@ -74,13 +68,13 @@ final class SetupWriter {
         }
     }
 
-    private User writeLogin(String name, String uri) throws IOException {
+    private User writeLogin(String name) throws IOException {
         byte[] random = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(random);
         String password = HexFormat.of().formatHex(random);
         Path passwordFile = root.resolve(name + ".password");
         writeFile(passwordFile, password + "\n", PrivateFileModes.ofSecret(root));
-        writeFile(root.resolve(name + ".env"), SetupTemplates.environment(uri, name, passwordFile));
+        writeFile(root.resolve(name + ".env"), SetupTemplates.environment(uri(), name, passwordFile));
         return new User(name, ScramVerifier.of(password.toCharArray(), ScramVerifier.DEFAULT_ITERATIONS), Set.of(name));
     }
 
