@@ -6,6 +6,7 @@ import io.epona.broker.destination.policy.DeadLetterRoutes;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueEntryChunk;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DeliveryPolicy;
@@ -159,7 +160,24 @@ public final class DeadLetterMover {
         String target = cause == DeadLetterCause.EXPIRED
                 ? routes.expiryQueue(queue.fullName())
                 : routes.deadLetterQueue(queue.fullName());
+        if (target.isEmpty()
+                && cause == DeadLetterCause.EXPIRED
+                && policies.hasExpiryQueues()
+                && queue.fullName().isWildcard()) {
+            if (!chunk.isInFlight(index) && !fetch(queue, chunk, index)) {
+                return DeadLetterOutcome.TO_BE_DEFERRED;
+            }
+            target = expiryQueueOfTopic(chunk, index);
+        }
         return deadLetter(queue, chunk, index, target, cause, nowMs);
+    }
+
+    /** Only the message itself says which of a wildcard subscription's topics it was sent to. */
+    private String expiryQueueOfTopic(QueueEntryChunk chunk, int index) {
+        boolean isIntact = chunk.isInFlight(index) ? readUnfetched(chunk, index) : reader.read(chunk, index);
+        return isIntact
+                ? routes.expiryQueue(QueueName.ofTopic(reader.current().decode().text(MessagePart.DESTINATION)))
+                : "";
     }
 
     /** Moves a message that exceeds a limit to another queue; false if it stays for now. */

@@ -46,6 +46,8 @@ public final class DestinationPolicyResolver {
     private final Map<QueueName, PolicyOverride> overrides = new HashMap<>();
     /** Dead-letter and expiry queues of the destinations that have properties; null if it must be recomputed. */
     private Set<String> deadLetterQueues;
+    /** Whether one of those is an expiry queue; computed with them. */
+    private boolean hasOwnExpiryQueues;
 
     /** The configured retention policies; null if they must be recomputed. */
     private List<Retention> retentions;
@@ -375,13 +377,25 @@ public final class DestinationPolicyResolver {
 
     /** Whether this is a dead-letter or expiry queue of any destination. */
     public boolean isForDeadLetters(String queue) {
+        findDeadLetterQueues();
+        return deadLetterQueues.contains(queue) || rules.isForDeadLetters(queue);
+    }
+
+    /** Whether any destination may have an expiry queue. */
+    public boolean hasExpiryQueues() {
+        findDeadLetterQueues();
+        return hasOwnExpiryQueues || rules.hasExpiryQueues();
+    }
+
+    private void findDeadLetterQueues() {
         if (deadLetterQueues == null) {
             deadLetterQueues = new HashSet<>();
+            hasOwnExpiryQueues = false;
             overrides.forEach((name, own) -> {
                 deadLetterQueues.add(own.policy().deadLetterQueueOf(name.destination()));
                 deadLetterQueues.add(own.policy().expiryQueueOf(name.destination()));
+                hasOwnExpiryQueues |= !own.policy().expiryQueue().isEmpty();
             });
         }
-        return deadLetterQueues.contains(queue) || rules.isForDeadLetters(queue);
     }
 }

@@ -19,7 +19,11 @@ final class DestinationRuleIndex {
     /** The other ones, whose names contain that of their source. */
     private final Set<String> deadLetterTemplates = new HashSet<>();
 
+    private final boolean hasExpiryQueues;
+
     DestinationRuleIndex(DestinationSettings settings) {
+        hasExpiryQueues = settings.rules().stream()
+                .anyMatch(rule -> !rule.policy().expiryQueue().isEmpty());
         addDeadLetterQueues(DeliveryPolicy.DEFAULT);
         for (DestinationSettings.Rule rule : settings.rules()) {
             byPattern.add(rule.pattern().text(), DestinationSettings.DEFAULT.with(rule));
@@ -33,6 +37,10 @@ final class DestinationRuleIndex {
                 (name.indexOf(QueueTemplates.PLACEHOLDER) >= 0 ? deadLetterTemplates : deadLetterQueues).add(name);
             }
         }
+    }
+
+    boolean hasExpiryQueues() {
+        return hasExpiryQueues;
     }
 
     /** Like {@link DestinationSettings#isForDeadLetters}. */

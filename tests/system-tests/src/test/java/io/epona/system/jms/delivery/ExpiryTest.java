@@ -29,6 +29,8 @@ import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Messages that expire. */
@@ -68,6 +70,34 @@ class ExpiryTest extends JmsTest {
             assertEquals(0, expired.getJMSExpiration());
             assertEquals("x", expired.getStringProperty("text"));
             assertEquals(sent.getJMSMessageID(), expired.getJMSMessageID());
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldMoveFromAWildcardSubscriptionToTheExpiryQueueOfTheTopic(boolean isPrefetched) throws Exception {
+        try (Connection connection = connect();
+                Session session = connection.createSession()) {
+            MessageConsumer subscriber = session.createSharedDurableConsumer(session.createTopic("*.eu"), "all");
+            if (!isPrefetched) {
+                subscriber.close();
+            }
+            MessageProducer producer = session.createProducer(null);
+            producer.setTimeToLive(TTL_MS);
+            producer.send(session.createTopic("dropped.eu"), session.createTextMessage("dropped"));
+            producer.send(session.createTopic("kept.eu"), session.createTextMessage("old"));
+            producer.send(session.createQueue("kept.timer"), session.createTextMessage("time is up"));
+            assertNotNull(session.createConsumer(session.createQueue("EXPIRED.kept.timer"))
+                    .receive(TIMEOUT_MS));
+            if (isPrefetched) {
+                assertNull(subscriber.receiveNoWait());
+            }
+
+            Message expired = session.createConsumer(session.createQueue("EXPIRED.kept.eu"))
+                    .receive(TIMEOUT_MS);
+
+            assertEquals("old", text(expired));
+            assertEquals("all", expired.getStringProperty("JMS_Epona_OriginalSubscription"));
         }
     }
 
