@@ -4,7 +4,6 @@ import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.PendingGroupReleases;
-import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.message.queue.ReclaimedMessageLocks;
 import io.epona.broker.runtime.CoreSettings;
 import io.epona.broker.runtime.ObjectSizeEstimates;
@@ -315,12 +314,7 @@ public final class ConsumerRequestHandler {
         connection.quotas().check(Quota.CONSUMERS, 1, request.isInUse());
         admitConsumer(connection, request.kind().isTopic(), request.selector());
         ConsumerSource source = sources.open(connection, request);
-        QueueName name = source.queue().fullName();
-        source.queue()
-                .setExclusive(destinations
-                        .properties(name.destination(), name.isTopic())
-                        .isExclusive());
-        source.queue().setStickyGroups(destinations.policies().hasStickyGroups(name));
+        destinations.configureDispatch(source.queue());
         BrokerConsumer consumer =
                 factory.create(connection, session, request.consumer(), source, connections.predecessors());
         connection.consumers().add(consumer, request.isResumed());

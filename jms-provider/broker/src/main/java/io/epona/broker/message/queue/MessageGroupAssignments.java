@@ -388,11 +388,12 @@ final class MessageGroupAssignments implements MessageGroupEntryListener {
     void release(long key) {
         retained.decrementAndGet(key);
         retained = retained.isEmpty() && retained.capacity() > table.capacity() ? null : retained;
-        onKeptGroupChanged(key);
+        endHold(key);
         dispatcher.chooseExclusiveConsumer();
     }
 
-    void onKeptGroupChanged(long key) {
+    /** Undoes one {@link #keep} or {@link #retain}. */
+    void endHold(long key) {
         subtract(key, ONE_IN_FLIGHT);
         if (dispatcher.groups() == this) {
             onChanged(key, true);

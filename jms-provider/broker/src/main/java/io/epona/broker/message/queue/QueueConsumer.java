@@ -33,7 +33,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     private final ConsumerDemand demand;
     private final PrefetchedDeliveries prefetched;
-    private final KeptGroup keptGroup = new KeptGroup(this::onKeptGroupChanged);
+    private final KeptGroup keptGroup = new KeptGroup(this::onKeptGroupReleased);
     private final long ordinal;
     private int inFlightLimit = Protocol.MAX_GROUP_COUNT;
     /** Negative while it is overdrawn. */
@@ -149,7 +149,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
 
     /** Grants flow-control credit. */
     public void addCredit(long messages, long bytes) {
-        keptGroup.release();
+        keptGroup.onCredit();
         creditMessages = Math.min(inFlightLimit, creditMessages + messages);
         windowMessages = Math.max(windowMessages, creditMessages);
         creditBytes = Math.min(Integer.MAX_VALUE, creditBytes + bytes);
@@ -203,8 +203,8 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
     }
 
     /**
-     * Revokes all credit and the ownership of an exclusive queue, until the next grant. Its sticky groups are passed
-     * on.
+     * Revokes all credit and the ownership of an exclusive queue, until the next grant. Its kept and sticky groups
+     * are passed on.
      *
      * @param deliveryId the lowest id for later deliveries
      */
@@ -212,7 +212,7 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         clearCredit();
         nextDeliveryId = Math.max(nextDeliveryId, deliveryId);
         isSuspended = true;
-        keptGroup.release();
+        keptGroup.replace(0);
         queue.dispatcher().dropExclusive(this);
         if (queue.dispatcher().groups() != null) {
             queue.dispatcher().groups().unpinAll(this);
@@ -226,9 +226,9 @@ public final class QueueConsumer extends RoundRobinLine.Member implements Tracke
         nextDeliveryId = Math.max(nextDeliveryId, deliveryId);
     }
 
-    private void onKeptGroupChanged(long key) {
+    private void onKeptGroupReleased(long key) {
         if (queue.dispatcher().groups() != null) {
-            queue.dispatcher().groups().onKeptGroupChanged(key);
+            queue.dispatcher().groups().endHold(key);
         }
     }
 

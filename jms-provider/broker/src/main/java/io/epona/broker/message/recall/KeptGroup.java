@@ -59,8 +59,7 @@ public final class KeptGroup {
         endsAtCredit = true;
     }
 
-    /** Ends a hold that {@linkplain #endAtCredit ends at the next credit}. */
-    public void release() {
+    public void onCredit() {
         if (endsAtCredit) {
             replace(0);
         }

@@ -129,6 +129,26 @@ class KeptGroupSimulationTest {
     }
 
     @Test
+    void shouldLetANewConsumerWaitForALostOneThatOnlyKeepsAGroup() {
+        run(() -> {
+            Jobs.send(world, 1, 1);
+            SimulatedProcess crashing = new SimulatedProcess(world.scheduler());
+            Coroutine.start(
+                    crashing,
+                    "worker",
+                    () -> Jobs.open(world.connection(crashing, "").createSession())
+                            .receive());
+            pass(1_000);
+            crashing.pause(TimeUnit.HOURS.toNanos(1));
+            world.cutOff(crashing, 1);
+            pass(100);
+            Jobs.send(world, 1, 1, 1);
+
+            assertEquals(List.of(1), numbers(drain(Jobs.open(world, ""))));
+        });
+    }
+
+    @Test
     void shouldTakeTheGroupFromAHungConsumerAtTheAcknowledgementTimeout() {
         run(() -> {
             world.set(Jobs.NAME, "ackTimeoutMs", DeliveryFixture.TIMEOUT_MS);
