@@ -48,6 +48,7 @@ public final class BrokerConnection implements SendingClient {
     private final long sinceMs;
     private int protocolVersion;
     private boolean isResuming;
+    private boolean hasBeenUp;
     private boolean isClientGone;
     private String subscriptionScope;
 
@@ -364,9 +365,18 @@ public final class BrokerConnection implements SendingClient {
 
     void attach(ClientSocket newPeer, String newName, boolean isResume) {
         isResuming = isResume;
+        hasBeenUp |= !isResume;
         permits.clear();
         socket.attach(newPeer, newName);
         consumers.isolationTurn().onNewSocket();
+    }
+
+    /**
+     * False from a resume that has created this connection until one completes. The client may not have received the
+     * welcome that told it so.
+     */
+    public boolean hasBeenUp() {
+        return hasBeenUp;
     }
 
     /** Notes that the client has been told to resume, since its socket ends only later. */
@@ -459,6 +469,7 @@ public final class BrokerConnection implements SendingClient {
      */
     public void finishResume(boolean hadShortLived) {
         isResuming = false;
+        hasBeenUp = true;
         promotions.admit(id(), protocolVersion());
         abandoned.remove(id());
         consumers.finishResume();

@@ -306,7 +306,7 @@ public final class ClientSocketHandler {
             if (version >= Protocol.FRAGMENT_VERSION) {
                 socket.enableFragments(connection.consumers()::sessionOf);
             }
-            welcome(version, admission.isResumed(), routing != null);
+            welcome(version, admission.isResumed() && connection.hasBeenUp(), routing != null);
         } catch (RequestRejectedException e) {
             throw new ProtocolViolationException(e.code(), e.getMessage());
         }
