@@ -3,6 +3,7 @@ package io.epona.system.jms.limits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.jms.admin.DeadLettersReturned;
 import io.epona.jms.admin.EponaAdmin;
@@ -145,6 +146,21 @@ class DeadLetterReturnTest extends SmallSegmentsTest {
                         backlogOf("billing"),
                         backlogOf("redefined"),
                         admin.queue("dead").messages()));
+    }
+
+    @Test
+    void shouldTraceTheReturnAsAMove() throws Exception {
+        MessageConsumer billing = subscribe(TOPIC, "billing");
+        publish(DeliveryMode.PERSISTENT);
+        fail(billing);
+        returnAll();
+        String id = billing.receive(TIMEOUT_MS).getJMSMessageID();
+
+        CliResult trace = CliResult.run("", "messages", "trace", id, "--url", uri());
+
+        assertTrue(
+                trace.out().stream().anyMatch(line -> line.matches(".*\\bmoved\\b.*topic://" + TOPIC + ".*")),
+                trace::toString);
     }
 
     @Test
