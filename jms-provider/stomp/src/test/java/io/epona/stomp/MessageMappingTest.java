@@ -220,6 +220,17 @@ class MessageMappingTest {
         assertEquals(List.of("first"), BROKER.drain());
     }
 
+    @Test
+    void shouldKeepAReceivedMessageThatIsSentBackWithItsHeaders() throws Exception {
+        RawClient client = BROKER.connect().subscribe(BROKER.queue());
+        client.send(BROKER.queue(), "first", "JMS_Epona_DuplicateId:1");
+        String trail = client.message("first").header("JMS_Epona_DuplicateTrail");
+
+        client.send(BROKER.queue(), "retry", "JMS_Epona_DuplicateId:1", "JMS_Epona_DuplicateTrail:" + trail);
+
+        assertEquals("1", client.message("retry").header("JMS_Epona_DuplicateId"));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"/temp-queue/r", "/temp-topic/r"})
     void shouldReceiveAJmsReplyAtATemporaryDestination(String alias) throws Exception {

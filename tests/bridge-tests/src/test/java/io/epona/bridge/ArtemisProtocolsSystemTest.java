@@ -31,7 +31,7 @@ class ArtemisProtocolsSystemTest extends ArtemisCoreFixture {
     private static final String JSON = "{\"a\":\"\u00e9\"}";
     private static final Binary BINARY = new Binary(new byte[] {0x1f, -117, 0});
     private static final Set<String> BRIDGE_PROPERTIES =
-            Set.of("EponaBridgePath", "EponaBridgeTimestamp", "JMS_Epona_DuplicateId");
+            Set.of("EponaBridgePath", "EponaBridgeTimestamp", "JMS_Epona_DuplicateId", "JMS_Epona_DuplicateTrail");
 
     /** Each part may be null. */
     private record Content(Section body, String type, String encoding) {

@@ -3,6 +3,7 @@ package io.epona.amqp.message;
 import io.epona.gateway.message.Address;
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.text.JmsNameValidator;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,9 @@ public final class AmqpToEpona {
         String encoding = properties.next("content-encoding", String.class);
         readTimes(properties, annotations.deliveryTimeMs(nowMs), message, nowMs);
         readGroup(properties, message.properties());
+        if (annotations.duplicateTrail() != null) {
+            message.properties().put(DuplicateIdProperties.TRAIL, annotations.duplicateTrail());
+        }
         if (verifiesSenders) {
             SenderFields.requireOneName(sections, message.properties().get(SenderProperties.USER_ID));
             message.properties().compute(SenderProperties.STAMP, (name, sent) -> annotations.stampedUser());

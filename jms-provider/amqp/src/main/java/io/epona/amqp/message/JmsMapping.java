@@ -2,6 +2,7 @@ package io.epona.amqp.message;
 
 import io.epona.gateway.message.Address;
 import io.epona.protocol.Durability;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
 import java.util.List;
@@ -59,6 +60,6 @@ final class JmsMapping {
     static boolean isBrokerProperty(String name) {
         return name.startsWith(BROKER_PROPERTY)
                 && !name.equals(Durability.PROPERTY)
-                && !name.equals("JMS_Epona_DuplicateId");
+                && !name.equals(DuplicateIdProperties.ID);
     }
 }

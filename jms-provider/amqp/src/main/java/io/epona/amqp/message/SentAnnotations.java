@@ -1,6 +1,7 @@
 package io.epona.amqp.message;
 
 import io.epona.gateway.message.InvalidMessageException;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.protocol.wire.DestinationKind;
@@ -18,6 +19,7 @@ final class SentAnnotations {
     private long deliveryTimeMs;
     private long deliveryDelayMs;
     private Object stampedUser;
+    private Object duplicateTrail;
 
     SentAnnotations(ByteBuffer map) throws InvalidMessageException {
         kept = ByteBuffer.allocate(map.remaining());
@@ -43,6 +45,7 @@ final class SentAnnotations {
             case JmsMapping.DELIVERY_TIME -> deliveryTimeMs = milliseconds(key, in.scalar());
             case JmsMapping.DELIVERY_DELAY -> deliveryDelayMs = milliseconds(key, in.scalar());
             case JmsMapping.OPTIONAL + SenderProperties.STAMP -> stampedUser = in.scalar();
+            case JmsMapping.OPTIONAL + DuplicateIdProperties.TRAIL -> duplicateTrail = in.scalar();
             default -> in.skip();
         }
     }
@@ -67,6 +70,11 @@ final class SentAnnotations {
     /** The stamp of a message that the sender has received and now forwards; otherwise null. */
     String stampedUser() {
         return stampedUser instanceof String name ? name : null;
+    }
+
+    /** Like {@link #stampedUser}, for {@link DuplicateIdProperties#TRAIL}. */
+    String duplicateTrail() {
+        return duplicateTrail instanceof String trail ? trail : null;
     }
 
     /** Null unless the sender is a JMS client. */

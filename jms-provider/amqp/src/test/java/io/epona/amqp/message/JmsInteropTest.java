@@ -233,4 +233,15 @@ class JmsInteropTest {
         assertEquals("first", receive(epona, null).getBody(String.class));
         assertEquals("last", receive(epona, null).getBody(String.class));
     }
+
+    @Test
+    void shouldKeepAReceivedMessageThatIsSentBackWithItsDuplicateId() throws Exception {
+        qpid.createProducer().setProperty("JMS_Epona_DuplicateId", "1").send(qpid.createQueue(name), "retried");
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            qpid.createProducer().send(qpid.createQueue(name), receive(qpid, null));
+        }
+
+        assertEquals("retried", receive(epona, null).getBody(String.class));
+    }
 }

@@ -1,6 +1,7 @@
 package io.epona.bridge.flow;
 
 import io.epona.bridge.provider.DestinationName;
+import io.epona.protocol.message.DuplicateIdProperties;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -12,7 +13,6 @@ import java.util.Map;
 
 /** Reads the messages of a flow's source, and adds the bridge's properties. */
 final class MessageReader {
-    static final String DUPLICATE_ID = "JMS_Epona_DuplicateId";
     static final String ARTEMIS_DUPLICATE_ID = "_AMQ_DUPL_ID";
 
     /** The flows that have moved a message, for the {@link LoopDetector}. */
@@ -94,7 +94,7 @@ final class MessageReader {
                 message.propertyExists(TIMESTAMP) ? message.getLongProperty(TIMESTAMP) : message.getJMSTimestamp());
         properties.put(PATH, loops.extend(properties.get(PATH)));
         if (settings.guarantee() == Guarantee.DUPLICATE_ID) {
-            properties.put(DUPLICATE_ID, duplicateId(message, messageId, body));
+            properties.put(DuplicateIdProperties.ID, duplicateId(message, messageId, body));
         }
         return properties;
     }

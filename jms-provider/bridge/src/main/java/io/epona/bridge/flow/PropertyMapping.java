@@ -1,5 +1,6 @@
 package io.epona.bridge.flow;
 
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.SenderProperties;
 import jakarta.jms.MessageFormatException;
 import java.util.LinkedHashMap;
@@ -25,7 +26,8 @@ final class PropertyMapping {
             "JMS_Epona_FirstInGroup",
             SenderProperties.STAMP,
             MessageReader.PARK_REASON,
-            MessageReader.DUPLICATE_ID,
+            DuplicateIdProperties.ID,
+            DuplicateIdProperties.TRAIL,
             MessageReader.ARTEMIS_DUPLICATE_ID,
             "__AMQ_CID",
             "_AMQ_ROUTING_TYPE",

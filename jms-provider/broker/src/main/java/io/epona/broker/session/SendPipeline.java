@@ -210,7 +210,13 @@ public final class SendPipeline {
         }
         if (run.gate() != null) {
             return run.gate();
-        } else if (mode == SendMode.CONFIRMED) {
+        }
+        if (run.idCount() > 0 || run.targets() != run.destination().alone()) {
+            for (int i = 0; i < run.count(); i++) {
+                router.duplicates().extendTrail(run.destination(), run.targets(), batch.get(i));
+            }
+        }
+        if (mode == SendMode.CONFIRMED) {
             appendAndConfirm(run, batch, isResent);
         } else if (mode == SendMode.TRANSACTED) {
             addToTransaction(run, batch);

@@ -1,6 +1,7 @@
 package io.epona.jms.message;
 
 import io.epona.protocol.Durability;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.message.SenderProperties;
@@ -56,7 +57,11 @@ final class MessageProperties {
             return true;
         }
         PropertyTable table = decoded();
-        return table == null ? null : table.get(name);
+        Object value = table == null ? null : table.get(name);
+        if (value != null && DuplicateIdProperties.ID.equals(name)) {
+            ReceivedDuplicateId.onRead(value, table.get(DuplicateIdProperties.TRAIL));
+        }
+        return value;
     }
 
     boolean contains(String name) throws JMSException {
@@ -126,14 +131,23 @@ final class MessageProperties {
                     PropertyNameValidator.ROUTED_FROM -> {
                 // Code that copies a message copies these too. They belong to one delivery, so they are not stored.
             }
-            default -> {
-                if (values == null) {
-                    values = new PropertyTable();
+            case DuplicateIdProperties.ID -> {
+                put(name, value);
+                Object trail = ReceivedDuplicateId.trailOf(value);
+                if (trail != null) {
+                    put(DuplicateIdProperties.TRAIL, trail);
                 }
-                values.put(name, PropertyNameValidator.typed(name, value));
-                hasActiveMqProperty |= name.startsWith("AMQ_") || name.startsWith("_AMQ_");
             }
+            default -> put(name, PropertyNameValidator.typed(name, value));
         }
+    }
+
+    private void put(String name, Object value) {
+        if (values == null) {
+            values = new PropertyTable();
+        }
+        values.put(name, value);
+        hasActiveMqProperty |= name.startsWith("AMQ_") || name.startsWith("_AMQ_");
     }
 
     /** Whether the broker has added a property to say where it took the message from, or who sent it. */

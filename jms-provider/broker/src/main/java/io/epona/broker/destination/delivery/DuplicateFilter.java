@@ -8,19 +8,27 @@ import io.epona.broker.message.selector.MessagePropertyReader;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.settings.DuplicateDetection;
 import io.epona.broker.storage.effect.EffectType;
+import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.broker.storage.producer.DuplicateIdStore;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.ImportedMessageFlag;
 import io.epona.protocol.shard.DuplicateIdSlot;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.List;
 import java.util.UUID;
 
-/** Recognizes the messages that applications send again, by the id that they give them. Event loop only. */
+/**
+ * Recognizes the messages that producers repeat, by the id that they give them. Event loop only.
+ *
+ * <p>A message that was received and is sent to the same destination again is a <em>return</em>, and no repeat. It has
+ * the {@link DuplicateTrail} of its earlier visit, which a producer's own message lacks.
+ */
 public final class DuplicateFilter {
     private final DuplicateIdStore store;
     private final ShardMembership shards;
@@ -31,6 +39,9 @@ public final class DuplicateFilter {
     private final SentMessage.Parser parser;
     private final SentMessage parsed = new SentMessage();
     private final MessagePropertyReader routedFrom = new MessagePropertyReader(RouteResolver.ROUTED_FROM);
+    private final MessagePropertyReader trails = new MessagePropertyReader(DuplicateIdProperties.TRAIL);
+    private final MessagePropertyReader deadLetterOrigin = new MessagePropertyReader("JMS_Epona_OriginalDestination");
+    private final EncodedMessageCopier copier = new EncodedMessageCopier();
     /** The property that {@link #reader} reads. Nearly always, all destinations use the same. */
     private String idKey = DuplicateDetection.DEFAULT.idKey();
 
@@ -139,19 +150,68 @@ public final class DuplicateFilter {
     }
 
     /**
+     * Counts an admitted send in the trail of its message, if any of its targets checks an id. The message is then
+     * replaced by a copy. An import restores a message as it was.
+     *
+     * @param destination the one to which it is addressed
+     */
+    public void extendTrail(SendDestination destination, List<SendDestination> targets, SentMessage message) {
+        String trail = null;
+        for (int i = 0; i < targets.size(); i++) {
+            String id = message.duplicateId(targets.get(i), this);
+            if (id != null && !isImported(message.stored())) {
+                String received = message.property(trails);
+                String key = DuplicateTrail.keyOf(destination.uri() + '\n' + id);
+                // A dead letter may lack a trail, as after an import.
+                int minVisits = destination.uri().equals(message.property(deadLetterOrigin)) ? 1 : 0;
+                long visits = Math.max(minVisits, DuplicateTrail.visits(received, key)) + 1;
+                trail = DuplicateTrail.with(trail == null ? received : trail, key, visits);
+            }
+        }
+        if (trail != null) {
+            parser.parse(copier.withProperty(message.stored(), DuplicateIdProperties.TRAIL, trail), message);
+        }
+    }
+
+    /**
      * Adds an id to the destination's window. {@link #record} must follow in the record group of the message.
      *
      * @return false if the message is a duplicate, which the caller drops
      */
     public boolean add(SendDestination destination, String id, StoredMessage message) {
         int window = destination.duplicateDetection().window();
-        boolean isNew = store.add(destination.number(), hash(id), message.isPersistent(), window, effects);
-        boolean isKept = isNew || isImported(message);
+        boolean isPersistent = message.isPersistent();
+        boolean isImported = isImported(message);
+        long visits = isImported ? 1 : visitsOf(destination, id, message);
+        boolean isNew = store.add(destination.number(), hash(id), isPersistent, window, effects);
+        boolean isKept = isNew || isImported;
+        if (visits > 1) {
+            // If the id is new here, the earlier visits were to a destination of the same name on another broker. The
+            // window then remembers this visit too, so that the forwarder's repeats do not pass for returns.
+            UUID visit = hash(id + '\0' + visits);
+            if (isNew) {
+                store.add(destination.number(), visit, isPersistent, window, effects);
+            } else {
+                isKept = !store.contains(destination.number(), visit);
+            }
+        }
         if (!isKept) {
             droppedCount++;
             repeat.onDropped(destination, message);
         }
         return isKept;
+    }
+
+    /** How often a message has been sent to its address with its id, this time included. */
+    private long visitsOf(SendDestination destination, String id, StoredMessage message) {
+        parser.parse(message, parsed);
+        String trail = parsed.property(trails);
+        if (!DuplicateTrail.hasReturn(trail)) {
+            return 1;
+        }
+        // The id of a routed copy starts with the address.
+        boolean isRouted = parsed.property(routedFrom) != null;
+        return DuplicateTrail.visits(trail, DuplicateTrail.keyOf(isRouted ? id : destination.uri() + '\n' + id));
     }
 
     /** Called before a send with its routed copies, or a transaction, is published. */

@@ -26,6 +26,9 @@ public final class EncodedMessageCopier {
             List.of(REPLAYED.get(0), TypedValue.of("JMS_Epona_HistoryGap", true));
     private static final int INITIAL_LENGTH = 4096;
 
+    /** Enough for the kind and the lengths of a property. */
+    private static final int PROPERTY_OVERHEAD = 32;
+
     /** A buffer that grew beyond this is not kept: there is a copier for every subscription that reads history. */
     private static final int KEPT_LENGTH = 1024 * 1024;
 
@@ -88,6 +91,19 @@ public final class EncodedMessageCopier {
         begin(source);
         writer.expirationMs(expirationMs);
         return finish();
+    }
+
+    /** Copies a message, adding a property as {@link #toQueue} does. This copy has its own buffer, and stays valid. */
+    public StoredMessage withProperty(StoredMessage source, String name, String value) {
+        NioBuffer own = NioBuffer.growable(source.length() + PROPERTY_OVERHEAD + name.length() + value.length());
+        message.wrap(source.buffer(), source.offset(), source.length());
+        writer.beginCopy(own, message);
+        addProperties(List.of(TypedValue.of(name, value)));
+        StoredMessage finished = new StoredMessage(own, 0, writer.finishCopy(message));
+        if (own.capacity() > KEPT_LENGTH) {
+            writer = new MessageWriter();
+        }
+        return finished;
     }
 
     private void begin(StoredMessage source) {

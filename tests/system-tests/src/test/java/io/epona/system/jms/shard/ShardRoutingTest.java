@@ -2,6 +2,7 @@ package io.epona.system.jms.shard;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -303,6 +304,23 @@ class ShardRoutingTest extends ShardedJmsTest {
         }
 
         assertEquals(GROUPS + 1, admin.queue("orders").messages());
+    }
+
+    @Test
+    void shouldKeepAReceivedMessageThatReturnsToAPartitionedQueue() throws Exception {
+        place("queue://orders", 0, 1);
+        Queue orders = new EponaQueue("orders");
+        Session session = connect(uri(1)).createSession(Session.SESSION_TRANSACTED);
+        MessageConsumer consumer = session.createConsumer(orders);
+        Message message = session.createTextMessage("m");
+        message.setStringProperty("JMS_Epona_DuplicateId", "retried");
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            session.createProducer(orders).send(message);
+            session.commit();
+            message = consumer.receive(TIMEOUT_MS);
+            assertNotNull(message);
+        }
     }
 
     @Test

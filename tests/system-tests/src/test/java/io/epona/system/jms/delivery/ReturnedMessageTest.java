@@ -1,0 +1,268 @@
+package io.epona.system.jms.delivery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+
+import io.epona.broker.BrokerBuilder;
+import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.Limits;
+import io.epona.jms.EponaConnectionFactory;
+import io.epona.jms.EponaXAConnectionFactory;
+import io.epona.jms.admin.EponaAdmin;
+import io.epona.jms.destination.EponaQueue;
+import io.epona.protocol.BranchXid;
+import io.epona.protocol.Durability;
+import io.epona.system.jms.JmsTest;
+import io.epona.testing.Extended;
+import jakarta.jms.JMSConsumer;
+import jakarta.jms.JMSContext;
+import jakarta.jms.JMSException;
+import jakarta.jms.Message;
+import jakarta.jms.Queue;
+import jakarta.jms.XAJMSContext;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Enumeration;
+import java.util.List;
+import java.util.Map;
+import javax.transaction.xa.XAResource;
+import javax.transaction.xa.Xid;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Messages with a duplicate id that are received and sent again. */
+@Extended
+class ReturnedMessageTest extends JmsTest {
+    private static final String ID = "JMS_Epona_DuplicateId";
+    private static final String TRAIL = "JMS_Epona_DuplicateTrail";
+    private static final Queue WORK = new EponaQueue("work");
+    private static final Queue OTHER = new EponaQueue("other");
+    private static final int TRANSACTION_MEMORY = 64 * 1024;
+
+    private JMSContext context;
+
+    @Override
+    protected BrokerBuilder store(BrokerBuilder builder) {
+        return super.store(builder)
+                .durability(Durability.OS)
+                .resumeGraceMs(0)
+                .limits(Limits.defaults().withTransaction(TRANSACTION_MEMORY));
+    }
+
+    @BeforeEach
+    void open() {
+        context = new EponaConnectionFactory(uri()).createContext();
+    }
+
+    @AfterEach
+    void close() {
+        context.close();
+    }
+
+    private void set(Queue queue, String key, String value) throws JMSException {
+        try (EponaAdmin admin = EponaAdmin.connect(uri())) {
+            admin.setQueueProperties(queue.getQueueName(), true, Map.of(key, value));
+        }
+    }
+
+    private void produce(Queue queue, String key) {
+        context.createProducer().setProperty(key, "invoice-1").send(queue, "invoice");
+    }
+
+    private static Message receive(JMSContext receiver, Queue queue) {
+        try (JMSConsumer consumer = receiver.createConsumer(queue)) {
+            Message message = consumer.receive(TIMEOUT_MS);
+            assertNotNull(message, queue::toString);
+            return message;
+        }
+    }
+
+    /** As a framework's header mapper does. */
+    private Message copy(Message received) throws JMSException {
+        Message copy = context.createTextMessage(received.getBody(String.class));
+        for (Enumeration<?> names = received.getPropertyNames(); names.hasMoreElements(); ) {
+            String name = (String) names.nextElement();
+            copy.setObjectProperty(name, received.getObjectProperty(name));
+        }
+        return copy;
+    }
+
+    /** Consumes all messages, up to a marker. */
+    private static void assertCount(int count, JMSContext receiver, Queue queue) {
+        receiver.createProducer().send(queue, "end");
+        List<String> bodies = new ArrayList<>();
+        try (JMSConsumer consumer = receiver.createConsumer(queue)) {
+            while (!bodies.contains("end")) {
+                bodies.add(consumer.receiveBody(String.class, TIMEOUT_MS).strip());
+            }
+        }
+        assertEquals(count, bodies.size() - 1, bodies::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {ID, "invoiceId"})
+    void shouldKeepEachRetryAndStillDropTheProducersRepeat(String key) throws Exception {
+        set(WORK, "duplicateIdKey", key);
+        produce(WORK, key);
+
+        try (JMSContext template = new EponaConnectionFactory(uri()).createContext()) {
+            for (int attempt = 0; attempt < 4; attempt++) {
+                Message received = receive(context, WORK);
+                assertEquals("invoice-1", received.getStringProperty(key));
+                produce(WORK, key);
+                template.createProducer().setDeliveryDelay(1).send(WORK, attempt < 2 ? received : copy(received));
+            }
+        }
+
+        receive(context, WORK);
+        assertCount(0, context, WORK);
+    }
+
+    @Test
+    void shouldKeepARetryThatHasOnlyTheReceivedId() throws Exception {
+        produce(WORK, ID);
+
+        String id = receive(context, WORK).getStringProperty(ID);
+        context.createProducer().setProperty(ID, id).send(WORK, "retry");
+
+        assertCount(1, context, WORK);
+    }
+
+    @Test
+    void shouldKeepAMessageThatReturnsThroughARetryQueue() throws Exception {
+        produce(WORK, ID);
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            context.createProducer().send(OTHER, copy(receive(context, WORK)));
+            context.createProducer().send(WORK, copy(receive(context, OTHER)));
+        }
+
+        assertCount(1, context, WORK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void shouldReturnADeadLetterInATransaction(boolean hasTrail) throws Exception {
+        set(WORK, "maxDeliveries", "1");
+        produce(WORK, ID);
+
+        try (JMSContext transacted = context.createContext(JMSContext.SESSION_TRANSACTED)) {
+            receive(transacted, WORK);
+            transacted.rollback();
+            Message letter = copy(receive(transacted, new EponaQueue("DLQ.work")));
+            if (!hasTrail) {
+                letter.setStringProperty(TRAIL, null);
+            }
+            transacted.createProducer().send(WORK, letter);
+            transacted.commit();
+        }
+
+        assertCount(1, context, WORK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2 * TRANSACTION_MEMORY, 3 * 1024 * 1024})
+    void shouldKeepARetryOfABranchThatWasPreparedBeforeARestart(int length) throws Exception {
+        context.createProducer().setProperty(ID, 1).send(WORK, " ".repeat(length));
+        Xid xid = BranchXid.of(126, Integer.toString(length).getBytes("UTF-8"), new byte[] {1});
+        try (XAJMSContext branch = new EponaXAConnectionFactory(uri()).createXAContext()) {
+            branch.getXAResource().start(xid, XAResource.TMNOFLAGS);
+            branch.createProducer().send(WORK, receive(branch, WORK));
+            branch.createProducer().setProperty(ID, 1).send(WORK, "repeat");
+            branch.getXAResource().end(xid, XAResource.TMSUCCESS);
+            branch.getXAResource().prepare(xid);
+        }
+        close();
+        restartBroker();
+        open();
+
+        try (XAJMSContext branch = new EponaXAConnectionFactory(uri()).createXAContext()) {
+            branch.getXAResource().commit(xid, false);
+        }
+
+        assertEquals(length, receive(context, WORK).getBody(String.class).length());
+        assertCount(0, context, WORK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"copy", "divert"})
+    void shouldRouteAMessageThatReturnsToTheSourceOfItsRoute(String action) throws Exception {
+        set(OTHER, "route.next", action + " queue://work");
+        produce(OTHER, ID);
+
+        for (Queue target : List.of(OTHER, WORK, WORK, OTHER)) {
+            context.createProducer().send(target, receive(context, WORK));
+            produce(OTHER, ID);
+        }
+
+        assertCount(1, context, WORK);
+    }
+
+    @Test
+    void shouldDropTheRepeatOfAForwarder() throws Exception {
+        produce(WORK, ID);
+        Message received = receive(context, WORK);
+
+        context.createProducer().send(OTHER, received).send(OTHER, received).send(OTHER, copy(received));
+
+        assertCount(1, context, OTHER);
+    }
+
+    @Test
+    void shouldDropTheRepeatOfACopyWithAnotherId() throws Exception {
+        produce(WORK, ID);
+        Message next = copy(receive(context, WORK));
+        next.setStringProperty(ID, "invoice-2");
+
+        context.createProducer().send(WORK, next).send(WORK, next);
+
+        assertCount(1, context, WORK);
+    }
+
+    @Test
+    void shouldDropTheRepeatOfAForwarderToTheSameNameOnAnotherBroker(@TempDir Path data) throws Exception {
+        produce(WORK, ID);
+        Message received = receive(context, WORK);
+
+        try (EponaBroker central =
+                        EponaBroker.builder().dataDirectory(data).port(0).start();
+                JMSContext remote = new EponaConnectionFactory(central.uri()).createContext()) {
+            remote.createProducer().send(WORK, received).send(WORK, received);
+            remote.createProducer().send(WORK, receive(remote, WORK));
+
+            assertCount(1, remote, WORK);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"14,15", "15,16", "16,16"})
+    void shouldRememberTheLastSixteenDestinations(int hops, int entries) throws Exception {
+        produce(WORK, ID);
+        Message message = receive(context, WORK);
+        for (int hop = 0; hop < hops; hop++) {
+            Queue next = new EponaQueue("hop" + hop);
+            context.createProducer().send(next, message);
+            message = receive(context, next);
+        }
+
+        assertEquals(entries, message.getStringProperty(TRAIL).split(" ").length);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", " ", "*", "a*b *-1 **"})
+    void shouldDropARepeatWithAMalformedTrail(String trail) throws Exception {
+        for (int i = 0; i < 2; i++) {
+            context.createProducer()
+                    .setProperty(ID, 1)
+                    .setProperty(TRAIL, trail)
+                    .send(WORK, "invoice");
+        }
+
+        assertCount(1, context, WORK);
+    }
+}
