@@ -15,6 +15,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.testing.production.Login;
 import jakarta.jms.JMSException;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -111,6 +112,9 @@ class AddressKindTest {
 
     @Test
     void shouldWarnOnceOfEachNameInAnotherBrokersSyntax() throws Exception {
+        for (String name : List.of("orders::billing", "/exchanges/orders/eu")) {
+            admin.setQueueProperties(name, true, Map.of("foreignSyntax", "warn"));
+        }
         client.attach(sender(OUT, "orders::billing"));
         client.sendText(OUT, "taken literally");
         client.attach(receiver(IN, "/exchanges/orders/eu"));

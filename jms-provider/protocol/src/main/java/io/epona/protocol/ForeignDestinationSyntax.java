@@ -58,7 +58,9 @@ public enum ForeignDestinationSyntax {
         } else if (name.startsWith("Consumer.") && name.contains(".VirtualTopic.")) {
             return VIRTUAL_TOPIC_QUEUE;
         }
-        return hasClassicWildcard || Wildcards.isPattern(name) ? QUEUE_WILDCARD : null;
+        // The broker names the dead-letter and expiry queues of a wildcard subscription after its pattern.
+        boolean isOfSubscription = name.startsWith("DLQ.") || name.startsWith("EXPIRED.");
+        return hasClassicWildcard || !isOfSubscription && Wildcards.isPattern(name) ? QUEUE_WILDCARD : null;
     }
 
     private static boolean isManagement(String name) {

@@ -18,7 +18,7 @@ public enum UriText {
     /** The handling of other brokers' destination syntax and special properties. */
     FOREIGN_SYNTAX(
             "foreignSyntax",
-            "`warn` (if unset), `reject` or `allow` [other brokers' destination syntax and special properties](foreign-syntax.md)"),
+            "`reject` (if unset), `warn` or `allow` [other brokers' destination syntax and special properties](foreign-syntax.md)"),
     /** The classes allowed in received object messages. */
     OBJECT_CLASSES("objectClasses", "additional classes that an `ObjectMessage` may deserialize"),
     /** Certificate. */
@@ -52,6 +52,12 @@ public enum UriText {
     /** The description of the option. */
     public String meaning() {
         return meaning;
+    }
+
+    /** Returns a URI in which this option has the value, unless the given one sets it. */
+    public String defaultIn(String uri, String value) {
+        boolean isSet = uri.contains("?" + key + "=") || uri.contains("&" + key + "=");
+        return isSet ? uri : uri + (uri.contains("?") ? "&" : "?") + key + "=" + value;
     }
 
     boolean isForTls() {

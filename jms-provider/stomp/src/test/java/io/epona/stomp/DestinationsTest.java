@@ -128,8 +128,8 @@ class DestinationsTest {
     }
 
     @Test
-    void shouldRejectAnotherBrokersSyntaxOnlyWhereTheSettingSaysSo() throws Exception {
-        BROKER.connect().send(BROKER.queue() + "::billing", "taken literally");
+    void shouldRejectAnotherBrokersSyntaxUnlessTheSettingSaysOtherwise() throws Exception {
+        BROKER.connect().send("/topic/prices.a::billing", "taken literally");
 
         for (String command : List.of("SEND", "SUBSCRIBE")) {
             RawClient client = BROKER.connect().post(command, "id:0", "destination:/queue/jobs.a::billing");

@@ -65,6 +65,7 @@ public final class AmqpToEpona {
                 Envelope.piecesOf(sections.afterProperties(), body.shared()));
         return message.body(body.kind(), body.content())
                 .envelope(envelope.encode())
+                .translateForeignProperties(nowMs)
                 .encode();
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.epona.amqp.TestBrokers;
 import io.epona.broker.EponaBroker;
@@ -14,6 +15,7 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSRuntimeException;
 import jakarta.jms.MapMessage;
 import jakarta.jms.Message;
 import jakarta.jms.ObjectMessage;
@@ -227,6 +229,23 @@ class JmsInteropTest {
     void shouldDropADuplicate() throws Exception {
         for (String text : List.of("first", "repeat")) {
             qpid.createProducer().setProperty("JMS_Epona_DuplicateId", "1").send(qpid.createQueue(name), text);
+        }
+        qpid.createProducer().send(qpid.createQueue(name), "last");
+
+        assertEquals("first", receive(epona, null).getBody(String.class));
+        assertEquals("last", receive(epona, null).getBody(String.class));
+    }
+
+    @Test
+    void shouldRejectANameInAnotherBrokersSyntax() {
+        assertThrows(JMSRuntimeException.class, () -> qpid.createConsumer(qpid.createQueue(name + "::billing")));
+    }
+
+    @Test
+    void shouldHonourTheDuplicateIdAndTheDelayOfActiveMq() throws Exception {
+        qpid.createProducer().setProperty("AMQ_SCHEDULED_DELAY", 3_600_000).send(qpid.createQueue(name), "delayed");
+        for (String text : List.of("first", "repeat")) {
+            qpid.createProducer().setProperty("_AMQ_DUPL_ID", "1").send(qpid.createQueue(name), text);
         }
         qpid.createProducer().send(qpid.createQueue(name), "last");
 

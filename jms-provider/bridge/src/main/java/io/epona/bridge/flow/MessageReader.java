@@ -13,8 +13,6 @@ import java.util.Map;
 
 /** Reads the messages of a flow's source, and adds the bridge's properties. */
 final class MessageReader {
-    static final String ARTEMIS_DUPLICATE_ID = "_AMQ_DUPL_ID";
-
     /** The flows that have moved a message, for the {@link LoopDetector}. */
     static final String PATH = "EponaBridgePath";
 

@@ -6,6 +6,7 @@ import io.epona.bridge.provider.ProviderSession;
 import io.epona.bridge.provider.UndeliverableMessageException;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.message.DuplicateIdProperties;
+import io.epona.protocol.message.ForeignProperties;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -131,7 +132,7 @@ final class ParkingQueue {
             changes.put(MessageReader.TIMESTAMP, Long.toString(message.getJMSTimestamp()));
         }
         // With these it would be parked again after a redrive, and then be dropped as a duplicate.
-        Stream.of(MessageReader.PATH, DuplicateIdProperties.ID, MessageReader.ARTEMIS_DUPLICATE_ID)
+        Stream.of(MessageReader.PATH, DuplicateIdProperties.ID, ForeignProperties.DUPLICATE_ID)
                 .forEach(property -> changes.put(property, null));
         provider.changeProperties(message, changes);
         producer.send(message, DeliveryMode.PERSISTENT, MessageReader.priority(message), 0);

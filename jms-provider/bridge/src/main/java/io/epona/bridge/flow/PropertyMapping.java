@@ -1,6 +1,7 @@
 package io.epona.bridge.flow;
 
 import io.epona.protocol.message.DuplicateIdProperties;
+import io.epona.protocol.message.ForeignProperties;
 import io.epona.protocol.message.SenderProperties;
 import jakarta.jms.MessageFormatException;
 import java.util.LinkedHashMap;
@@ -28,7 +29,7 @@ final class PropertyMapping {
             MessageReader.PARK_REASON,
             DuplicateIdProperties.ID,
             DuplicateIdProperties.TRAIL,
-            MessageReader.ARTEMIS_DUPLICATE_ID,
+            ForeignProperties.DUPLICATE_ID,
             "__AMQ_CID",
             "_AMQ_ROUTING_TYPE",
             "_AMQ_LARGE_SIZE",
@@ -37,6 +38,7 @@ final class PropertyMapping {
             "_AMQ_GROUP_ID",
             "_AMQ_GROUP_SEQUENCE",
             "AMQ_SCHEDULED_DELAY",
+            "AMQ_SCHEDULED_TIME",
             "AMQ_SCHEDULED_PERIOD",
             "AMQ_SCHEDULED_REPEAT",
             "AMQ_SCHEDULED_CRON",

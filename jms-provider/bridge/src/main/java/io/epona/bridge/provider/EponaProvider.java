@@ -14,6 +14,7 @@ import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.UriText;
 import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.report.DuplicateDetectionRow;
 import io.epona.protocol.report.PermissionRow;
@@ -62,6 +63,8 @@ record EponaProvider(ProviderSettings settings) implements Provider {
         String url = UriOption.REPORT_WARNINGS.setIn(UriOption.REPLACE_SUBSCRIPTIONS.setIn(settings.url(), 0), 1);
         // A flow connects again by itself, and must not take an unreachable source for an empty one.
         url = UriOption.forTool(url);
+        // The messages and queues that move may have another broker's syntax.
+        url = UriText.FOREIGN_SYNTAX.defaultIn(url, "warn");
         EponaRuntime runtime = new EponaRuntime();
         Connection connection = isXa
                 ? new EponaXAConnectionFactory(url)

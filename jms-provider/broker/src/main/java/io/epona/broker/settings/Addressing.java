@@ -9,8 +9,8 @@ import java.util.Objects;
  * @param foreignSyntax what happens if the name has a special meaning in another broker
  */
 public record Addressing(Kind kind, ForeignSyntax foreignSyntax) {
-    /** The kind is that of the existing destination, and another broker's syntax causes a warning. */
-    public static final Addressing DEFAULT = new Addressing(Kind.AUTO, ForeignSyntax.WARN);
+    /** The kind is that of the existing destination, and another broker's syntax is rejected. */
+    public static final Addressing DEFAULT = new Addressing(Kind.AUTO, ForeignSyntax.REJECT);
 
     /** The meanings of a name without a kind. */
     public enum Kind {

@@ -135,14 +135,16 @@ final class JmsMessageSender {
         }
     }
 
-    private void setHeaders(EponaMessage message, EponaDestination destination, SendOptions options) {
+    private void setHeaders(EponaMessage message, EponaDestination destination, SendOptions options)
+            throws JMSException {
         long nowMs = session.lock().unixTimeMs();
+        long deliveryTimeMs = Math.max(later(nowMs, options.deliveryDelayMs()), message.foreignDeliveryTimeMs(nowMs));
         message.setJMSDestination(destination);
         message.setJMSDeliveryMode(options.deliveryMode());
         message.setJMSPriority(options.priority());
         message.setJMSTimestamp(options.isTimestampDisabled() ? 0 : nowMs);
-        message.setJMSDeliveryTime(later(nowMs, options.deliveryDelayMs()));
-        message.setDelayed(options.deliveryDelayMs() != 0);
+        message.setJMSDeliveryTime(deliveryTimeMs);
+        message.setDelayed(deliveryTimeMs > nowMs);
         message.setJMSExpiration(options.timeToLiveMs() == 0 ? 0 : later(nowMs, options.timeToLiveMs()));
         if (options.isMessageIdDisabled()) {
             message.setJMSMessageID(null);

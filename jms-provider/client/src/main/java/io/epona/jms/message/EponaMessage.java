@@ -75,6 +75,11 @@ public sealed class EponaMessage implements Message
         return properties != null && properties.hasActiveMqProperty();
     }
 
+    /** The delivery time that the application has asked for with one of ActiveMQ's properties, or 0. */
+    public final long foreignDeliveryTimeMs(long nowMs) throws JMSException {
+        return properties == null ? 0 : properties.foreignDeliveryTimeMs(nowMs);
+    }
+
     @Override
     public final void acknowledge() throws JMSException {
         if (acknowledger != null) {

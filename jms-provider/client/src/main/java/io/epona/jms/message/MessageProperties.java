@@ -3,13 +3,16 @@ package io.epona.jms.message;
 import io.epona.protocol.Durability;
 import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.ForeignProperties;
 import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.message.TypedValueCodec;
+import io.epona.protocol.message.UnencodableMessageException;
 import io.epona.protocol.wire.ValueKind;
 import jakarta.jms.JMSException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /** The properties of one message. Those of a received message are decoded lazily. */
 final class MessageProperties {
@@ -58,7 +61,7 @@ final class MessageProperties {
         }
         PropertyTable table = decoded();
         Object value = table == null ? null : table.get(name);
-        if (value != null && DuplicateIdProperties.ID.equals(name)) {
+        if (value != null && (DuplicateIdProperties.ID.equals(name) || ForeignProperties.DUPLICATE_ID.equals(name))) {
             ReceivedDuplicateId.onRead(value, table.get(DuplicateIdProperties.TRAIL));
         }
         return value;
@@ -74,7 +77,9 @@ final class MessageProperties {
         List<String> names = new ArrayList<>();
         PropertyTable table = decoded();
         for (int i = 0; table != null && i < table.size(); i++) {
-            names.add(table.name(i));
+            if (!isTranslatedId(table, i)) {
+                names.add(table.name(i));
+            }
         }
         if (deliveryCount > 0) {
             names.add(PropertyNameValidator.DELIVERY_COUNT);
@@ -83,6 +88,34 @@ final class MessageProperties {
             names.add(PropertyNameValidator.FIRST_IN_GROUP);
         }
         return names;
+    }
+
+    /**
+     * Whether a property only repeats Artemis's duplicate id. It is not listed: in a copy of all properties, it would
+     * stay behind when the application changes or removes the id that it knows.
+     */
+    private static boolean isTranslatedId(PropertyTable table, int index) {
+        return DuplicateIdProperties.ID.equals(table.name(index))
+                && table.value(index) != null
+                && table.value(index).equals(table.get(ForeignProperties.DUPLICATE_ID));
+    }
+
+    /** The delivery time that the application asks for with {@link ForeignProperties}, or 0. */
+    long foreignDeliveryTimeMs(long nowMs) throws JMSException {
+        try {
+            return hasActiveMqProperty ? ForeignProperties.translate(values.toMap(), nowMs) : 0;
+        } catch (UnencodableMessageException e) {
+            throw MessageExceptionFactory.invalid(e.getMessage());
+        }
+    }
+
+    /** The application's message keeps its own properties, since it may change them and send it again. */
+    private PropertyTable translated() {
+        Map<String, Object> properties = values.toMap();
+        ForeignProperties.translate(properties, 0);
+        PropertyTable table = new PropertyTable();
+        properties.forEach(table::put);
+        return table;
     }
 
     byte[] receivedEnvelope() throws JMSException {
@@ -131,7 +164,7 @@ final class MessageProperties {
                     PropertyNameValidator.ROUTED_FROM -> {
                 // Code that copies a message copies these too. They belong to one delivery, so they are not stored.
             }
-            case DuplicateIdProperties.ID -> {
+            case DuplicateIdProperties.ID, ForeignProperties.DUPLICATE_ID -> {
                 put(name, value);
                 Object trail = ReceivedDuplicateId.trailOf(value);
                 if (trail != null) {
@@ -162,7 +195,7 @@ final class MessageProperties {
 
     /** A forwarded message is new at its destination, so it loses the properties about its origin. */
     void encodeTo(MessageWriter out, RecentTexts names, boolean omitsSender) throws JMSException {
-        PropertyTable table = decoded();
+        PropertyTable table = hasActiveMqProperty ? translated() : decoded();
         if (table == null) {
             return;
         }

@@ -2,6 +2,7 @@ package io.epona.jms.message;
 
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 
@@ -52,6 +53,15 @@ final class PropertyTable {
             index = add(name);
         }
         entries[2 * index + 1] = value;
+    }
+
+    /** A copy, in the same order. */
+    Map<String, Object> toMap() {
+        Map<String, Object> map = new LinkedHashMap<>();
+        for (int i = 0; i < size; i++) {
+            map.put(name(i), value(i));
+        }
+        return map;
     }
 
     private int add(String name) {

@@ -14,25 +14,21 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Applies a connection's {@link UriText#FOREIGN_SYNTAX} option. The names and properties in question are valid in
- * Epona, where they mean nothing special, so the default is only a warning. Thread-safe.
+ * Applies a connection's {@link UriText#FOREIGN_SYNTAX} option. The names and properties in question mean nothing
+ * special in Epona, so by default they are rejected. Thread-safe.
  */
 public final class ForeignSyntaxCheck {
     private static final AsyncLogger LOG = AsyncLogger.of(ForeignSyntaxCheck.class);
     /** Bounds the log and the memory if an application generates such names. */
     private static final int WARNING_LIMIT = 100;
 
-    private static final String DELAY = "use setDeliveryDelay";
     private static final String SCHEDULE = "create a schedule";
     private static final Map<String, String> PROPERTY_REMEDIES = Map.of(
-            "AMQ_SCHEDULED_DELAY", DELAY,
-            "_AMQ_SCHED_DELIVERY", DELAY,
             "AMQ_SCHEDULED_CRON", SCHEDULE,
             "AMQ_SCHEDULED_PERIOD", SCHEDULE,
             "AMQ_SCHEDULED_REPEAT", SCHEDULE,
             "_AMQ_GROUP_ID", "set JMSXGroupID",
-            "_AMQ_LVQ_NAME", "set the queue's lastValueKey to a property of your own",
-            "_AMQ_DUPL_ID", "set JMS_Epona_DuplicateId, or name this property in the destination's duplicateIdKey");
+            "_AMQ_LVQ_NAME", "set the queue's lastValueKey to a property of your own");
 
     private final boolean isAllowed;
     private final boolean isRejected;
@@ -44,7 +40,7 @@ public final class ForeignSyntaxCheck {
      */
     public ForeignSyntaxCheck(EponaUri uri, Set<String> warned) {
         this.isAllowed = "allow".equals(uri.text(UriText.FOREIGN_SYNTAX));
-        this.isRejected = "reject".equals(uri.text(UriText.FOREIGN_SYNTAX));
+        this.isRejected = !isAllowed && !"warn".equals(uri.text(UriText.FOREIGN_SYNTAX));
         this.warned = warned;
     }
 

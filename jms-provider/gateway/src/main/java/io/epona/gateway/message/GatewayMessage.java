@@ -1,6 +1,8 @@
 package io.epona.gateway.message;
 
 import io.epona.protocol.message.FixedFields;
+import io.epona.protocol.message.ForeignProperties;
+import io.epona.protocol.message.UnencodableMessageException;
 import io.epona.protocol.wire.BodyKind;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -171,6 +173,19 @@ public final class GatewayMessage {
         correlationId = value;
         correlationIdBytes = null;
         return this;
+    }
+
+    /** Applies the {@link ForeignProperties} among its properties. Call it after the times are set. */
+    public GatewayMessage translateForeignProperties(long nowMs) throws InvalidMessageException {
+        try {
+            long dueMs = ForeignProperties.translate(properties(), nowMs);
+            return dueMs > nowMs
+                    ? deliveryTimeMs(Math.max(dueMs, isDelayed() ? deliveryTimeMs() : 0))
+                            .delayed(true)
+                    : this;
+        } catch (UnencodableMessageException e) {
+            throw new InvalidMessageException(e.getMessage());
+        }
     }
 
     /** Null if the id is absent or text. */

@@ -5,6 +5,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.UriOption;
+import io.epona.protocol.UriText;
 import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 
@@ -39,7 +40,9 @@ public record BrokerLogin(EponaUri uri, String url, String user, String password
      * the resume timeout. The caller closes it.
      */
     public static Connection connect(String url, String user, String password) throws JMSException {
-        return new EponaConnectionFactory(UriOption.forTool(withOptionOff(url, UriOption.REPLACE_SUBSCRIPTIONS)))
+        // An operator must be able to name any destination that exists.
+        String lenient = UriText.FOREIGN_SYNTAX.defaultIn(url, "warn");
+        return new EponaConnectionFactory(UriOption.forTool(withOptionOff(lenient, UriOption.REPLACE_SUBSCRIPTIONS)))
                 .createConnection(user, password);
     }
 

@@ -44,9 +44,7 @@ public final class StompToEpona {
     static final String CONTENT_ENCODING = "content-encoding";
 
     private static final String TIME_TO_LIVE = "expiration";
-    private static final String[] DELAY = {"delay", "AMQ_SCHEDULED_DELAY", "x-delay"};
-    private static final String[] DELIVERY_TIME = {"AMQ_SCHEDULED_TIME", "_AMQ_SCHED_DELIVERY"};
-    private static final String DUPLICATE_ID = "JMS_Epona_DuplicateId";
+    private static final String[] DELAY = {"delay", "x-delay"};
     private static final Set<String> TEXTUAL_TYPES =
             Set.of("application/json", "application/xml", "application/javascript");
 
@@ -72,7 +70,7 @@ public final class StompToEpona {
         readTimes(frame, message, nowMs);
         readProperties(frame, message.properties());
         try {
-            return message.encode();
+            return message.translateForeignProperties(nowMs).encode();
         } catch (InvalidMessageException e) {
             throw new StompException(ErrorCode.INVALID_MESSAGE, e.getMessage());
         }
@@ -80,10 +78,10 @@ public final class StompToEpona {
 
     private static void readTimes(Frame frame, GatewayMessage message, long nowMs) {
         long timeToLiveMs = frame.number(-1, TIME_TO_LIVE);
-        long deliveryTimeMs = frame.number(after(nowMs, frame.number(0, DELAY)), DELIVERY_TIME);
+        long deliveryTimeMs = after(nowMs, frame.number(0, DELAY));
         message.timestampMs(nowMs)
                 .expirationMs(frame.number(timeToLiveMs < 0 ? 0 : after(nowMs, timeToLiveMs), "expires"))
-                .deliveryTimeMs(Math.max(nowMs, deliveryTimeMs))
+                .deliveryTimeMs(deliveryTimeMs)
                 .delayed(deliveryTimeMs > nowMs);
     }
 
@@ -102,8 +100,6 @@ public final class StompToEpona {
         // A consumer that forwards all headers must not delay the message again.
         properties.remove(TIME_TO_LIVE);
         Arrays.asList(DELAY).forEach(properties::remove);
-        Arrays.asList(DELIVERY_TIME).forEach(properties::remove);
-        putIfGiven(properties, DUPLICATE_ID, frame.header(DUPLICATE_ID, "_AMQ_DUPL_ID"));
     }
 
     private static void putIfGiven(Map<String, Object> properties, String name, String value) {

@@ -1,6 +1,8 @@
 package io.epona.system.jms;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,19 +21,26 @@ import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSConsumer;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
+import jakarta.jms.JMSProducer;
 import jakarta.jms.Message;
 import jakarta.jms.MessageFormatException;
+import jakarta.jms.MessageFormatRuntimeException;
 import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Enumeration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** Other brokers' destination syntax and special properties, under each value of {@code foreignSyntax}. */
@@ -55,14 +64,7 @@ class ForeignSyntaxTest extends JmsTest {
     private static final List<Destination> DESTINATIONS =
             Stream.<Destination>concat(QUEUES.stream(), TOPICS.stream()).toList();
     private static final List<String> PROPERTIES = List.of(
-            "AMQ_SCHEDULED_DELAY",
-            "AMQ_SCHEDULED_CRON",
-            "AMQ_SCHEDULED_PERIOD",
-            "AMQ_SCHEDULED_REPEAT",
-            "_AMQ_SCHED_DELIVERY",
-            "_AMQ_GROUP_ID",
-            "_AMQ_LVQ_NAME",
-            "_AMQ_DUPL_ID");
+            "AMQ_SCHEDULED_CRON", "AMQ_SCHEDULED_PERIOD", "AMQ_SCHEDULED_REPEAT", "_AMQ_GROUP_ID", "_AMQ_LVQ_NAME");
 
     private final Queue plain = new EponaQueue("plain");
     private final EponaRuntime runtime = new EponaRuntime();
@@ -109,7 +111,7 @@ class ForeignSyntaxTest extends JmsTest {
 
     @Test
     void shouldWarnOnceAboutEachAndTakeItLiterally() throws JMSException {
-        assertTakenLiterally("", DESTINATIONS, PROPERTIES);
+        assertTakenLiterally("?foreignSyntax=warn", DESTINATIONS, PROPERTIES);
         assertTakenLiterally("?foreignSyntax=warn", DESTINATIONS, PROPERTIES);
 
         List<String> subjects = Stream.concat(
@@ -126,7 +128,7 @@ class ForeignSyntaxTest extends JmsTest {
 
     @Test
     void shouldStopWarningAfterAHundredNames() throws JMSException {
-        Session session = factory("").createConnection().createSession();
+        Session session = factory("?foreignSyntax=warn").createConnection().createSession();
 
         for (int i = 0; i <= 100; i++) {
             session.createProducer(session.createQueue("orders," + i)).close();
@@ -149,6 +151,8 @@ class ForeignSyntaxTest extends JmsTest {
                 new EponaQueue("ready?"),
                 new EponaQueue("a->b"),
                 new EponaQueue("orders#1"),
+                new EponaQueue("DLQ.prices.#"),
+                new EponaQueue("EXPIRED.prices.*"),
                 new EponaQueue("Consumer.complaints"),
                 new EponaTopic("VirtualTopic.orders"));
 
@@ -163,7 +167,7 @@ class ForeignSyntaxTest extends JmsTest {
 
     @Test
     void shouldRejectEveryUseOfSuchAName() throws JMSException {
-        Connection connection = factory("?foreignSyntax=reject").createConnection();
+        Connection connection = factory("").createConnection();
         Session session = connection.createSession();
 
         for (Destination destination : DESTINATIONS) {
@@ -183,7 +187,7 @@ class ForeignSyntaxTest extends JmsTest {
 
     @Test
     void shouldRejectTheSendOfSuchAPropertyAndStoreNothing() throws JMSException {
-        Connection connection = factory("?foreignSyntax=reject").createConnection();
+        Connection connection = factory("").createConnection();
         connection.start();
         Session session = connection.createSession();
 
@@ -198,6 +202,69 @@ class ForeignSyntaxTest extends JmsTest {
         }
 
         assertNull(session.createConsumer(plain).receiveNoWait());
+    }
+
+    private static Message copy(JMSContext context, Message received) throws JMSException {
+        Message copy = context.createTextMessage("copy");
+        for (Enumeration<?> names = received.getPropertyNames(); names.hasMoreElements(); ) {
+            String name = (String) names.nextElement();
+            copy.setObjectProperty(name, received.getObjectProperty(name));
+        }
+        return copy;
+    }
+
+    @Test
+    void shouldDropARepeatOfArtemisDuplicateIdInAReusedMessage() throws JMSException {
+        JMSContext context = factory("").createContext();
+        Message reused = context.createMessage();
+
+        for (String id : List.of("a", "a", "b")) {
+            reused.setStringProperty("_AMQ_DUPL_ID", id);
+            context.createProducer().send(plain, reused);
+        }
+
+        JMSConsumer consumer = context.createConsumer(plain);
+        assertEquals("a", consumer.receive(TIMEOUT_MS).getStringProperty("_AMQ_DUPL_ID"));
+        assertEquals("b", consumer.receive(TIMEOUT_MS).getStringProperty("JMS_Epona_DuplicateId"));
+    }
+
+    @Test
+    void shouldKeepCopiesWhoseArtemisDuplicateIdIsKeptChangedOrRemoved() throws JMSException {
+        JMSContext context = factory("").createContext();
+        context.createProducer().setProperty("_AMQ_DUPL_ID", "a").send(plain, "whole");
+        JMSConsumer consumer = context.createConsumer(plain);
+        Message received = consumer.receive(TIMEOUT_MS);
+        Queue parts = new EponaQueue("parts");
+        JMSConsumer partConsumer = context.createConsumer(parts);
+
+        context.createProducer().send(plain, copy(context, received));
+        assertNotNull(consumer.receive(TIMEOUT_MS));
+        for (String id : Arrays.asList("b", "c", null, null)) {
+            context.createProducer().setProperty("_AMQ_DUPL_ID", id).send(parts, copy(context, received));
+            assertNotNull(partConsumer.receive(TIMEOUT_MS), id);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AMQ_SCHEDULED_DELAY,3600000", "_AMQ_SCHED_DELIVERY,4102444800000"})
+    void shouldDelayAMessageOnce(String property, long value) throws JMSException {
+        JMSContext context = factory("").createContext();
+        JMSConsumer consumer = context.createConsumer(plain);
+
+        context.createProducer().setProperty(property, value).send(plain, "delayed");
+        context.createProducer().setProperty(property, "1").send(plain, "due");
+
+        Message received = consumer.receive(TIMEOUT_MS);
+        assertEquals("due", received.getBody(String.class));
+        assertFalse(received.propertyExists(property));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"-1", "soon", ""})
+    void shouldRejectAnInvalidDelay(String value) {
+        JMSProducer producer = factory("").createContext().createProducer().setProperty("AMQ_SCHEDULED_DELAY", value);
+
+        assertThrows(MessageFormatRuntimeException.class, () -> producer.send(plain, "x"));
     }
 
     @Test

@@ -120,7 +120,7 @@ public enum DestinationKey {
     FOREIGN_SYNTAX(
             "foreignSyntax",
             Scope.CONFIGURABLE,
-            "warn",
+            "reject",
             AllowedValues.oneOf("warn", "reject", "allow"),
             "what happens if an AMQP or STOMP client uses a name in [another broker's syntax](foreign-syntax.md)"),
     AUTO_DELETE_AFTER_MS(
