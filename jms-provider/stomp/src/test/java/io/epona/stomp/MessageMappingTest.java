@@ -16,6 +16,7 @@ import jakarta.jms.Message;
 import jakarta.jms.StreamMessage;
 import jakarta.jms.TextMessage;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -223,10 +224,10 @@ class MessageMappingTest {
     @Test
     void shouldKeepAReceivedMessageThatIsSentBackWithItsHeaders() throws Exception {
         RawClient client = BROKER.connect().subscribe(BROKER.queue());
-        client.send(BROKER.queue(), "first", "JMS_Epona_DuplicateId:1");
+        BROKER.connect().send(BROKER.queue(), "first", "JMS_Epona_DuplicateId:1");
         String trail = client.message("first").header("JMS_Epona_DuplicateTrail");
 
-        client.send(BROKER.queue(), "retry", "JMS_Epona_DuplicateId:1", "JMS_Epona_DuplicateTrail:" + trail);
+        BROKER.connect().send(BROKER.queue(), "retry", "JMS_Epona_DuplicateId:1", "JMS_Epona_DuplicateTrail:" + trail);
 
         assertEquals("1", client.message("retry").header("JMS_Epona_DuplicateId"));
     }
@@ -240,6 +241,22 @@ class MessageMappingTest {
         BROKER.jms().createProducer().send(BROKER.receive(BROKER.name()).getJMSReplyTo(), "pong");
 
         assertEquals(alias, client.message("pong").header("destination"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"616263", "000120", "00ff01c3"})
+    void shouldKeepABinaryCorrelationIdThatAReplyCopies(String hexadecimal) throws Exception {
+        RawClient client = BROKER.connect().subscribe(BROKER.queue());
+        BROKER.jms()
+                .createProducer()
+                .setJMSCorrelationIDAsBytes(HexFormat.of().parseHex(hexadecimal))
+                .send(BROKER.jms().createQueue(BROKER.name()), "request");
+
+        String id = client.message("request").header("correlation-id");
+        client.send(BROKER.queue() + ".replies", "reply", "correlation-id:" + id.replace(":", "\\c"));
+
+        byte[] replied = BROKER.receive(BROKER.name() + ".replies").getJMSCorrelationIDAsBytes();
+        assertEquals(hexadecimal, HexFormat.of().formatHex(replied));
     }
 
     @Test

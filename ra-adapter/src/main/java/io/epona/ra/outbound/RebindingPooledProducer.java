@@ -3,7 +3,6 @@ package io.epona.ra.outbound;
 import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSProducer;
-import java.util.Arrays;
 
 /**
  * A producer that follows its session to another pooled connection, and keeps its settings. Single-threaded, like a
@@ -40,14 +39,8 @@ final class RebindingPooledProducer {
 
     private static JMSProducer copy(JMSProducer from, JMSProducer to) {
         from.getPropertyNames().forEach(name -> to.setProperty(name, from.getObjectProperty(name)));
-        // JMSProducer does not reveal whether the id was set as text or bytes; they differ only for invalid UTF-8.
-        byte[] correlationId = from.getJMSCorrelationIDAsBytes();
-        if (!Arrays.equals(
-                correlationId,
-                to.setJMSCorrelationID(from.getJMSCorrelationID()).getJMSCorrelationIDAsBytes())) {
-            to.setJMSCorrelationIDAsBytes(correlationId);
-        }
-        return to.setDeliveryMode(from.getDeliveryMode())
+        return to.setJMSCorrelationID(from.getJMSCorrelationID())
+                .setDeliveryMode(from.getDeliveryMode())
                 .setPriority(from.getPriority())
                 .setTimeToLive(from.getTimeToLive())
                 .setDeliveryDelay(from.getDeliveryDelay())

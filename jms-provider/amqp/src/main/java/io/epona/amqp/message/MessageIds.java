@@ -1,5 +1,6 @@
 package io.epona.amqp.message;
 
+import io.epona.protocol.message.CorrelationIds;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
@@ -11,11 +12,10 @@ final class MessageIds {
     private static final String ANY_TYPE = "ID:AMQP_";
     private static final String UUID_TYPE = "ID:AMQP_UUID:";
     private static final String ULONG_TYPE = "ID:AMQP_ULONG:";
-    private static final String BINARY_TYPE = "ID:AMQP_BINARY:";
+    private static final String BINARY_TYPE = CorrelationIds.BINARY_PREFIX;
     private static final String STRING_TYPE = "ID:AMQP_STRING:";
     private static final String NO_PREFIX = "ID:AMQP_NO_PREFIX:";
     private static final List<String> TYPES = List.of(UUID_TYPE, ULONG_TYPE, BINARY_TYPE, STRING_TYPE, NO_PREFIX);
-    private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
     private MessageIds() {}
 
@@ -33,7 +33,7 @@ final class MessageIds {
         } else if (id instanceof UnsignedLong number) {
             return ULONG_TYPE + Long.toUnsignedString(number.longValue());
         }
-        return id instanceof byte[] bytes ? BINARY_TYPE + HEX.formatHex(bytes) : null;
+        return id instanceof byte[] bytes ? CorrelationIds.toHexadecimal(bytes) : null;
     }
 
     /** The inverse of both. */
@@ -47,7 +47,7 @@ final class MessageIds {
             return switch (type) {
                 case UUID_TYPE -> UUID.fromString(value);
                 case ULONG_TYPE -> new UnsignedLong(Long.parseUnsignedLong(value));
-                case BINARY_TYPE -> HEX.parseHex(value);
+                case BINARY_TYPE -> HexFormat.of().parseHex(value);
                 default -> value;
             };
         } catch (IllegalArgumentException e) {

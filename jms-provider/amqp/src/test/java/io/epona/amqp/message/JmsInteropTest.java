@@ -226,6 +226,19 @@ class JmsInteropTest {
     }
 
     @Test
+    void shouldSelectAndAnswerABinaryCorrelationIdByItsText() throws Exception {
+        byte[] id = {0, -1, 1, (byte) 0xC3};
+        qpid.createProducer().setJMSCorrelationIDAsBytes(id).send(qpid.createQueue(name), "request");
+
+        Message request = receive(epona, "JMSCorrelationID = 'ID:AMQP_BINARY:00FF01C3'");
+        epona.createProducer()
+                .setJMSCorrelationID(request.getJMSCorrelationID())
+                .send(epona.createQueue(name), "reply");
+
+        assertArrayEquals(id, receive(qpid, null).getJMSCorrelationIDAsBytes());
+    }
+
+    @Test
     void shouldDropADuplicate() throws Exception {
         for (String text : List.of("first", "repeat")) {
             qpid.createProducer().setProperty("JMS_Epona_DuplicateId", "1").send(qpid.createQueue(name), text);

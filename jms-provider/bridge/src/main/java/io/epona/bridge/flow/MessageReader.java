@@ -1,6 +1,7 @@
 package io.epona.bridge.flow;
 
 import io.epona.bridge.provider.DestinationName;
+import io.epona.protocol.message.CorrelationIds;
 import io.epona.protocol.message.DuplicateIdProperties;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
@@ -113,10 +114,15 @@ final class MessageReader {
     }
 
     /**
-     * JMS does not tell which form was set. Clients return the bytes as null, or as text with replacement characters.
+     * JMS does not tell which form was set. Other clients return the bytes as null, or as text with replacement
+     * characters.
      */
-    private static Object correlationId(Message message) throws JMSException {
+    private Object correlationId(Message message) throws JMSException {
         String text = message.getJMSCorrelationID();
+        if (text != null && settings.source().settings().isEpona()) {
+            byte[] bytes = CorrelationIds.toBytes(text);
+            return CorrelationIds.isHexadecimal(text) && text.equals(CorrelationIds.toText(bytes)) ? bytes : text;
+        }
         try {
             byte[] bytes = text == null || text.contains("\uFFFD") ? message.getJMSCorrelationIDAsBytes() : null;
             return bytes == null ? text : bytes;

@@ -4,6 +4,7 @@ import io.epona.jms.destination.ConfiguredDestination;
 import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.message.CorrelationIds;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.message.SenderProperties;
@@ -138,10 +139,10 @@ public sealed class EponaMessage implements Message
         timestampMs = newTimestampMs;
     }
 
-    /** @return the id; one that was set as bytes is read as UTF-8 */
+    /** @return the id; one that was set as bytes is converted by {@link CorrelationIds} */
     @Override
     public final String getJMSCorrelationID() {
-        return correlationId instanceof byte[] bytes ? Utf8.decode(bytes) : (String) correlationId;
+        return correlationId instanceof byte[] bytes ? CorrelationIds.toText(bytes) : (String) correlationId;
     }
 
     @Override
@@ -149,11 +150,11 @@ public sealed class EponaMessage implements Message
         correlationId = newCorrelationId;
     }
 
-    /** @return a copy of the id; one that was set as text is written in UTF-8 */
+    /** @return a copy of the id; one that was set as text is converted by {@link CorrelationIds} */
     @Override
     public final byte[] getJMSCorrelationIDAsBytes() {
         return correlationId instanceof String text
-                ? Utf8.encode(text)
+                ? CorrelationIds.toBytes(text)
                 : (byte[]) JmsTypeConversion.defensiveCopy(correlationId);
     }
 

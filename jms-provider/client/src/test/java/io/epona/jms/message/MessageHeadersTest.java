@@ -14,6 +14,7 @@ import jakarta.jms.DeliveryMode;
 import jakarta.jms.Destination;
 import jakarta.jms.InvalidDestinationException;
 import jakarta.jms.JMSException;
+import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,29 @@ class MessageHeadersTest {
         assertArrayEquals(new byte[] {(byte) 0xC3, (byte) 0xA9}, sent.getJMSCorrelationIDAsBytes());
         sent.setJMSCorrelationIDAsBytes(null);
         assertNull(sent.getJMSCorrelationID());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "616263", "000102", "00ff01c3", "eda080", "49443a414d51505f42494e4152593a3030"})
+    void shouldKeepABinaryCorrelationIdThatAReplyCopiesAsText(String hexadecimal) throws JMSException {
+        EponaMessage request = new EponaMessage();
+        request.setJMSCorrelationIDAsBytes(HexFormat.of().parseHex(hexadecimal));
+        EponaMessage reply = new EponaMessage();
+
+        reply.setJMSCorrelationID(MessageRoundTrip.received(request).getJMSCorrelationID());
+
+        EponaMessage received = MessageRoundTrip.received(reply);
+        assertEquals(hexadecimal, HexFormat.of().formatHex(received.getJMSCorrelationIDAsBytes()));
+        assertEquals(request.getJMSCorrelationID(), received.getJMSCorrelationID());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"00ff", "ID:AMQP_BINARY:0", "ID:AMQP_BINARY:zz", "ID:AMQP_BINARY:6a"})
+    void shouldKeepATextThatLooksLikeABinaryCorrelationId(String text) throws JMSException {
+        EponaMessage sent = new EponaMessage();
+        sent.setJMSCorrelationID(text);
+
+        assertEquals(text, MessageRoundTrip.received(sent).getJMSCorrelationID());
     }
 
     @Test

@@ -343,6 +343,13 @@ public final class EncodedMessage {
         return new String(bytes(part), StandardCharsets.UTF_8);
     }
 
+    /** The correlation id as {@code getJMSCorrelationID} returns it, or empty; throws as {@link #offset}. */
+    public String correlationIdText() {
+        return isCorrelationIdBytes()
+                ? CorrelationIds.toText(bytes(MessagePart.CORRELATION_ID))
+                : text(MessagePart.CORRELATION_ID);
+    }
+
     /** Whether a part has this content; throws as {@link #offset}. */
     public boolean has(MessagePart part, byte[] content) {
         return FieldReader.hasContent(buffer, offset(part), length(part), content);

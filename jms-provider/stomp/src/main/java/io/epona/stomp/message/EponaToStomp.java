@@ -2,11 +2,11 @@ package io.epona.stomp.message;
 
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
+import io.epona.protocol.message.CorrelationIds;
 import io.epona.protocol.wire.BodyKind;
 import io.epona.shaded.io.netty.buffer.Unpooled;
 import io.epona.stomp.frame.FrameEncoder;
 import java.nio.ByteBuffer;
-import java.util.HexFormat;
 import java.util.Objects;
 
 /** Translates a message into the headers and the body of a {@code MESSAGE} frame. */
@@ -23,18 +23,13 @@ public final class EponaToStomp {
      */
     public static void convert(GatewayMessage message, int deliveryCount, FrameEncoder frame)
             throws InvalidMessageException {
-        byte[] binaryId = message.correlationIdBytes();
         frame.header("persistent", message.isPersistent())
                 .header("priority", message.priority())
                 .header("timestamp", message.timestampMs() == 0 ? null : message.timestampMs())
                 .header("expires", message.expirationMs() == 0 ? null : message.expirationMs())
                 .header("redelivered", deliveryCount > 1)
                 .header(DELIVERY_COUNT, deliveryCount)
-                .header(
-                        "correlation-id",
-                        binaryId == null
-                                ? message.correlationId()
-                                : HexFormat.of().formatHex(binaryId))
+                .header("correlation-id", correlationId(message))
                 .header("reply-to", StompDestination.format(message.replyTo()))
                 .header("type", message.type());
         message.properties().forEach((name, value) -> {
@@ -48,6 +43,16 @@ public final class EponaToStomp {
             }
         });
         writeBody(message, frame);
+    }
+
+    private static String correlationId(GatewayMessage message) {
+        byte[] binaryId = message.correlationIdBytes();
+        if (binaryId == null) {
+            return message.correlationId();
+        }
+        // A header may lose control characters and the spaces around it.
+        String text = CorrelationIds.toText(binaryId);
+        return text.chars().allMatch(each -> each > ' ') ? text : CorrelationIds.toHexadecimal(binaryId);
     }
 
     private static void writeBody(GatewayMessage message, FrameEncoder frame) throws InvalidMessageException {

@@ -90,6 +90,6 @@ final class DelayedMessageReport implements Report<DelayedMessageRow> {
                 encoded.priority(),
                 chunk.length(index),
                 encoded.text(MessagePart.TYPE),
-                encoded.isCorrelationIdBytes() ? "" : encoded.text(MessagePart.CORRELATION_ID)));
+                encoded.correlationIdText()));
     }
 }

@@ -154,7 +154,7 @@ final class MessageHistoryReport implements Report<HistoryMessageRow> {
                     encoded.priority(),
                     encoded.timestampMs(),
                     encoded.text(MessagePart.TYPE),
-                    encoded.isCorrelationIdBytes() ? "" : encoded.text(MessagePart.CORRELATION_ID)));
+                    encoded.correlationIdText()));
         }
     }
 

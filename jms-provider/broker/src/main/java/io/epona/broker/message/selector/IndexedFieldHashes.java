@@ -55,7 +55,11 @@ public final class IndexedFieldHashes {
         if (message.has(MessagePart.MESSAGE_ID)) {
             found.addInt(text(MESSAGE_ID, message, MessagePart.MESSAGE_ID));
         }
-        if (message.has(MessagePart.CORRELATION_ID) && !message.isCorrelationIdBytes()) {
+        if (message.has(MessagePart.CORRELATION_ID) && message.isCorrelationIdBytes()) {
+            SelectorValue id = new SelectorValue();
+            SelectorFieldReader.loadCorrelationId(message, id);
+            found.addInt(of(CORRELATION_ID, id));
+        } else if (message.has(MessagePart.CORRELATION_ID)) {
             found.addInt(text(CORRELATION_ID, message, MessagePart.CORRELATION_ID));
         }
         if (seeds.length == 0 || message.length(MessagePart.PROPERTIES) == 0) {

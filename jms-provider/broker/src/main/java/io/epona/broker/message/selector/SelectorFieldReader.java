@@ -1,7 +1,9 @@
 package io.epona.broker.message.selector;
 
+import io.epona.buffer.NioBuffer;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.text.Utf8;
 import org.agrona.DirectBuffer;
 
 /** Lazily decodes the header fields and properties that a selector refers to. The body is never read. */
@@ -46,19 +48,25 @@ final class SelectorFieldReader {
             case DELIVERY_MODE -> result.set(message.isPersistent() ? PERSISTENT : NON_PERSISTENT);
             case PRIORITY -> result.setInteger(SelectorValueType.INT, message.priority());
             case TIMESTAMP -> result.setInteger(SelectorValueType.LONG, message.timestampMs());
-            case MESSAGE_ID -> loadText(MessagePart.MESSAGE_ID, result);
-            case CORRELATION_ID -> {
-                loadText(MessagePart.CORRELATION_ID, result);
-                if (message.isCorrelationIdBytes()) {
-                    result.setNull();
-                }
-            }
-            case TYPE -> loadText(MessagePart.TYPE, result);
+            case MESSAGE_ID -> loadText(message, MessagePart.MESSAGE_ID, result);
+            case CORRELATION_ID -> loadCorrelationId(message, result);
+            case TYPE -> loadText(message, MessagePart.TYPE, result);
             default -> throw new IllegalStateException("field=" + number);
         }
     }
 
-    private void loadText(MessagePart part, SelectorValue result) {
+    /** A binary id is the text that a consumer reads. */
+    static void loadCorrelationId(EncodedMessage message, SelectorValue result) {
+        if (message.isCorrelationIdBytes() && message.has(MessagePart.CORRELATION_ID)) {
+            NioBuffer text = new NioBuffer();
+            text.wrap(Utf8.encode(message.correlationIdText()));
+            result.setText(text, 0, text.capacity());
+        } else {
+            loadText(message, MessagePart.CORRELATION_ID, result);
+        }
+    }
+
+    private static void loadText(EncodedMessage message, MessagePart part, SelectorValue result) {
         if (message.has(part)) {
             result.setText(message.buffer(), message.offset(part), message.length(part));
         } else {
