@@ -64,6 +64,7 @@ supr io.epona.jms.ConnectionFactoryBean
 CLSS public final io.epona.jms.EponaJms
 fld public final static int INDIVIDUAL_ACKNOWLEDGE = 101
 meth public static boolean isConnected(jakarta.jms.Connection)
+meth public static boolean isStored(jakarta.jms.Connection,jakarta.jms.Message) throws jakarta.jms.JMSException
 meth public static boolean isStored(jakarta.jms.Connection,java.lang.String) throws jakarta.jms.JMSException
 meth public static jakarta.jms.Topic beginningAt(jakarta.jms.Topic,java.lang.String) throws jakarta.jms.JMSException
 meth public static long warningCount(jakarta.jms.Connection)

@@ -1,5 +1,6 @@
 package io.epona.jms;
 
+import io.epona.jms.destination.EponaDestination;
 import io.epona.jms.errors.JmsExceptionFactory;
 import io.epona.jms.facade.DestinationValidator;
 import io.epona.jms.facade.EponaConnection;
@@ -7,7 +8,9 @@ import io.epona.jms.facade.EponaSession;
 import io.epona.jms.facade.SessionModeValidator;
 import io.epona.protocol.ErrorCode;
 import jakarta.jms.Connection;
+import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
+import jakarta.jms.Message;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
 
@@ -69,19 +72,46 @@ public final class EponaJms {
     /**
      * Whether the broker has stored a persistent message. Use it after a send failed with an unknown outcome, to decide
      * whether to resend. Close the sending session first. The broker searches its log, which holds the pending
-     * messages, and consumed or expired ones for as long as their destination retains them ({@code retentionMs}).
+     * messages, and consumed or expired ones until they are compacted away and their destination no longer retains them
+     * ({@code retentionMs}).
      *
      * @param connection to the same broker; this call counts as a use, so its client id can no longer be set
-     * @param messageId the {@code JMSMessageID}, which is set even if the send failed
+     * @param sent the message that was passed to the send, which sets its headers even if it fails
+     * @return false only if the log is complete since the message's {@code JMSTimestamp}
+     * @throws JMSException with the code {@code EPONA-4003} if the broker cannot know
      * @throws jakarta.jms.IllegalStateException if the broker runs in memory and has no log
      */
+    public static boolean isStored(Connection connection, Message sent) throws JMSException {
+        if (sent.getJMSDeliveryMode() != DeliveryMode.PERSISTENT) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "log has no record of a non-persistent message: messageId=" + sent.getJMSMessageID());
+        }
+        String sentTo = sent.getJMSDestination() instanceof EponaDestination own
+                ? (own.isQueue() ? "queue://" : "topic://") + own.name()
+                : "";
+        return isStored(connection, sent.getJMSMessageID(), sentTo, sent.getJMSTimestamp());
+    }
+
+    /**
+     * Like {@link #isStored(Connection, Message)}, for a message of which only the id is known. Without its send time,
+     * the result is false only if the broker has never compacted its log.
+     *
+     * @param messageId the {@code JMSMessageID}
+     * @throws JMSException with the code {@code EPONA-4003} if the broker cannot know
+     */
     public static boolean isStored(Connection connection, String messageId) throws JMSException {
+        return isStored(connection, messageId, "", 0);
+    }
+
+    private static boolean isStored(Connection connection, String messageId, String sentTo, long sentMs)
+            throws JMSException {
         if (messageId == null) {
             throw JmsExceptionFactory.of(ErrorCode.INVALID_MESSAGE, "message has no id");
         }
         try (Session session = connection.createSession()) {
             if (session instanceof EponaSession own) {
-                return own.isStored(messageId);
+                return own.protocolSession().isStored(messageId, sentTo, sentMs);
             }
         }
         throw JmsExceptionFactory.of(

@@ -143,6 +143,9 @@ public final class Protocol {
     /** The first version with {@code KeepGroup}. */
     public static final int KEEP_GROUP_VERSION = 31;
 
+    /** The first version in which the response to {@code LocateMessage} says for how long the log is complete. */
+    public static final int LOG_SPAN_VERSION = 31;
+
     /**
      * The first version in which a move's source reports its remaining keys, and the work that would stall consumers.
      */

@@ -2,9 +2,14 @@ package io.epona.broker.admin;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
+import io.epona.broker.destination.SendDestination;
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.Topic;
+import io.epona.broker.destination.delivery.RouteResolver;
 import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.history.search.StoredMessageSearch;
+import io.epona.broker.message.MessageNumbers;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.storage.archive.MessageHistoryMetadata;
 import io.epona.broker.storage.archive.RetainedDestination;
@@ -23,6 +28,7 @@ import io.epona.protocol.wire.DestinationKind;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import org.agrona.concurrent.EpochClock;
 
 /**
  * Locates messages that serve as start positions, and seeks durable subscriptions to a new position. Event loop only.
@@ -31,7 +37,12 @@ public final class SubscriptionSeekHandler {
     /** How many segments one request reads. The next request may have to reread one to find its position. */
     private static final long SEGMENTS_PER_REQUEST = 4;
 
+    /** A message's number has the time at which its duty cycle began, and it may have been sent during that cycle. */
+    private static final long ARRIVAL_MARGIN_MS = 1_000;
+
     private final DestinationRegistry destinations;
+    private final RouteResolver routes;
+    private final EpochClock clock;
     private final MessageHistoryMetadata metadata;
     private final SubscriptionCatchUpCoordinator catchUp;
     private final IndexedJournal journal;
@@ -40,18 +51,27 @@ public final class SubscriptionSeekHandler {
     /** @param isDurable whether there is a log on disk */
     public SubscriptionSeekHandler(
             DestinationRegistry destinations,
+            RouteResolver routes,
+            EpochClock clock,
             MessageHistoryMetadata metadata,
             SubscriptionCatchUpCoordinator catchUp,
             IndexedJournal journal,
             boolean isDurable) {
         this.destinations = destinations;
+        this.routes = routes;
+        this.clock = clock;
         this.metadata = metadata;
         this.catchUp = catchUp;
         this.journal = journal;
         this.isDurable = isDurable;
     }
 
-    /** Searches the log for a message, after the one with this number. */
+    /**
+     * Searches the log for a message, after the one with this number.
+     *
+     * @param destination without a kind, the URI to which the message was sent, or empty. Routes may have stored it
+     *     elsewhere, so that does not narrow the search
+     */
     public void locate(AdminRequest request, DestinationKind kind, String destination, String id, long after)
             throws RequestRejectedException {
         request.check(() -> {
@@ -59,9 +79,11 @@ public final class SubscriptionSeekHandler {
             if (!isDurable) {
                 throw new RequestRejectedException(ErrorCode.ILLEGAL_STATE, "in-memory broker keeps no history");
             }
-            byte[] name = destination.getBytes(StandardCharsets.UTF_8);
+            boolean hasKind = kind != DestinationKind.NONE;
+            byte[] name = (hasKind ? destination : "").getBytes(StandardCharsets.UTF_8);
+            String sentTo = hasKind ? "" : destination;
             // The search includes everything sent before the request.
-            request.whenDurable(new Search(request, kind, name, id, Math.max(1, after))::run);
+            request.whenDurable(new Search(request, kind, name, sentTo, id, Math.max(1, after))::run);
         });
     }
 
@@ -82,11 +104,47 @@ public final class SubscriptionSeekHandler {
         }
     }
 
+    /**
+     * For how long the log has had every message that was sent to a destination, consumed or not.
+     *
+     * @param uri empty if the destination is unknown
+     * @return {@link Long#MAX_VALUE} if it has never dropped one
+     */
+    private long completeForMs(AdminRequest request, String uri) {
+        long complete =
+                metadata.lastNumberWithCommitsBegunBy(metadata.segments().dropped());
+        SendDestination sentTo = findPermitted(request, uri);
+        if (sentTo != null) {
+            long own = metadata.oldestStart(sentTo.number(), sentTo.isQueue(), sentTo.name());
+            complete = routes.hasRoutes(sentTo) ? Math.max(own, complete) : own;
+        }
+        return complete == 0
+                ? Long.MAX_VALUE
+                : Math.max(0, clock.time() - MessageNumbers.timeMs(complete) - ARRIVAL_MARGIN_MS);
+    }
+
+    /** Null unless the destination exists and the client may send to it. */
+    private SendDestination findPermitted(AdminRequest request, String uri) {
+        String name = uri.substring(Math.min(uri.length(), "queue://".length()));
+        if (uri.startsWith("queue://") && request.authorizer().has(Permission.SEND, PermissionScope.queue(name))) {
+            MessageQueue queue = destinations.findQueue(name);
+            return queue == null ? null : destinations.sendDestinations().of(queue);
+        } else if (uri.startsWith("topic://")
+                && request.authorizer().has(Permission.SEND, PermissionScope.topic(name))) {
+            Topic topic = destinations.findTopic(name);
+            return topic == null || topic.isPattern()
+                    ? null
+                    : destinations.sendDestinations().of(topic);
+        }
+        return null;
+    }
+
     /** Searches for one message in a series of event loop tasks. */
     private final class Search {
         private final AdminRequest request;
         private final DestinationKind kind;
         private final byte[] destination;
+        private final String sentTo;
         private final String messageId;
         private final byte[] id;
         private final long after;
@@ -94,11 +152,11 @@ public final class SubscriptionSeekHandler {
         private StoredMessageSearch search;
         private int taskCount;
 
-        Search(AdminRequest request, DestinationKind kind, byte[] destination, String id, long after) {
-
+        Search(AdminRequest request, DestinationKind kind, byte[] destination, String sentTo, String id, long after) {
             this.request = request;
             this.kind = kind;
             this.destination = destination;
+            this.sentTo = sentTo;
             this.messageId = id;
             this.id = id.getBytes(StandardCharsets.UTF_8);
             this.after = after;
@@ -130,7 +188,8 @@ public final class SubscriptionSeekHandler {
                 if (isComplete || hasReadEnough() && resumeAfter() > formerResume) {
                     search.close();
                     long number = isFound ? search.found() : resumeAfter();
-                    BulkResult result = BulkResult.ofHistory(isFound ? 1 : 0, number, number, isComplete);
+                    BulkResult result =
+                            BulkResult.ofSearch(isFound, number, completeForMs(request, sentTo), isComplete);
                     request.respond(socket -> AdminResponseEncoder.handled(socket, request.number(), result));
                 } else {
                     search.continueWith(this::run);

@@ -61,11 +61,6 @@ public sealed class EponaSession implements QueueSession, TopicSession permits E
         return state.protocolSession();
     }
 
-    /** Whether any shard's log contains a message. Blocks during the search. */
-    public boolean isStored(String messageId) throws JMSException {
-        return state.protocolSession().isStored(messageId);
-    }
-
     @Override
     public BytesMessage createBytesMessage() throws JMSException {
         state.checkOpen();

@@ -143,9 +143,17 @@ public final class AdminRequestSender {
         return handled;
     }
 
-    /** Whether the broker's log contains the message. Blocks during the search. */
-    public boolean isStored(String messageId) throws JMSException {
-        return locate(DestinationKind.NONE, "", messageId).count() != 0;
+    /**
+     * Searches the broker's log for a message. Blocks.
+     *
+     * @param sentTo the URI of its destination; empty if that is unknown
+     * @return empty if it is found; otherwise for how many milliseconds the log has had every message, which is {@link
+     *     Long#MAX_VALUE} if it has dropped none, and 0 if the broker is too old to tell
+     */
+    public OptionalLong searchLog(String messageId, String sentTo) throws JMSException {
+        boolean isNameUnderstood = transport.protocolVersion() >= Protocol.LOG_SPAN_VERSION;
+        BulkStepResult result = locate(DestinationKind.NONE, isNameUnderstood ? sentTo : "", messageId);
+        return result.count() != 0 ? OptionalLong.empty() : OptionalLong.of(result.passedOver());
     }
 
     /** Blocks until the broker has sent the page of a report that follows a cursor. */

@@ -18,6 +18,7 @@ import io.epona.protocol.UriOption;
 import io.epona.protocol.shard.ShardMap;
 import jakarta.jms.JMSException;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -245,12 +246,29 @@ public final class ShardedSession {
         }
     }
 
-    /** Whether any shard's log contains a message. Blocks during the search. */
-    public boolean isStored(String messageId) throws JMSException {
+    /**
+     * Whether any shard has stored a message. Blocks during the search.
+     *
+     * @param sentTo the URI of its destination; empty if that is unknown
+     * @param sentMs its send time by this machine's clock; 0 if that is unknown
+     * @throws JMSException if it is not found, but a log may have dropped it
+     */
+    public boolean isStored(String messageId, String sentTo, long sentMs) throws JMSException {
+        long completeForMs = Long.MAX_VALUE;
         for (ClientSession session : shards.all()) {
-            if (session.administration().isStored(messageId)) {
+            OptionalLong searchedMs = session.administration().searchLog(messageId, sentTo);
+            if (searchedMs.isEmpty()) {
                 return true;
             }
+            completeForMs = Math.min(completeForMs, searchedMs.getAsLong());
+        }
+        // Durations are compared, since the broker's clock may differ.
+        long ageMs = sentMs == 0 ? Long.MAX_VALUE : Math.max(1, lock.unixTimeMs() - sentMs);
+        if (ageMs > completeForMs) {
+            throw JmsExceptionFactory.of(
+                    ErrorCode.OUTCOME_UNKNOWN,
+                    "message is not in the log, but may have been consumed and dropped from it: messageId=" + messageId
+                            + " logCompleteForMs=" + completeForMs + " ageMs=" + (sentMs == 0 ? "unknown" : ageMs));
         }
         return false;
     }

@@ -1,6 +1,7 @@
 package io.epona.system.jms.history;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +10,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.admin.Replay;
 import io.epona.server.cli.CliResult;
 import io.epona.testing.Extended;
+import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
@@ -29,6 +31,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -244,6 +247,45 @@ class RetentionTest extends HistoryFixture {
         assertTrue(EponaJms.isStored(connection, id));
         assertEquals("stored", column("messageTrace", id, "event").get(0));
         assertEquals(arrival.get(0), column("messageTrace", id, "timeMs").get(0));
+    }
+
+    @Test
+    void shouldDenyThatAMessageIsStoredOnlyIfTheLogWouldHaveIt() throws Exception {
+        Queue payments = session.createQueue("payments");
+        Message consumed = session.createMessage();
+        session.createProducer(payments).send(consumed);
+        session.commit();
+        drain(session.createConsumer(payments));
+        send(audit, 0, 1);
+        Message retained = rolledBack(audit);
+        assertFalse(EponaJms.isStored(connection, retained.getJMSMessageID()));
+
+        awaitDrops(session);
+
+        for (Executable question : List.<Executable>of(
+                () -> EponaJms.isStored(connection, consumed),
+                () -> EponaJms.isStored(connection, consumed.getJMSMessageID()))) {
+            assertEquals(
+                    "EPONA-4003", assertThrows(JMSException.class, question).getErrorCode());
+        }
+        assertFalse(EponaJms.isStored(connection, retained));
+        await(this::deniesANewMessage, "an answer for a message after the drops");
+    }
+
+    private Message rolledBack(Destination destination) throws JMSException {
+        Message message = session.createMessage();
+        session.createProducer(destination).send(message);
+        session.rollback();
+        return message;
+    }
+
+    private boolean deniesANewMessage() {
+        try {
+            return !EponaJms.isStored(connection, rolledBack(session.createQueue("payments")));
+        } catch (JMSException e) {
+            assertEquals("EPONA-4003", e.getErrorCode());
+            return false;
+        }
     }
 
     @Test

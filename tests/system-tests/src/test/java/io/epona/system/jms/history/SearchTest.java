@@ -145,7 +145,7 @@ class SearchTest extends SmallSegmentsTest {
         assertTrue(EponaJms.isStored(connection, ids.get(0)), "consumed");
         assertTrue(EponaJms.isStored(connection, ids.get(1)), "waiting");
         assertFalse(EponaJms.isStored(connection, lost.getJMSMessageID()), "rolled back");
-        assertThrows(JMSException.class, () -> EponaJms.isStored(connection, null));
+        assertThrows(JMSException.class, () -> EponaJms.isStored(connection, (String) null));
         restartAll();
         assertTrue(EponaJms.isStored(connection, ids.get(0)));
     }
