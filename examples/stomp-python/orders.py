@@ -29,8 +29,8 @@ connection = stomp.Connection12([(url.hostname, url.port)])
 connection.set_listener("", Listener())
 connection.connect(url.username and unquote(url.username), url.password and unquote(url.password), wait=True)
 
-# Messages are not persistent by default. The receipt says that this one is durable.
-connection.send("/queue/orders", "two horses", content_type="text/plain", persistent="true", region="north", receipt="sent")
+# The receipt says that the message is durable.
+connection.send("/queue/orders", "two horses", content_type="text/plain", region="north", receipt="sent")
 next_frame()
 
 connection.subscribe("/queue/orders", id="0", ack="client-individual")

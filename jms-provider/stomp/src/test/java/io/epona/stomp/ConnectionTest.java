@@ -134,7 +134,7 @@ class ConnectionTest {
                         .start();
                 RawClient client = new RawClient(broker.stompPort())) {
             client.connect()
-                    .post("SEND", "destination:/queue/missing", "receipt:1")
+                    .post("SEND", "destination:/queue/missing", "persistent:false", "receipt:1")
                     .expectError(ErrorCode.INVALID_DESTINATION);
         }
     }

@@ -130,7 +130,7 @@ class MessageMappingTest {
         Message message = BROKER.receive(BROKER.name());
 
         assertTrue(isText ? message instanceof TextMessage : message instanceof BytesMessage);
-        assertEquals(DeliveryMode.NON_PERSISTENT, message.getJMSDeliveryMode());
+        assertEquals(DeliveryMode.PERSISTENT, message.getJMSDeliveryMode());
     }
 
     @Test

@@ -62,7 +62,7 @@ public final class StompToEpona {
                 .destination(destination)
                 .replyTo(replyTo)
                 .messageId(messageId)
-                .persistent(frame.flag("persistent"))
+                .persistent(isPersistent(frame, destination))
                 .priority((int) Math.min(priority, GatewayMessage.MAX_PRIORITY))
                 .correlationId(frame.header("correlation-id"))
                 .type(frame.header("type"))
@@ -74,6 +74,11 @@ public final class StompToEpona {
         } catch (InvalidMessageException e) {
             throw new StompException(ErrorCode.INVALID_MESSAGE, e.getMessage());
         }
+    }
+
+    /** A temporary destination is never stored, and a persistent reply to one that has gone would close the client. */
+    private static boolean isPersistent(Frame frame, Address destination) {
+        return frame.header("persistent") == null ? !destination.isTemporary() : frame.flag("persistent");
     }
 
     private static void readTimes(Frame frame, GatewayMessage message, long nowMs) {
