@@ -15,7 +15,6 @@ import io.epona.broker.storage.effect.EncodedMessageCopier;
 import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Wildcards;
-import java.util.Map;
 
 /**
  * Appends the messages that an administrator moves to a queue, or to one durable subscription. They may come from this
@@ -70,7 +69,7 @@ public final class MoveTargets {
         if (destination.isQueue()) {
             router.publish(destination, copier.toQueue(message, destination.nameText(), dueMs), null);
         } else {
-            StoredMessage copy = copier.routed(message, destination.nameText(), false, Map.of());
+            StoredMessage copy = copier.toTopic(message, destination.nameText(), dueMs);
             router.appender()
                     .addToSubscription(
                             destination, target.queue(), router.parser().parse(copy, parsed));

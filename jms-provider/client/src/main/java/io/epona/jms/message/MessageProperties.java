@@ -160,6 +160,7 @@ final class MessageProperties {
             case PropertyNameValidator.DELIVERY_COUNT,
                     PropertyNameValidator.FIRST_IN_GROUP,
                     PropertyNameValidator.REPLAYED,
+                    PropertyNameValidator.REPLAYED_FROM,
                     PropertyNameValidator.HISTORY_GAP,
                     PropertyNameValidator.ROUTED_FROM -> {
                 // Code that copies a message copies these too. They belong to one delivery, so they are not stored.
@@ -186,8 +187,10 @@ final class MessageProperties {
     /** Whether the broker has added a property to say where it took the message from, or who sent it. */
     private static boolean isAboutOrigin(String name, boolean omitsSender) {
         return switch (name) {
-            case PropertyNameValidator.REPLAYED, PropertyNameValidator.HISTORY_GAP, PropertyNameValidator.ROUTED_FROM ->
-                true;
+            case PropertyNameValidator.REPLAYED,
+                    PropertyNameValidator.REPLAYED_FROM,
+                    PropertyNameValidator.HISTORY_GAP,
+                    PropertyNameValidator.ROUTED_FROM -> true;
             case SenderProperties.USER_ID, SenderProperties.STAMP -> omitsSender;
             default -> false;
         };
@@ -203,6 +206,7 @@ final class MessageProperties {
         for (int i = 0; i < table.size(); i++) {
             switch (table.name(i)) {
                 case PropertyNameValidator.REPLAYED,
+                        PropertyNameValidator.REPLAYED_FROM,
                         PropertyNameValidator.HISTORY_GAP,
                         PropertyNameValidator.ROUTED_FROM -> count--;
                 case SenderProperties.USER_ID, SenderProperties.STAMP -> count -= omitsSender ? 1 : 0;

@@ -15,6 +15,9 @@ final class PropertyNameValidator {
     /** Set by the broker on the copy that a replay makes. */
     static final String REPLAYED = "JMS_Epona_Replayed";
 
+    /** The destination whose history a replay has copied a message from. */
+    static final String REPLAYED_FROM = "JMS_Epona_ReplayedFrom";
+
     /** Set by the broker on the first message that a subscription gets after a gap in its topic's history. */
     static final String HISTORY_GAP = "JMS_Epona_HistoryGap";
 

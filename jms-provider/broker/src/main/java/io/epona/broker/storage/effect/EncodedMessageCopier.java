@@ -48,6 +48,14 @@ public final class EncodedMessageCopier {
         return finish();
     }
 
+    /** Like {@link #toQueue(StoredMessage, String, long)}, for a topic. */
+    public StoredMessage toTopic(StoredMessage source, String topic, long dueMs) {
+        begin(source, topic);
+        writer.destinationKind(DestinationKind.TOPIC);
+        setDue(dueMs);
+        return finish();
+    }
+
     /**
      * Copies a message, adding properties and clearing its expiration.
      *
@@ -68,13 +76,7 @@ public final class EncodedMessageCopier {
         return finish();
     }
 
-    /** Copies a message for a replay, marking it as replayed and clearing its expiration. */
-    public StoredMessage replayToQueue(StoredMessage source, String queue, long dueMs) {
-        begin(source, queue);
-        return finishUnexpired(REPLAYED, dueMs);
-    }
-
-    /** Like {@link #replayToQueue}, but the message keeps its destination. */
+    /** Copies a message from history for a subscription, marking it as replayed and clearing its expiration. */
     public StoredMessage replayToOriginal(StoredMessage source, long dueMs) {
         begin(source);
         return finishUnexpired(REPLAYED, dueMs);

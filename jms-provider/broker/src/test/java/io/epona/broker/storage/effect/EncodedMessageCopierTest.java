@@ -62,7 +62,7 @@ class EncodedMessageCopierTest {
     void shouldMarkAReplayOnceBeforeTheEnvelope() {
         byte[] expected = propertiesWithEnvelope(TypedValue.of(REPLAYED, true));
 
-        assertProperties(expected, copier.replayToQueue(message(propertiesWithEnvelope()), "again", 0));
+        assertProperties(expected, copier.replayToOriginal(message(propertiesWithEnvelope()), 0));
         assertProperties(expected, copier.replayToOriginal(message(expected), 0));
     }
 

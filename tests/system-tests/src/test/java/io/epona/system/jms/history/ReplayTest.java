@@ -131,6 +131,7 @@ class ReplayTest extends SmallSegmentsTest {
         drain("orders");
         replay(Replay.ofQueue("orders", start));
         Message replayed = drain("orders").get(0);
+        assertEquals("queue://orders", replayed.getStringProperty(REPLAYED + "From"));
         Message copy = session.createMessage();
         copy.setObjectProperty("index", replayed.getObjectProperty("index"));
         copy.setObjectProperty(REPLAYED, replayed.getObjectProperty(REPLAYED));
