@@ -184,7 +184,6 @@ public final class BrokerReferenceModel {
                     .forEach(ModelMessageCopy::remove);
             source.owner = null;
             source.pinnedGroups.clear();
-            consumers.updateStickiness(source);
             source.flaggedStep = source.hasHadConsumer ? topology.step : -1;
         }
         for (int client : lostClients) {
@@ -194,7 +193,7 @@ public final class BrokerReferenceModel {
             }
             replaceClient(client);
         }
-        topology.sources().forEach(consumers::updateExclusivity);
+        topology.sources().forEach(topology::applyDispatchSettings);
         topology.destinations().forEach(ModelDestination::loseVolatileIds);
         transactions.onRestart();
         schedules.onRestart();

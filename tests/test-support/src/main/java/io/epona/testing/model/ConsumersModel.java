@@ -97,30 +97,12 @@ public final class ConsumersModel {
             source = new ModelQueue(spec.destination(), spec, sender.connection());
             topology.add(source);
         }
-        updateExclusivity(source);
-        updateStickiness(source);
+        topology.applyDispatchSettings(source);
         ModelConsumer consumer = newConsumer(spec.in(session), source);
         source.consumers.add(consumer);
         source.hasHadConsumer = true;
         byId.put(spec.id(), consumer);
         return consumer;
-    }
-
-    void updateExclusivity(ModelQueue source) {
-        ModelQueue.Exclusivity wanted =
-                "true".equals(topology.policy(source.modelDestinationName).text("exclusive"))
-                        ? ModelQueue.Exclusivity.ON
-                        : ModelQueue.Exclusivity.OFF;
-        source.exclusivity =
-                source.isIdle() || source.exclusivity == wanted ? wanted : ModelQueue.Exclusivity.UNSETTLED;
-    }
-
-    void updateStickiness(ModelQueue source) {
-        ModelDestinationPolicy policy = topology.policy(source.modelDestinationName);
-        source.hasStickyGroups = "true".equals(policy.text("stickyGroups")) && !"true".equals(policy.text("exclusive"));
-        if (!source.hasStickyGroups) {
-            source.pinnedGroups.clear();
-        }
     }
 
     /** A subscription that is not durable ends with its last consumer. */

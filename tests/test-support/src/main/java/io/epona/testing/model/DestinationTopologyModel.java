@@ -110,6 +110,7 @@ public final class DestinationTopologyModel {
         destination.propertyChanges++;
         destination.properties.putAll(changes);
         destination.properties.values().removeIf(Objects::isNull);
+        sourcesOf(modelDestinationName).forEach(this::applyDispatchSettings);
         if (wasPaused && !policy(modelDestinationName).pauses("receivers")) {
             sourcesOf(modelDestinationName).forEach(source -> source.resumedStep = step);
         }
@@ -121,6 +122,18 @@ public final class DestinationTopologyModel {
         }
         destination.applyRetentionBytes(policy(modelDestinationName).number("retentionBytes"));
         destination.trimDuplicateIds(policy(modelDestinationName).number("duplicateWindow"));
+    }
+
+    void applyDispatchSettings(ModelQueue source) {
+        ModelDestinationPolicy policy = policy(source.modelDestinationName);
+        boolean isExclusive = "true".equals(policy.text("exclusive"));
+        ModelQueue.Exclusivity wanted = isExclusive ? ModelQueue.Exclusivity.ON : ModelQueue.Exclusivity.OFF;
+        source.exclusivity =
+                source.isIdle() || source.exclusivity == wanted ? wanted : ModelQueue.Exclusivity.UNSETTLED;
+        source.hasStickyGroups = "true".equals(policy.text("stickyGroups")) && !isExclusive;
+        if (!source.hasStickyGroups) {
+            source.pinnedGroups.clear();
+        }
     }
 
     private boolean isRetainedAtAnyAge(ModelDestinationName modelDestinationName) {

@@ -51,7 +51,7 @@ public final class ModelQueue {
     /** The groups that are known to stay with that consumer while it is open. */
     final Set<String> pinnedGroups = new LinkedHashSet<>();
 
-    /** The property holds from the next consumer on, so a change leaves it unsettled until all consumers have gone. */
+    /** A change leaves it open which consumer is chosen, so it is unsettled until all consumers have gone. */
     enum Exclusivity {
         OFF,
         ON,
