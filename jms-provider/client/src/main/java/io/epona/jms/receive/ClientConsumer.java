@@ -2,6 +2,7 @@ package io.epona.jms.receive;
 
 import io.epona.jms.session.ErrorCodeAndText;
 import io.epona.jms.session.RequestsAwaitingResponse;
+import io.epona.protocol.text.StartPosition;
 import io.epona.protocol.wire.Demand;
 import java.util.List;
 
@@ -126,6 +127,16 @@ public final class ClientConsumer {
 
     ConsumerDestinationSpec spec() {
         return spec;
+    }
+
+    /**
+     * Where its subscription starts if the broker has to create it. A non-durable one that the broker has lost starts
+     * again at the end, because its history would repeat what this consumer or one that shares it has processed.
+     */
+    StartPosition startPosition() {
+        return state == State.OPENING || spec.options().isDurable()
+                ? spec.options().startPosition()
+                : StartPosition.AT_END;
     }
 
     public ConsumerDeliveryTracker deliveries() {

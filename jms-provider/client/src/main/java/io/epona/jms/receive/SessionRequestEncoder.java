@@ -107,7 +107,7 @@ public final class SessionRequestEncoder {
                     .shortLived((short) (consumer.isShortLived() ? 1 : 0))
                     .unconfirmed((short) (consumer.state() == ClientConsumer.State.OPENING ? 1 : 0))
                     .priority(uri.option(UriOption.CONSUMER_PRIORITY))
-                    .from(options.startPosition().position());
+                    .from(consumer.startPosition().position());
             open.flags()
                     .clear()
                     .resumed(isResumed)

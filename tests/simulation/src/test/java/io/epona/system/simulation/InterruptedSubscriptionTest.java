@@ -9,8 +9,10 @@ import jakarta.jms.Connection;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageConsumer;
 import jakarta.jms.Session;
+import jakarta.jms.Topic;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +57,31 @@ class InterruptedSubscriptionTest {
             publish(session, "later");
             assertEquals(List.of("later#1"), drain(own));
             assertEquals(List.of("later#1"), drain(shared));
+        });
+    }
+
+    @Test
+    void shouldNotRepeatTheHistoryAfterARestart() {
+        world.run(() -> {
+            world.admin().setTopicProperties(TOPIC, true, Map.of("retentionMs", "3600000"));
+            Session session = connect(world.process());
+            publish(session, "earlier");
+            Topic history = session.createTopic(TOPIC + "?from=start");
+            List<MessageConsumer> consumers =
+                    List.of(session.createConsumer(history), session.createSharedConsumer(history, "shared"));
+            for (MessageConsumer consumer : consumers) {
+                assertEquals(List.of("earlier#1"), drain(consumer));
+            }
+
+            world.restartBroker();
+            pass(SETTLING_MS);
+            publish(session, "later");
+
+            assertEquals(List.of("EPONA-3007"), errors);
+            for (MessageConsumer consumer : consumers) {
+                assertEquals(List.of("later#1"), drain(consumer));
+            }
+            assertEquals(List.of("earlier#1", "later#1"), drain(session.createConsumer(history)));
         });
     }
 
