@@ -165,4 +165,39 @@ class DestinationsTest {
         assertEquals(List.of("unacknowledged"), BROKER.drain());
         BROKER.awaitDeletionOf(name);
     }
+
+    @Test
+    void shouldRejectAnotherBrokersPropertiesUnlessTheSettingSaysOtherwise() throws Exception {
+        String queue = "/queue/" + BROKER.name();
+        for (String name : List.of(
+                "AMQ_SCHEDULED_CRON",
+                "AMQ_SCHEDULED_PERIOD",
+                "AMQ_SCHEDULED_REPEAT",
+                "_AMQ_GROUP_ID",
+                "_AMQ_LVQ_NAME")) {
+            RawClient client = BROKER.connect().send(queue, "plain").post("SEND", "destination:" + queue, name + ":1");
+
+            assertTrue(client.expectError(ErrorCode.INVALID_MESSAGE).text().contains("property=" + name));
+            assertEquals(List.of("plain"), BROKER.drain());
+        }
+        for (String setting : List.of("warn", "allow")) {
+            BROKER.admin().setQueueProperties(BROKER.name(), true, Map.of("foreignSyntax", setting));
+            BROKER.connect().send(queue, setting, "_AMQ_GROUP_ID:1");
+        }
+        assertEquals(List.of("warn", "allow"), BROKER.drain());
+    }
+
+    @Test
+    void shouldAcceptAnotherBrokersPropertyThatIsTheLastValueKey() throws Exception {
+        String queue = "/queue/" + BROKER.name();
+        BROKER.admin().setQueueProperties(BROKER.name(), true, Map.of("lastValueKey", "_AMQ_LVQ_NAME"));
+
+        BROKER.connect()
+                .send(queue, "old", "_AMQ_LVQ_NAME:eur")
+                .send(queue, "new", "_AMQ_LVQ_NAME:eur")
+                .post("SEND", "destination:" + queue, "_AMQ_LVQ_NAME:eur", "_AMQ_GROUP_ID:1")
+                .expectError(ErrorCode.INVALID_MESSAGE);
+
+        assertEquals(List.of("new"), BROKER.drain());
+    }
 }

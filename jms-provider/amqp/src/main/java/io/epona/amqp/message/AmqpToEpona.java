@@ -4,6 +4,7 @@ import io.epona.gateway.message.Address;
 import io.epona.gateway.message.GatewayMessage;
 import io.epona.gateway.message.InvalidMessageException;
 import io.epona.protocol.message.DuplicateIdProperties;
+import io.epona.protocol.message.ForeignProperties;
 import io.epona.protocol.message.SenderProperties;
 import io.epona.protocol.text.JmsNameValidator;
 import java.nio.charset.StandardCharsets;
@@ -35,6 +36,10 @@ public final class AmqpToEpona {
         GatewayMessage message = new GatewayMessage().destination(linkTarget);
         int priority = readHeader(sections.header(), message, nowMs);
         JmsValues.addProperties(sections.applicationProperties(), message.properties());
+        if (message.properties().containsKey(ForeignProperties.DELAY)) {
+            // An AMQP receiver gets the sections of the envelope, and would delay the message again by forwarding it.
+            sections = sections.withoutProperty(ForeignProperties.DELAY);
+        }
 
         ListFields properties = sections.properties();
         readAddressing(properties, annotations, message);

@@ -91,6 +91,28 @@ final class MessageSections {
         return range(propertiesEnd, payload.length);
     }
 
+    /** A copy of the message without an application property. */
+    MessageSections withoutProperty(String name) throws InvalidMessageException {
+        AmqpWriter out = new AmqpWriter();
+        out.raw(range(0, propertiesEnd));
+        out.section(Section.APPLICATION_PROPERTIES);
+        int map = out.begin(FormatCode.MAP32);
+        int count = 0;
+        AmqpReader in = new AmqpReader(applicationProperties);
+        for (int left = in.enter(); left > 0; left -= 2) {
+            int start = in.position();
+            Object key = in.scalar();
+            in.skip();
+            if (!name.equals(key)) {
+                out.raw(in.since(start));
+                count += 2;
+            }
+        }
+        out.end(map, count);
+        ByteBuffer rest = fromBody();
+        return new MessageSections(out.finish(rest.remaining()).put(rest).array());
+    }
+
     private ByteBuffer range(int start, int end) {
         return ByteBuffer.wrap(payload, start, end - start);
     }

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.amqp.TestBrokers;
 import io.epona.broker.EponaBroker;
@@ -275,5 +276,34 @@ class JmsInteropTest {
         }
 
         assertEquals("retried", receive(epona, null).getBody(String.class));
+    }
+
+    @Test
+    void shouldRejectAPropertyThatOnlyAnotherBrokerHonours() throws Exception {
+        JMSRuntimeException e = assertThrows(
+                JMSRuntimeException.class,
+                () -> qpid.createProducer()
+                        .setProperty("AMQ_SCHEDULED_CRON", "0 * * * *")
+                        .send(qpid.createQueue(name), "hourly"));
+        qpid.createProducer().setProperty("Amount", 1).send(qpid.createQueue(name), "plain");
+
+        assertTrue(e.getMessage().contains("create a schedule"), e.getMessage());
+        assertEquals("plain", receive(epona, null).getBody(String.class));
+    }
+
+    @Test
+    void shouldNotPassADelayOnToAnAmqpConsumer() throws Exception {
+        qpid.createProducer()
+                .setProperty("AMQ_SCHEDULED_DELAY", 1)
+                .setProperty("region", "eu")
+                .setJMSCorrelationID("order-1")
+                .send(qpid.createQueue(name), "delayed");
+
+        Message received = receive(qpid, null);
+
+        assertFalse(received.propertyExists("AMQ_SCHEDULED_DELAY"));
+        assertEquals("eu", received.getStringProperty("region"));
+        assertEquals("order-1", received.getJMSCorrelationID());
+        assertEquals("delayed", received.getBody(String.class));
     }
 }

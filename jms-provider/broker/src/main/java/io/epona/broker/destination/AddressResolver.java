@@ -6,6 +6,7 @@ import io.epona.broker.settings.NamePattern;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.ForeignDestinationSyntax;
+import io.epona.protocol.message.ForeignPropertySyntax;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -104,15 +105,35 @@ public final class AddressResolver {
             warn("contradicted", name, problem, client);
         }
         ForeignDestinationSyntax syntax = isGateway ? ForeignDestinationSyntax.of(name, isQueue) : null;
-        Addressing.ForeignSyntax response = syntax == null
-                ? Addressing.ForeignSyntax.ALLOW
-                : destinations.policies().foreignSyntax(name, !isQueue);
+        if (syntax != null) {
+            String problem = syntax.problem(uri(name, isQueue));
+            report(ErrorCode.INVALID_DESTINATION, name, isQueue, problem, syntax.remedy(), client);
+        }
+    }
+
+    /**
+     * Reports another broker's property in a message of a gateway's client.
+     *
+     * @throws RequestRejectedException if the destination's setting {@code foreignSyntax} says so
+     */
+    public void checkProperty(ForeignPropertySyntax syntax, String name, boolean isQueue, Supplier<String> client)
+            throws RequestRejectedException {
+        // As the destination's last-value key, the property does have an effect.
+        if (!destinations.properties(name, !isQueue).lastValueKey().equals(syntax.property())) {
+            String problem = syntax.problem() + " destination=" + uri(name, isQueue);
+            report(ErrorCode.INVALID_MESSAGE, name, isQueue, problem, syntax.remedy(), client);
+        }
+    }
+
+    private void report(
+            ErrorCode code, String name, boolean isQueue, String problem, String remedy, Supplier<String> client)
+            throws RequestRejectedException {
+        Addressing.ForeignSyntax response = destinations.policies().foreignSyntax(name, !isQueue);
         if (response != Addressing.ForeignSyntax.ALLOW) {
-            String problem = syntax.problem(uri(name, isQueue)) + " remedy=\"" + syntax.remedy()
-                    + "\" setting=destinations.PATTERN.foreignSyntax";
-            warn("foreign", name, problem, client);
+            String text = problem + " remedy=\"" + remedy + "\" setting=destinations.PATTERN.foreignSyntax";
+            warn(problem, name, text, client);
             if (response == Addressing.ForeignSyntax.REJECT) {
-                throw new RequestRejectedException(ErrorCode.INVALID_DESTINATION, problem);
+                throw new RequestRejectedException(code, text);
             }
         }
     }

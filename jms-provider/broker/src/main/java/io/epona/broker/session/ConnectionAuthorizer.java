@@ -5,6 +5,7 @@ import io.epona.broker.destination.DestinationCreators;
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.DurableSubscription;
 import io.epona.broker.destination.SubscriptionKey;
+import io.epona.broker.destination.delivery.SentMessage;
 import io.epona.broker.destination.policy.DestinationAuthorizer;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueName;
@@ -26,6 +27,7 @@ import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.User;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.ForeignPropertySyntax;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -255,6 +257,15 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
     void checkAddress(String name, boolean isQueue) throws RequestRejectedException {
         if (name.length() <= Protocol.MAX_NAME_LENGTH) {
             addresses.checkUse(name, isQueue, socket.isGateway(), description);
+        }
+    }
+
+    /** See {@link AddressResolver#checkProperty}. A JMS client checks its messages itself. */
+    void checkProperties(SentMessage message) throws RequestRejectedException {
+        if (socket.isGateway() && message.isWellFormed()) {
+            for (ForeignPropertySyntax syntax : message.foreignProperties()) {
+                addresses.checkProperty(syntax, message.destinationName(), message.isForQueue(), description);
+            }
         }
     }
 

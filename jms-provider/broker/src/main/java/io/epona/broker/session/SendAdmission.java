@@ -170,6 +170,7 @@ final class SendAdmission {
         if (message.isWellFormed() && ImportTargets.areNamedBy(message.stored())) {
             requireAdministrator(message);
         }
+        authorizer.checkProperties(message);
         if (shardRule != null) {
             authorizer.shards().checkSend(message, shardRule, confirmer.producerId(), router.duplicates());
         }

@@ -6,7 +6,7 @@ import java.util.Objects;
  * How the addresses of AMQP and STOMP clients are interpreted.
  *
  * @param kind what a name means if the client does not say whether it is a queue or a topic
- * @param foreignSyntax what happens if the name has a special meaning in another broker
+ * @param foreignSyntax what happens if the name, or a property of a message, has a special meaning in another broker
  */
 public record Addressing(Kind kind, ForeignSyntax foreignSyntax) {
     /** The kind is that of the existing destination, and another broker's syntax is rejected. */

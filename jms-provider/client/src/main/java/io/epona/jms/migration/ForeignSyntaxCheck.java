@@ -8,9 +8,9 @@ import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.ForeignDestinationSyntax;
 import io.epona.protocol.UriText;
+import io.epona.protocol.message.ForeignPropertySyntax;
 import jakarta.jms.JMSException;
 import java.util.Collections;
-import java.util.Map;
 import java.util.Set;
 
 /**
@@ -21,14 +21,6 @@ public final class ForeignSyntaxCheck {
     private static final AsyncLogger LOG = AsyncLogger.of(ForeignSyntaxCheck.class);
     /** Bounds the log and the memory if an application generates such names. */
     private static final int WARNING_LIMIT = 100;
-
-    private static final String SCHEDULE = "create a schedule";
-    private static final Map<String, String> PROPERTY_REMEDIES = Map.of(
-            "AMQ_SCHEDULED_CRON", SCHEDULE,
-            "AMQ_SCHEDULED_PERIOD", SCHEDULE,
-            "AMQ_SCHEDULED_REPEAT", SCHEDULE,
-            "_AMQ_GROUP_ID", "set JMSXGroupID",
-            "_AMQ_LVQ_NAME", "set the queue's lastValueKey to a property of your own");
 
     private final boolean isAllowed;
     private final boolean isRejected;
@@ -59,12 +51,9 @@ public final class ForeignSyntaxCheck {
             return;
         }
         for (String name : Collections.list(message.getPropertyNames())) {
-            String remedy = PROPERTY_REMEDIES.get(name);
-            if (remedy != null && isReported(name)) {
-                report(
-                        ErrorCode.INVALID_MESSAGE,
-                        "another broker's special property has no effect in Epona: property=" + name,
-                        remedy);
+            ForeignPropertySyntax syntax = ForeignPropertySyntax.of(name);
+            if (syntax != null && isReported(name)) {
+                report(ErrorCode.INVALID_MESSAGE, syntax.problem(), syntax.remedy());
             }
         }
     }

@@ -7,6 +7,7 @@ import java.util.Map;
 /** The properties of ActiveMQ Classic and Artemis that Epona honours, in the JMS client and in the gateways. */
 public final class ForeignProperties {
     public static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
+    public static final String DELAY = "AMQ_SCHEDULED_DELAY";
 
     private static final int MAX_SHOWN_LENGTH = 64;
 
@@ -24,7 +25,7 @@ public final class ForeignProperties {
         if (id != null) {
             properties.putIfAbsent(DuplicateIdProperties.ID, id);
         }
-        long delayMs = take(properties, "AMQ_SCHEDULED_DELAY");
+        long delayMs = take(properties, DELAY);
         long timeMs = Math.max(take(properties, "AMQ_SCHEDULED_TIME"), take(properties, "_AMQ_SCHED_DELIVERY"));
         return Math.max(timeMs, delayMs == 0 ? 0 : nowMs + Math.min(delayMs, Long.MAX_VALUE - nowMs));
     }

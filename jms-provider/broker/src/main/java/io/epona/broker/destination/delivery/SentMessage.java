@@ -13,8 +13,12 @@ import io.epona.protocol.Durability;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.ForeignPropertySyntax;
+import io.epona.protocol.message.ValueReader;
 import io.epona.protocol.wire.DestinationKind;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A message on its way to the queues, with the fields that admission and storage need, so that it is parsed only once.
@@ -185,6 +189,24 @@ public final class SentMessage {
 
     int propertiesLength() {
         return propertiesLength;
+    }
+
+    /** Those of its properties that only other brokers honour. */
+    public List<ForeignPropertySyntax> foreignProperties() {
+        List<ForeignPropertySyntax> found = List.of();
+        try {
+            ValueReader reader = new ValueReader().wrap(stored.buffer(), propertiesOffset, propertiesLength);
+            while (reader.next()) {
+                ForeignPropertySyntax syntax = ForeignPropertySyntax.of(reader);
+                if (syntax != null) {
+                    found = Stream.concat(found.stream(), Stream.of(syntax)).toList();
+                }
+            }
+            return found;
+        } catch (IndexOutOfBoundsException e) {
+            // The properties are malformed, so no more can be read.
+            return found;
+        }
     }
 
     /** The value of a property as text, or null. */

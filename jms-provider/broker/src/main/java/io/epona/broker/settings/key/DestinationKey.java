@@ -122,7 +122,8 @@ public enum DestinationKey {
             Scope.CONFIGURABLE,
             "reject",
             AllowedValues.oneOf("warn", "reject", "allow"),
-            "what happens if an AMQP or STOMP client uses a name in [another broker's syntax](foreign-syntax.md)"),
+            "what happens if an AMQP or STOMP client uses a name or property in "
+                    + "[another broker's syntax](foreign-syntax.md)"),
     AUTO_DELETE_AFTER_MS(
             "autoDeleteAfterMs",
             Scope.CONFIGURABLE,
