@@ -149,7 +149,7 @@ public final class BulkMessageOperations {
 
     /** Processes one batch once all messages now in the queue are durable, because a move has to read them. */
     void sweep(AdminRequest request, MessageQueue queue, BulkRequest bulkRequest) throws RequestRejectedException {
-        MessageSelector selector = request.get(() -> SelectorTextParser.parse(bulkRequest.selector()));
+        MessageSelector selector = request.get(() -> SelectorTextParser.parseNew(bulkRequest.selector()));
         if (bulkRequest.target() != null && !mover.isLeaving(bulkRequest)) {
             targets.require(bulkRequest.target());
         }

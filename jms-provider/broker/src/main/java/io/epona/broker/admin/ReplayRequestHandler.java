@@ -138,7 +138,7 @@ public final class ReplayRequestHandler {
         request.authorizer().require(Permission.ADMINISTER, parameters.source());
         request.require(Permission.ADMINISTER, PermissionScope.queue(parameters.target()));
         request.authorizer().shards().checkRead(parameters.source().name(), isOfQueue(parameters));
-        MessageSelector selector = SelectorTextParser.parse(parameters.selector());
+        MessageSelector selector = SelectorTextParser.parseNew(parameters.selector());
         requireDestinations(parameters);
         return selector;
     }

@@ -30,6 +30,27 @@ public final class SelectorTextParser {
         }
     }
 
+    /** Like {@link #parse}, for a selector that must pass {@link #checkNew}. */
+    public static MessageSelector parseNew(String text) throws RequestRejectedException {
+        MessageSelector selector = parse(text);
+        checkNew(selector);
+        return selector;
+    }
+
+    /**
+     * Rejects a selector that cannot match as its author expects. One that is stored or in use stays valid.
+     *
+     * @param selector may be null
+     */
+    public static void checkNew(MessageSelector selector) throws RequestRejectedException {
+        if (selector != null && selector.usesDeliveryCount()) {
+            throw new RequestRejectedException(
+                    ErrorCode.INVALID_SELECTOR,
+                    "a selector cannot use a property that is set on delivery: property=JMSXDeliveryCount remedy=\"read"
+                            + " it from the received message, or set maxDeliveries and consume the dead-letter queue\"");
+        }
+    }
+
     /**
      * Parses the selector of a recovered subscription.
      *

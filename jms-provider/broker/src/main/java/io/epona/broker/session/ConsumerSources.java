@@ -100,7 +100,19 @@ public final class ConsumerSources {
             connection.authorizer().shards().checkConsume(request.destination(), isQueue, isQueue || kind.isDurable());
             connection.authorizer().checkAddress(request.destination(), isQueue);
         }
+        if (selector != null && !request.isInUse() && !hasStoredSelector(connection, request)) {
+            SelectorTextParser.checkNew(selector);
+        }
         return selector;
+    }
+
+    private boolean hasStoredSelector(BrokerConnection connection, OpenRequest request)
+            throws RequestRejectedException {
+        DurableSubscription known = request.kind().isDurable()
+                ? destinations.subscription(connection.subscriptionKey(request.subscription()))
+                : null;
+        return known != null
+                && SelectorTextParser.text(known.definition().selector()).equals(request.selector());
     }
 
     /** A wildcard needs no permission to be created, but it is stored like a topic. */

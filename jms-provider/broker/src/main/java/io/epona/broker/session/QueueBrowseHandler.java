@@ -81,7 +81,7 @@ public final class QueueBrowseHandler {
     private MessageSelector validate(BrokerConnection connection, BrowseRequest request)
             throws RequestRejectedException {
         connection.authorizer().shards().checkJoined();
-        MessageSelector selector = SelectorTextParser.parse(request.selector());
+        MessageSelector selector = SelectorTextParser.parseNew(request.selector());
         if (request.subscription() == null) {
             destinations.temporaries().checkOwner(connection.sender(), request.queue(), true);
             connection.authorizer().require(Permission.BROWSE, PermissionScope.queue(request.queue()));

@@ -252,6 +252,7 @@ public final class EponaAdmin implements AutoCloseable {
 
     private void setProperties(DestinationKind kind, String name, boolean isToBeCreated, Map<String, String> changes)
             throws JMSException {
+        PropertyChangeCheck.check(name, kind == DestinationKind.TOPIC, changes);
         AdminRequest<Void> request = DestinationRequests.setProperties(kind, name, isToBeCreated, changes);
         List<AdminSession> remaining = new ArrayList<>(shards.select(request.routing()));
         remaining.removeAll(ShardFanOut.wherePresent(remaining, request.routing(), shard -> {

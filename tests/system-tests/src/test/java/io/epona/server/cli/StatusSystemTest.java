@@ -5,6 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
+import io.epona.broker.settings.DeliveryPolicy;
+import io.epona.broker.settings.DestinationLimits;
+import io.epona.broker.settings.DestinationSettings;
+import io.epona.broker.settings.NamePattern;
+import io.epona.broker.settings.Retention;
 import io.epona.jms.EponaConnectionFactory;
 import io.epona.jms.admin.EponaAdmin;
 import io.epona.server.shell.CliExitCode;
@@ -67,14 +72,25 @@ class StatusSystemTest {
 
     @Test
     void shouldNotReportLimitsThatRejectNothing() throws Exception {
-        try (EponaBroker broker = EponaBroker.builder().inMemory().port(0).start();
+        // The rule matches the name of the pattern t.#, but not the busy topic.
+        DestinationSettings settings = DestinationSettings.DEFAULT.with(new DestinationSettings.Rule(
+                NamePattern.of("t.*"),
+                DeliveryPolicy.DEFAULT,
+                new DestinationLimits(1, 0, 0, DestinationLimits.AtLimit.BLOCK),
+                Retention.NONE));
+        try (EponaBroker broker = EponaBroker.builder()
+                        .inMemory()
+                        .port(0)
+                        .destinations(settings)
+                        .start();
                 EponaAdmin admin = EponaAdmin.connect(broker.uri());
                 JMSContext context = new EponaConnectionFactory(broker.uri()).createContext()) {
             context.createSharedDurableConsumer(context.createTopic("t.#"), "all")
                     .close();
-            admin.setTopicProperties("t.#", true, Map.of("maxMessages", "1"));
             admin.setTopicProperties("t.quiet", true, Map.of("maxMessages", "1"));
-            context.createProducer().send(context.createTopic("t.busy"), "1").send(context.createTopic("t.busy"), "2");
+            context.createProducer()
+                    .send(context.createTopic("t.busy.eu"), "1")
+                    .send(context.createTopic("t.busy.eu"), "2");
             for (String atLimit : List.of("dropOldest", "deadLetter")) {
                 admin.setQueueProperties(atLimit, true, Map.of("maxMessages", "1", "atLimit", atLimit));
                 context.createProducer().send(context.createQueue(atLimit), "at the limit");

@@ -14,12 +14,17 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Scenario steps that administer destinations, messages and schedules. */
 final class AdminSteps {
+    /** A wildcard topic rejects these, so they are removed instead of set. */
+    private static final Set<String> PER_TOPIC_KEYS =
+            Set.of("maxMessages", "maxBytes", "maxAgeMs", "atLimit", "lastValueKey");
+
     private static final int MAX_SCHEDULES = 3;
 
     private AdminSteps() {}
@@ -79,7 +84,11 @@ final class AdminSteps {
                         .changes());
     }
 
-    static void setProperties(TrialContext trial, ModelDestinationName destination, Map<String, String> changes) {
+    static void setProperties(TrialContext trial, ModelDestinationName destination, Map<String, String> wanted) {
+        Map<String, String> changes = new TreeMap<>(wanted);
+        if (destination.isPattern()) {
+            changes.replaceAll((key, value) -> PER_TOPIC_KEYS.contains(key) ? null : value);
+        }
         if (trial.model.history().wouldRestrictOpenArrival(destination, changes)) {
             return;
         }

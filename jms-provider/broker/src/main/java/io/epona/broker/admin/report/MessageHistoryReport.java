@@ -108,7 +108,7 @@ final class MessageHistoryReport implements Report<HistoryMessageRow> {
             PermissionScope destination = uri.equals("*") ? null : PermissionScope.parse(uri);
             long after = Math.max(1, ages.lastNumberBefore(Long.parseLong(words.group(3))));
             long toMs = Long.parseLong(words.group(4));
-            MessageSelector selector = SelectorTextParser.parse(Objects.requireNonNullElse(words.group(5), ""));
+            MessageSelector selector = SelectorTextParser.parseNew(Objects.requireNonNullElse(words.group(5), ""));
             StoredMessageSearch storedMessageSearch = new StoredMessageSearch(
                     journal,
                     history,

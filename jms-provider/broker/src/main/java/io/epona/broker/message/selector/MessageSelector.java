@@ -1,5 +1,6 @@
 package io.epona.broker.message.selector;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import org.agrona.DirectBuffer;
@@ -19,12 +20,14 @@ public final class MessageSelector {
     private final String text;
     private final SelectorExpression condition;
     private final SelectorFieldReader fields;
+    private final boolean usesDeliveryCount;
     private final SelectorValue result = new SelectorValue();
 
-    private MessageSelector(String text, SelectorExpression condition, SelectorFieldReader fields) {
+    private MessageSelector(String text, SelectorExpression condition, Collection<String> propertyNames) {
         this.text = text;
         this.condition = condition;
-        this.fields = fields;
+        this.fields = new SelectorFieldReader(propertyNames);
+        this.usesDeliveryCount = propertyNames.contains("JMSXDeliveryCount");
     }
 
     /**
@@ -40,12 +43,17 @@ public final class MessageSelector {
         }
         SelectorParser parser = new SelectorParser(text);
         SelectorExpression condition = parser.parse();
-        return new MessageSelector(text, condition, new SelectorFieldReader(parser.propertyNames()));
+        return new MessageSelector(text, condition, parser.propertyNames());
     }
 
     /** The source text. */
     public String text() {
         return text;
+    }
+
+    /** Whether it refers to JMSXDeliveryCount. */
+    public boolean usesDeliveryCount() {
+        return usesDeliveryCount;
     }
 
     /**

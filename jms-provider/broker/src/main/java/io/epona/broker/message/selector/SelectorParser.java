@@ -2,6 +2,7 @@ package io.epona.broker.message.selector;
 
 import io.epona.broker.message.selector.SelectorToken.SelectorTokenKind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,7 +46,7 @@ final class SelectorParser {
     }
 
     /** The properties that the selector refers to, ordered by field number. */
-    Iterable<String> propertyNames() {
+    Collection<String> propertyNames() {
         return properties.keySet();
     }
 
