@@ -149,7 +149,7 @@ class WireTest {
                 WireClient other = new WireClient(broker.port()).hello(1234, false, "");
                 WireClient client = connect(broker, true)) {
             other.openSession(1, 5).openQueueConsumer(1, 1, "orders").credit(1, 10);
-            other.read(ConsumerOpenedDecoder.TEMPLATE_ID);
+            other.read(SessionOpenedDecoder.TEMPLATE_ID);
             openSession(client);
             client.resumeQueueConsumer(1, 1, "orders", 3, new long[][] {{2, secondNumber}})
                     .resumeComplete();
@@ -157,6 +157,7 @@ class WireTest {
             ConsumerOpenedDecoder decoder = new ConsumerOpenedDecoder()
                     .wrap(opened.buffer(), opened.body(), opened.blockLength(), opened.version());
             assertFalse(decoder.refused().hasNext());
+            other.read(ConsumerOpenedDecoder.TEMPLATE_ID);
             client.send(1, 3, false, "orders", "three");
             assertEquals("three", WireClient.body(delivery(other)));
             client.acknowledge(1, 2, 1, 2, 2).askConfirmed(1, 2).read(AcknowledgeConfirmedDecoder.TEMPLATE_ID);
