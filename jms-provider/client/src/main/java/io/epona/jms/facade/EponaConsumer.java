@@ -112,7 +112,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                 consumer.onArrival(null);
                 session.dispatcher().remove(this);
             } else if (!isClosing) {
-                consumer.releaseGroup();
+                session.groupKeepers().release(spec);
                 consumer.onArrival(this);
                 session.dispatcher().add(this);
             }
@@ -261,7 +261,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private Received awaitNext(long timeoutNs, boolean isPeeking) throws JMSException {
         assert lock.isHeld();
         checkReceiver();
-        consumer.releaseGroup();
+        session.groupKeepers().release(spec);
         try {
             long remainingNs = timeoutNs;
             boolean hasPolled = false;
@@ -375,7 +375,13 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private void keepGroupOf(InboundDelivery delivery) {
         if (delivery.isInGroup() && session.isAutomatic()) {
             consumer.keepGroupOf(delivery);
+            session.groupKeepers().add(spec, consumer);
         }
+    }
+
+    /** Called once it is closed. Lock held. */
+    void forgetKeptGroup() {
+        session.groupKeepers().remove(spec, consumer);
     }
 
     /** Takes the next delivery that has not expired; null if there is none. */

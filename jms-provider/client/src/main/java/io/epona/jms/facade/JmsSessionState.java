@@ -38,6 +38,7 @@ final class JmsSessionState {
     private final ShardedSession protocolSession;
     private final SessionLock lock;
     private final StarvationTimer starvation;
+    private final GroupKeepers groupKeepers = new GroupKeepers();
     private final int mode;
     private final boolean isXa;
     private final MessageListenerDispatcher dispatcher;
@@ -82,6 +83,10 @@ final class JmsSessionState {
 
     private boolean isWaitingForMessage() {
         return dispatcher.isIdle() || consumers.stream().anyMatch(EponaConsumer::isReceiving);
+    }
+
+    GroupKeepers groupKeepers() {
+        return groupKeepers;
     }
 
     StarvationTimer starvation() {
@@ -333,6 +338,7 @@ final class JmsSessionState {
         lock.lock();
         try {
             consumers.remove(consumer);
+            consumer.forgetKeptGroup();
         } finally {
             lock.unlock();
         }

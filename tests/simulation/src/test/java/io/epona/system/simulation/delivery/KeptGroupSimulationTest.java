@@ -85,8 +85,22 @@ class KeptGroupSimulationTest {
         });
     }
 
+    /** As a cached {@code JmsTemplate} does, which has a consumer for each selector. */
+    @Test
+    void shouldLetASessionReceiveAGroupThroughSeveralOpenConsumers() {
+        run(() -> {
+            Jobs.send(world, 3, 1);
+            Session session = world.session(Session.AUTO_ACKNOWLEDGE, "");
+
+            for (int number = 0; number < 3; number++) {
+                MessageConsumer consumer = session.createConsumer(session.createQueue(Jobs.NAME), "number = " + number);
+                assertEquals(number + "#1", describe(consumer.receive(1_000)));
+            }
+        });
+    }
+
     @ParameterizedTest
-    @ValueSource(strings = {"receive", "listen", "close"})
+    @ValueSource(strings = {"receive", "receive through another consumer", "listen", "close"})
     void shouldPassTheGroupOnOnceItsConsumerHasFinished(String sign) {
         run(() -> {
             Jobs.send(world, 1, 1);
@@ -95,9 +109,13 @@ class KeptGroupSimulationTest {
             first.receive();
             Jobs.send(world, 1, 1, 1);
             MessageConsumer other = Jobs.open(world, "");
+            assertNull(session.createConsumer(session.createQueue("replies")).receiveNoWait());
             assertNull(other.receive(1_000));
 
             switch (sign) {
+                case "receive through another consumer" ->
+                    assertNull(session.createConsumer(session.createQueue(Jobs.NAME), "number < 0")
+                            .receiveNoWait());
                 case "receive" -> assertNull(first.receiveNoWait());
                 case "listen" -> first.setMessageListener(job -> {});
                 default -> first.close();
