@@ -60,6 +60,7 @@ public final class ClientConsumer {
     private ConsumerStallTimer stallTimer;
 
     private boolean isOpenOnLink;
+    private boolean isReopened;
     private boolean isShortLived;
     private int historyGeneration;
     private boolean mayCloseEarly;
@@ -295,6 +296,15 @@ public final class ClientConsumer {
     void openWith(RequestsAwaitingResponse.Request request) {
         openRequest = request;
         isOpenOnLink = false;
+    }
+
+    /** Whether a resume has opened it. */
+    boolean isReopened() {
+        return isReopened;
+    }
+
+    void onReopened() {
+        isReopened = true;
     }
 
     /** The generation of the {@link ConsumerHistory} in which it was created. */

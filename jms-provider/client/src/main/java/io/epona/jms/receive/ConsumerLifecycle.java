@@ -77,6 +77,13 @@ public final class ConsumerLifecycle {
             if (consumer.openRequest() != null) {
                 consumer.openRequest().throwIfRejected();
             }
+            if (consumer.isReopened() && transport.protocolVersion() >= Protocol.HOLD_VERSION) {
+                // Within a resume the broker confirms a consumer that still waits for a disconnected predecessor, but
+                // it answers no poll until that wait is over.
+                RequestsAwaitingResponse.Request poll = requests.begin(
+                        number -> SessionRequestEncoder.look(number, consumer.number(), false), () -> {});
+                link.await(poll::isComplete, link.requestWait(call, what));
+            }
             if (consumer.state() == ClientConsumer.State.OPENING) {
                 consumer.moveTo(ClientConsumer.State.OPEN);
             }

@@ -121,6 +121,7 @@ public final class ConsumerOpener {
                 undone.collect(Collectors.groupingBy(AckRange::consumer));
         for (ClientConsumer consumer : consumers.all()) {
             if (consumer.failure() == null) {
+                consumer.onReopened();
                 ConsumerDeliveryTracker deliveries = consumer.deliveries();
                 if (!isSameIncarnation) {
                     deliveries.loseNonPersistent();

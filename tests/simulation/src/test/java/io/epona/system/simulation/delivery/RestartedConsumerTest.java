@@ -177,6 +177,26 @@ class RestartedConsumerTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldGoOnWaitingAfterItsOwnReconnect(boolean isBrokerRestarted) {
+        run(() -> {
+            holdFirstJob();
+            Session session = newSession();
+            killWorker();
+            Coroutine.start(world.process(), "fault", () -> {
+                pass(500);
+                if (isBrokerRestarted) {
+                    world.restartBroker();
+                } else {
+                    world.cutOff(world.process(), 0);
+                }
+            });
+
+            assertEquals("0#2", describe(Jobs.open(session).receive(100)));
+        });
+    }
+
     @Test
     void shouldNotWaitForAClientThatHoldsNothing() {
         run(() -> {
