@@ -290,11 +290,10 @@ public final class DeadLetterMover {
         if (expirationMs != 0) {
             properties.put("JMS_Epona_OriginalExpiration", expirationMs);
         }
-        if (!queue.fullName().clientId().isEmpty()) {
-            properties.put("JMS_Epona_OriginalClientId", queue.fullName().clientId());
-        }
-        if (!queue.fullName().subscription().isEmpty()) {
-            properties.put("JMS_Epona_OriginalSubscription", queue.fullName().subscription());
-        }
+        // Null removes a value that the message came with, which would return it to another subscription.
+        QueueName origin = queue.fullName();
+        properties.put("JMS_Epona_OriginalClientId", origin.clientId().isEmpty() ? null : origin.clientId());
+        properties.put(
+                "JMS_Epona_OriginalSubscription", origin.subscription().isEmpty() ? null : origin.subscription());
     }
 }

@@ -10,6 +10,7 @@ import io.epona.protocol.message.MessageWriter;
 import io.epona.protocol.message.TypedValue;
 import io.epona.protocol.message.ValueReader;
 import io.epona.protocol.wire.DestinationKind;
+import io.epona.protocol.wire.ValueKind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,8 +60,8 @@ public final class EncodedMessageCopier {
     /**
      * Copies a message, adding properties and clearing its expiration.
      *
-     * @param properties strings, booleans, longs and ints, each replacing any property of the same name. If the
-     *     message's own properties cannot be decoded, they are kept and none are added
+     * @param properties strings, booleans, longs and ints, each replacing any property of the same name; null only
+     *     removes it. If the message's own properties cannot be decoded, they are kept and none are added
      * @return the copy, valid until the next call
      */
     public StoredMessage toQueue(StoredMessage source, String queue, Map<String, Object> properties, long dueMs) {
@@ -151,10 +152,14 @@ public final class EncodedMessageCopier {
     /** Properties that are malformed, or too many to add to, are passed on unchanged. */
     private void addProperties(List<TypedValue> added) {
         int kept = countKept(added);
-        if (kept < 0 || kept + added.size() > Protocol.MAX_GROUP_COUNT) {
+        int count = kept;
+        for (TypedValue value : added) {
+            count += value.kind() == ValueKind.NOTHING ? 0 : 1;
+        }
+        if (kept < 0 || count > Protocol.MAX_GROUP_COUNT) {
             return;
         }
-        writer.copyUpTo(message, MessagePart.PROPERTIES).beginValues(MessagePart.PROPERTIES, kept + added.size());
+        writer.copyUpTo(message, MessagePart.PROPERTIES).beginValues(MessagePart.PROPERTIES, count);
         message.properties(reader);
         while (reader.next()) {
             if (!isReplacedBy(added)) {
@@ -162,7 +167,9 @@ public final class EncodedMessageCopier {
             }
         }
         for (TypedValue value : added) {
-            writer.putValue(value);
+            if (value.kind() != ValueKind.NOTHING) {
+                writer.putValue(value);
+            }
         }
         writer.copyEnvelope(message, reader).endValues();
     }

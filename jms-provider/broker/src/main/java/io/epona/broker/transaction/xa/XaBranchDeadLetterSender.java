@@ -103,6 +103,9 @@ public final class XaBranchDeadLetterSender {
         properties.put(
                 "JMS_Epona_OriginalDestination",
                 (encoded.isForQueue() ? "queue://" : "topic://") + encoded.text(MessagePart.DESTINATION));
+        // No subscription has had the message, whatever its sender's properties say.
+        properties.put("JMS_Epona_OriginalClientId", null);
+        properties.put("JMS_Epona_OriginalSubscription", null);
         StoredMessage copy = copier.toQueue(message, destination.nameText(), properties, encoded.dueMs());
         router.publish(destination, copy, null);
     }

@@ -149,6 +149,32 @@ class DeadLetterReturnTest extends SmallSegmentsTest {
     }
 
     @Test
+    void shouldIgnoreTheOriginThatAMessageWasPublishedWith() throws Exception {
+        subscribe(TOPIC, "billing").close();
+        try (Connection anonymous = connect()) {
+            Session other = anonymous.createSession(Session.SESSION_TRANSACTED);
+            Topic topic = other.createTopic(TOPIC);
+            List<MessageConsumer> consumers =
+                    List.of(other.createSharedDurableConsumer(topic, "billing"), other.createConsumer(topic));
+            Message copy = other.createMessage();
+            copy.setStringProperty("JMS_Epona_OriginalClientId", "it's me");
+            copy.setStringProperty("JMS_Epona_OriginalSubscription", "billing");
+            other.createProducer(topic).send(copy);
+            other.commit();
+            for (MessageConsumer consumer : consumers) {
+                assertNotNull(consumer.receive(TIMEOUT_MS));
+                other.rollback();
+                assertNull(consumer.receiveNoWait());
+            }
+
+            assertEquals(new DeadLettersReturned(1, 0, 1), returnAll());
+
+            assertNotNull(consumers.get(0).receive(TIMEOUT_MS));
+            assertEquals(1, backlogOf("billing"));
+        }
+    }
+
+    @Test
     void shouldTraceTheReturnAsAMove() throws Exception {
         MessageConsumer billing = subscribe(TOPIC, "billing");
         publish(DeliveryMode.PERSISTENT);
