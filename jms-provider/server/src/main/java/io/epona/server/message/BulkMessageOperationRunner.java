@@ -44,6 +44,11 @@ public final class BulkMessageOperationRunner {
                 progress.add(total - shown[0]);
                 shown[0] = total;
             });
+        } catch (JMSException e) {
+            if (progress.count() == 0) {
+                progress.cancel();
+            }
+            throw e;
         } finally {
             progress.finish();
         }

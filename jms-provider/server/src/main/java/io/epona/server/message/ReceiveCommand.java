@@ -98,7 +98,9 @@ public final class ReceiveCommand implements Callable<Integer> {
         }
         MessageProgressMeter progress =
                 new MessageProgressMeter(spec.commandLine().getErr(), "received");
-        if (StandardStreams.of(spec).isOutTerminal() || Terminals.mayShareScreen()) {
+        // Only a terminal replaces the running count. Elsewhere it would read like a second total.
+        boolean wouldRepeatTotal = !isFollowing && !Terminals.isStandardError();
+        if (wouldRepeatTotal || StandardStreams.of(spec).isOutTerminal() || Terminals.mayShareScreen()) {
             progress.hideRunningCount();
         }
         ReceiveAndPrintLoop reception = new ReceiveAndPrintLoop(

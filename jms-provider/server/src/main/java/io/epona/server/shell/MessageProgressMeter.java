@@ -59,13 +59,19 @@ public final class MessageProgressMeter {
     /** Shows the total and the rate, once. */
     public synchronized void finish() {
         if (!isFinished) {
-            isFinished = true;
-            ticker.shutdownNow();
+            cancel();
             // The idle time after the last message is excluded from the rate.
-            err.print(isTerminal && showsRunningCount ? CLEAR_LINE : "");
             err.println(line(lastNs));
             err.flush();
         }
+    }
+
+    /** Ends the running count without showing a total. */
+    public synchronized void cancel() {
+        isFinished = true;
+        ticker.shutdownNow();
+        err.print(isTerminal && showsRunningCount ? CLEAR_LINE : "");
+        err.flush();
     }
 
     synchronized void show() {

@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class Terminals {
     private Terminals() {}
 
-    static boolean isStandardError() {
+    public static boolean isStandardError() {
         return isTerminalDevice(2);
     }
 

@@ -47,6 +47,7 @@ class SendReceiveSystemTest {
         assertTrue(send.err().get(0).startsWith("sent 4 messages in "), send.err()::toString);
         assertEquals(CliExitCode.OK, receive.exitCode(), receive.err()::toString);
         assertEquals(LINES, receive.out());
+        assertEquals(1, receive.err().size(), receive.err()::toString);
     }
 
     @Test
