@@ -6,6 +6,7 @@ import io.epona.protocol.Wildcards;
 import io.epona.protocol.report.ReportType;
 import jakarta.jms.JMSException;
 import jakarta.jms.JMSRuntimeException;
+import jakarta.jms.JMSSecurityException;
 import jakarta.jms.Message;
 import java.util.ArrayList;
 import java.util.Enumeration;
@@ -102,8 +103,13 @@ final class DeadLetterReturn {
         } else if (origin.isQueue()) {
             return !name.equals(queue);
         }
-        DurableSubscriptionInfo found = admin.durableSubscriptions().find(origin.clientId(), origin.subscription());
-        return found != null && Wildcards.matches(Wildcards.words(found.topic()), Wildcards.words(name));
+        try {
+            DurableSubscriptionInfo found = admin.durableSubscriptions().find(origin.clientId(), origin.subscription());
+            return found != null && Wildcards.matches(Wildcards.words(found.topic()), Wildcards.words(name));
+        } catch (JMSSecurityException e) {
+            // The lookup asks for receive, which is not enough. The move is denied too, and names what it needs.
+            return true;
+        }
     }
 
     private String selectorOf(MoveTarget origin) {
