@@ -12,6 +12,7 @@ import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
+import jakarta.jms.TextMessage;
 import jakarta.jms.Topic;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -25,7 +26,7 @@ public final class BrowsedMessagePrinter {
             @Column(omit = IF_NULL) String replyTo,
             Map<String, Object> properties,
             String bodyKind,
-            LazilyGeneratedText body)
+            @Column(omit = IF_NULL) LazilyGeneratedText body)
             implements Row {}
 
     private BrowsedMessagePrinter() {}
@@ -44,14 +45,14 @@ public final class BrowsedMessagePrinter {
         }
     }
 
-    /** A message with its headers, properties and body. */
+    /** A message with its headers, properties and body. A null text has no body field, as in an export. */
     static Row rowOf(Message message) throws JMSException {
         return new MessageRow(
                 MessageHeadersRow.of(message),
                 uriOf(message.getJMSReplyTo()),
                 MessageDisplayFields.properties(message),
                 MessageDisplayFields.bodyKind(message),
-                MessageBodyFormat.of(message));
+                message instanceof TextMessage text && text.getText() == null ? null : MessageBodyFormat.of(message));
     }
 
     private static String uriOf(Destination destination) throws JMSException {

@@ -138,6 +138,20 @@ class SendAndReceiveOptionsTest extends JmsTest {
     }
 
     @Test
+    void shouldTellANullTextFromAnEmptyOne() {
+        try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
+            context.createProducer()
+                    .send(context.createQueue("orders"), context.createTextMessage())
+                    .send(context.createQueue("orders"), "");
+        }
+
+        List<String> lines = succeed("", "receive", "queue://orders", "--count=2", "--json");
+
+        assertTrue(lines.get(0).endsWith("\"bodyKind\":\"text\"}"), lines.get(0));
+        assertTrue(lines.get(1).endsWith("\"body\":\"\"}"), lines.get(1));
+    }
+
+    @Test
     void shouldPrintHeadersAndPropertiesAsJson() {
         try (JMSContext context = new EponaConnectionFactory(uri()).createContext()) {
             context.createProducer()
