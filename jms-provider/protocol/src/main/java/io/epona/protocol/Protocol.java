@@ -140,6 +140,9 @@ public final class Protocol {
     /** The first version whose broker says which term of which cluster it leads. */
     public static final int LEADERSHIP_VERSION = 30;
 
+    /** The first version whose broker checks {@code _AMQ_DUPL_ID}, and exempts a duplicate trail from its limit. */
+    public static final int DUPLICATE_TRAIL_VERSION = 31;
+
     /** The first version with {@code KeepGroup}. */
     public static final int KEEP_GROUP_VERSION = 31;
 

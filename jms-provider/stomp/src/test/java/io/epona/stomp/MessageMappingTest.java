@@ -222,6 +222,13 @@ class MessageMappingTest {
     }
 
     @Test
+    void shouldAddNoSecondIdThatASplitterWouldCopy() throws Exception {
+        BROKER.connect().send(BROKER.queue(), "whole", "_AMQ_DUPL_ID:7");
+
+        assertNull(BROKER.connect().subscribe(BROKER.queue()).message("whole").header("JMS_Epona_DuplicateId"));
+    }
+
+    @Test
     void shouldKeepAReceivedMessageThatIsSentBackWithItsHeaders() throws Exception {
         RawClient client = BROKER.connect().subscribe(BROKER.queue());
         BROKER.connect().send(BROKER.queue(), "first", "JMS_Epona_DuplicateId:1");

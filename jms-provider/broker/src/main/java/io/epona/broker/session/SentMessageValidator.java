@@ -8,6 +8,7 @@ import io.epona.broker.storage.effect.JournalEffectWriter.StoredMessage;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.OmittedMessage;
 import io.epona.protocol.message.SenderStamper;
 
@@ -40,7 +41,10 @@ final class SentMessageValidator {
     }
 
     private ProtocolViolationException violationOf(int length) {
-        return length <= Math.max(limit, Protocol.MAX_MESSAGE_LENGTH) + SenderStamper.MAX_ALLOWANCE
+        return length
+                        <= Math.max(limit, Protocol.MAX_MESSAGE_LENGTH)
+                                + SenderStamper.MAX_ALLOWANCE
+                                + DuplicateIdProperties.MAX_TRAIL_PROPERTY_LENGTH
                 ? null
                 : new ProtocolViolationException(
                         ErrorCode.FRAME_TOO_LONG, "message too long: length=" + length + " limit=" + limit);
@@ -69,12 +73,15 @@ final class SentMessageValidator {
      * Rejects a message whose client did not know the limit: it is older, or sent it to another broker first.
      *
      * @param growth what the broker has added, which does not count. Nor does the stamp that an imported message
-     *     already has
+     *     already has, or a duplicate trail
      */
     void checkLimit(StoredMessage message, int growth) throws RequestRejectedException {
         int length = plainLength(message) - growth;
         boolean isTooLong = length > activeLimit()
-                && length - SenderStamper.importAllowance(message.buffer(), message.offset(), message.length())
+                && length
+                                - SenderStamper.importAllowance(message.buffer(), message.offset(), message.length())
+                                - DuplicateIdProperties.trailLength(
+                                        message.buffer(), message.offset(), message.length())
                         > activeLimit();
         if (isTooLong || isOmitted(message)) {
             throw new RequestRejectedException(ErrorCode.MESSAGE_TOO_LONG, describeExcess(message, length));

@@ -205,7 +205,10 @@ public final class ShardAccess {
         } else if (group != MessageGroupKey.NONE) {
             return rule.owner(ShardRule.slotOfGroup(group)) == shards.shard();
         } else if (isCurrentRouter && duplicates.takesIdSlot(message)) {
-            return rule.owner(DuplicateIdSlot.SLOT) == shards.shard();
+            boolean isOwner = rule.owner(DuplicateIdSlot.SLOT) == shards.shard();
+            if (isOwner || !duplicates.isForeignId()) {
+                return isOwner;
+            }
         }
         return rule.isUnordered()
                 ? rule.hasSlotsOn(shards.shard())

@@ -398,9 +398,11 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
     private EponaMessage decode(InboundDelivery delivery) throws JMSException {
         Received known = peeked;
         peeked = null;
-        return known != null && known.delivery() == delivery
+        EponaMessage message = known != null && known.delivery() == delivery
                 ? known.message()
                 : session.decode(consumer.source(), delivery);
+        session.onReceived(message);
+        return message;
     }
 
     @Override

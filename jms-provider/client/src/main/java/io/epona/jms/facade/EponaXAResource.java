@@ -96,6 +96,10 @@ final class EponaXAResource implements XAResource {
         BranchXid branch = own(xid);
         call(() -> {
             state.checkOpen();
+            if (kind == BranchStart.BEGIN) {
+                // The last branch may have been completed through another resource.
+                state.receivedIds().clear();
+            }
             branches.start(
                     branch,
                     kind,
@@ -144,11 +148,13 @@ final class EponaXAResource implements XAResource {
     @Override
     public void commit(Xid xid, boolean isOnePhase) throws XAException {
         complete(isOnePhase ? BranchVerb.COMMIT_ONE_PHASE : BranchVerb.COMMIT, xid);
+        state.receivedIds().clear();
     }
 
     @Override
     public void rollback(Xid xid) throws XAException {
         complete(BranchVerb.ROLLBACK, xid);
+        state.receivedIds().clear();
     }
 
     @Override

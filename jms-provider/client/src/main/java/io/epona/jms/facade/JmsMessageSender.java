@@ -10,10 +10,12 @@ import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.ForeignMessageCopier;
 import io.epona.jms.message.JmsMessageEncoder;
 import io.epona.jms.message.MessageIdGenerator;
+import io.epona.jms.message.ReceivedDuplicateIds;
 import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.shard.ShardedSession;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.message.DuplicateIdProperties;
 import jakarta.jms.CompletionListener;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
@@ -39,6 +41,7 @@ final class JmsMessageSender {
     private final CompletionListenerDispatcher completions;
     private final ForeignSyntaxCheck foreignSyntax;
     private final MessageIdGenerator ids;
+    private final ReceivedDuplicateIds receivedIds;
 
     /** Null before the first send. Weak, so that an idle session keeps no buffer. */
     private Reference<Encoding> spare;
@@ -47,7 +50,11 @@ final class JmsMessageSender {
     private record Encoding(JmsMessageEncoder encoder, NioBuffer buffer) {}
 
     JmsMessageSender(
-            ShardedSession session, CompletionListenerDispatcher completions, ForeignSyntaxCheck foreignSyntax) {
+            ShardedSession session,
+            CompletionListenerDispatcher completions,
+            ForeignSyntaxCheck foreignSyntax,
+            ReceivedDuplicateIds receivedIds) {
+        this.receivedIds = receivedIds;
         this.foreignSyntax = foreignSyntax;
         this.session = session;
         this.first = session.firstSender();
@@ -80,6 +87,7 @@ final class JmsMessageSender {
         try {
             EponaMessage own = message instanceof EponaMessage m ? m : ForeignMessageCopier.copyOf(message);
             foreignSyntax.check(own);
+            own.borrowTrail(receivedIds);
             do {
                 sent = trySend(producer, destination, message, own, options, listener);
             } while (sent == null);
@@ -164,7 +172,9 @@ final class JmsMessageSender {
             spare = new WeakReference<>(encoding);
         }
         NioBuffer buffer = encoding.buffer();
-        int length = encoding.encoder().encode(message, buffer, 0, session.messageLimit(), omitsSender);
+        // The send checks the exact limit, from which the trail is exempt.
+        int room = message.hasTrail() ? DuplicateIdProperties.MAX_TRAIL_PROPERTY_LENGTH : 0;
+        int length = encoding.encoder().encode(message, buffer, 0, session.messageLimit() + room, omitsSender);
         if (buffer.capacity() > KEPT_LENGTH) {
             spare = null;
         }

@@ -8,6 +8,7 @@ import io.epona.jms.listener.MessageListenerDispatcher;
 import io.epona.jms.message.EponaMessage;
 import io.epona.jms.message.JmsMessageDecoder;
 import io.epona.jms.message.MessageAcknowledgeCallback;
+import io.epona.jms.message.ReceivedDuplicateIds;
 import io.epona.jms.migration.ForeignSyntaxCheck;
 import io.epona.jms.receive.ConsumerDestinationSpec;
 import io.epona.jms.receive.InboundDelivery;
@@ -48,6 +49,7 @@ final class JmsSessionState {
     private final JmsMessageDecoder decoder;
     private final MessageAcknowledgeCallback acknowledger = this::acknowledge;
     private final SessionCloser closer;
+    private final ReceivedDuplicateIds receivedIds = new ReceivedDuplicateIds();
     /** Guarded by the monitor. */
     private final List<EponaConsumer> consumers = new ArrayList<>();
 
@@ -71,7 +73,7 @@ final class JmsSessionState {
             dispatcher.scheduleIfReady();
             completions.scheduleIfReady();
         });
-        this.sender = new JmsMessageSender(protocolSession, completions, connection.foreignSyntax());
+        this.sender = new JmsMessageSender(protocolSession, completions, connection.foreignSyntax(), receivedIds);
         this.loaded = new ServerSessionRunner(this);
         this.closer = new SessionCloser(this, connection);
         this.starvation = new StarvationTimer(lock, this::isWaitingForMessage, protocolSession::onRecalled);
@@ -87,6 +89,10 @@ final class JmsSessionState {
 
     GroupKeepers groupKeepers() {
         return groupKeepers;
+    }
+
+    ReceivedDuplicateIds receivedIds() {
+        return receivedIds;
     }
 
     StarvationTimer starvation() {
@@ -214,7 +220,7 @@ final class JmsSessionState {
         }
         message.acknowledgeWith(
                 mode == SessionModeValidator.INDIVIDUAL_ACKNOWLEDGE
-                        ? () -> acknowledge(consumer, delivery)
+                        ? () -> acknowledge(consumer, delivery, message)
                         : acknowledger);
         return message;
     }
@@ -234,10 +240,23 @@ final class JmsSessionState {
     boolean isAutomatic() {
         lock.lock();
         try {
-            int current = acknowledgeMode();
-            return current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE;
+            return isAutomaticWithLock();
         } finally {
             lock.unlock();
+        }
+    }
+
+    boolean isAutomaticWithLock() {
+        int current = acknowledgeMode();
+        return current == Session.AUTO_ACKNOWLEDGE || current == Session.DUPS_OK_ACKNOWLEDGE;
+    }
+
+    /** Called for a message that {@code receive} returns. Lock held. */
+    void onReceived(EponaMessage message) {
+        if (isAutomaticWithLock()) {
+            receivedIds.replaceWithAcknowledged(message);
+        } else {
+            receivedIds.add(message);
         }
     }
 
@@ -284,9 +303,11 @@ final class JmsSessionState {
         }
     }
 
-    private void acknowledge(ShardConsumer consumer, InboundDelivery delivery) throws JMSException {
+    private void acknowledge(ShardConsumer consumer, InboundDelivery delivery, EponaMessage message)
+            throws JMSException {
         checkOpen();
         consumer.acknowledgeOnly(delivery);
+        receivedIds.remove(message);
     }
 
     /**
@@ -297,6 +318,7 @@ final class JmsSessionState {
         checkOpen();
         if (mode == Session.CLIENT_ACKNOWLEDGE || mode == SessionModeValidator.INDIVIDUAL_ACKNOWLEDGE) {
             protocolSession.transactions().acknowledge();
+            receivedIds.clear();
         }
     }
 
@@ -355,6 +377,7 @@ final class JmsSessionState {
     void commit() throws JMSException {
         requireTransaction("commit");
         protocolSession.transactions().commit();
+        receivedIds.clear();
     }
 
     void rollback() throws JMSException {
@@ -377,6 +400,7 @@ final class JmsSessionState {
     /** Blocks until the broker has requeued the unacknowledged messages. */
     void returnDeliveries() throws JMSException {
         protocolSession.transactions().recover();
+        receivedIds.clear();
     }
 
     private void requireTransacted(String method, boolean isRequired) throws JMSException {
@@ -476,6 +500,7 @@ final class JmsSessionState {
             consumers.forEach(EponaConsumer::markClosed);
             lock.awaitArrival(() -> consumers.stream().noneMatch(EponaConsumer::isReceiving));
             consumers.clear();
+            receivedIds.clear();
             return wasOpen;
         } finally {
             lock.unlock();

@@ -31,6 +31,7 @@ final class MessageListenerInvocation implements ListenerInvocation {
     private final JmsMessageDecoder decoder;
     private final InboundDelivery first;
     private final DeliveryRun rest;
+    private final boolean isAutomatic;
 
     /** The last delivery that was taken from the prefetch buffer; earlier ones are settled. Guarded by the lock. */
     private InboundDelivery taken;
@@ -66,6 +67,7 @@ final class MessageListenerInvocation implements ListenerInvocation {
         this.source = consumer.source();
         this.listener = listener;
         this.decoder = session.listenerDecoder();
+        this.isAutomatic = session.isAutomaticWithLock();
         this.first = first;
         this.taken = first;
         this.rest =
@@ -93,6 +95,7 @@ final class MessageListenerInvocation implements ListenerInvocation {
         EponaMessage message = decode(delivery);
         try {
             if (message != null) {
+                session.receivedIds().add(message);
                 listener.onMessage(message);
                 isConsumed = true;
             }
@@ -101,6 +104,9 @@ final class MessageListenerInvocation implements ListenerInvocation {
             // exception.
             session.onListenerFailed();
             LOG.warn("listener failed: message={}", message, e);
+        }
+        if (isAutomatic) {
+            session.receivedIds().clear();
         }
         return isConsumed;
     }

@@ -149,6 +149,7 @@ final class ServerSessionRunner {
         boolean isConsumed = false;
         lock.unlock();
         try {
+            session.receivedIds().add(message);
             called.onMessage(message);
             isConsumed = true;
         } catch (Throwable e) {
@@ -164,6 +165,9 @@ final class ServerSessionRunner {
                 session.dispatcher().leaveServerThread();
             }
             session.xa().onListenerReturned();
+        }
+        if (session.isAutomaticWithLock()) {
+            session.receivedIds().clear();
         }
         if (isConsumed) {
             session.settle(load, delivery);

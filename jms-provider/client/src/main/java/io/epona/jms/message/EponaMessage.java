@@ -478,8 +478,25 @@ public sealed class EponaMessage implements Message
     }
 
     /** Takes the properties of a received message, which are decoded lazily. */
-    final void receiveProperties(ByteArraySlice encoded, RecentTexts names, int count) {
-        properties = new MessageProperties(count, encoded, names);
+    final void receiveProperties(ByteArraySlice encoded, RecentTexts names, int count, boolean hasTrail) {
+        properties = new MessageProperties(count, encoded, names, hasTrail);
+    }
+
+    /** Null unless they were received with the trail of a duplicate id. */
+    final MessageProperties propertiesWithTrail() {
+        return properties != null && properties.hasReceivedTrail() ? properties : null;
+    }
+
+    /** Whether a send includes the trail of a duplicate id. Does not decode received properties. */
+    public final boolean hasTrail() {
+        return properties != null && properties.hasTrail();
+    }
+
+    /** Makes the next send include a trail if the application has set the duplicate id of a received message. */
+    public final void borrowTrail(ReceivedDuplicateIds received) {
+        if (properties != null) {
+            properties.borrowTrail(received);
+        }
     }
 
     /**

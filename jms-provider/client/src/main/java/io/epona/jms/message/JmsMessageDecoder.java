@@ -3,9 +3,11 @@ package io.epona.jms.message;
 import io.epona.buffer.NioBuffer;
 import io.epona.jms.destination.TemporaryOwner;
 import io.epona.protocol.compression.CompressedBody;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.MalformedMessageException;
+import io.epona.protocol.message.ValueReader;
 import io.epona.protocol.wire.BodyKind;
 import jakarta.jms.DeliveryMode;
 import jakarta.jms.JMSException;
@@ -26,6 +28,7 @@ public final class JmsMessageDecoder {
 
     private final NioBuffer view = new NioBuffer();
     private final EncodedMessage in = new EncodedMessage();
+    private final ValueReader properties = new ValueReader();
     private final RecentTexts types = new RecentTexts(1);
     private final RecentTexts propertyNames = new RecentTexts(MessageProperties.RECENT_NAMES);
     private final DecodedDestinationCache destinations;
@@ -88,7 +91,8 @@ public final class JmsMessageDecoder {
         message.setJMSDeliveryTime(in.deliveryTimeMs());
         decodeTextHeaders(own, message);
         if (in.has(MessagePart.PROPERTIES)) {
-            message.receiveProperties(slice(own, MessagePart.PROPERTIES), propertyNames, deliveryCount);
+            boolean hasTrail = DuplicateIdProperties.trailLength(in, properties) > 0;
+            message.receiveProperties(slice(own, MessagePart.PROPERTIES), propertyNames, deliveryCount, hasTrail);
         }
         ByteArraySlice body = slice(own, MessagePart.BODY);
         if (in.isCompressed()) {

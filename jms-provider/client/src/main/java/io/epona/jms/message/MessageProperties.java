@@ -42,11 +42,25 @@ final class MessageProperties {
 
     private boolean hasActiveMqProperty;
 
+    private final boolean hasReceivedTrail;
+
+    /** Those of the session that has consumed the message; null unless it has a duplicate id and a trail. */
+    private ReceivedDuplicateIds consumedBy;
+
+    /** Whether the application has set a duplicate id. */
+    private boolean hasOwnId;
+
+    private boolean hasOwnTrail;
+
+    /** To be sent with the values. It is not one of them, since the application may reuse the message. */
+    private String borrowedTrail;
+
     MessageProperties(int deliveryCount) {
-        this(deliveryCount, null, null);
+        this(deliveryCount, null, null, false);
     }
 
-    MessageProperties(int deliveryCount, ByteArraySlice encoded, RecentTexts receivedNames) {
+    MessageProperties(int deliveryCount, ByteArraySlice encoded, RecentTexts receivedNames, boolean hasReceivedTrail) {
+        this.hasReceivedTrail = hasReceivedTrail;
         this.deliveryCount = deliveryCount;
         this.encoded = encoded;
         this.receivedNames = receivedNames;
@@ -61,10 +75,52 @@ final class MessageProperties {
         }
         PropertyTable table = decoded();
         Object value = table == null ? null : table.get(name);
-        if (value != null && (DuplicateIdProperties.ID.equals(name) || ForeignProperties.DUPLICATE_ID.equals(name))) {
-            ReceivedDuplicateId.onRead(value, table.get(DuplicateIdProperties.TRAIL));
+        if (consumedBy != null
+                && value != null
+                && (DuplicateIdProperties.ID.equals(name) || ForeignProperties.DUPLICATE_ID.equals(name))) {
+            consumedBy.onRead(value, receivedTrail());
         }
         return value;
+    }
+
+    boolean hasTrail() {
+        return hasReceivedTrail || hasOwnTrail || borrowedTrail != null;
+    }
+
+    boolean hasReceivedTrail() {
+        return hasReceivedTrail;
+    }
+
+    /** Marks a message with a received trail as consumed. Returns its duplicate id, or null if it has none. */
+    String consume(ReceivedDuplicateIds session) {
+        try {
+            Object id = decoded() == null || receivedTrail() == null ? null : duplicateId();
+            consumedBy = id == null ? null : session;
+            return id == null ? null : id.toString();
+        } catch (JMSException malformed) {
+            // The application gets this error when it reads a property.
+            return null;
+        }
+    }
+
+    /** Null if it is not valid. The properties must be decoded. */
+    String receivedTrail() {
+        return values.get(DuplicateIdProperties.TRAIL) instanceof String trail
+                        && trail.length() <= DuplicateIdProperties.MAX_TRAIL_LENGTH
+                ? trail
+                : null;
+    }
+
+    private Object duplicateId() {
+        Object id = values.get(DuplicateIdProperties.ID);
+        return id == null ? values.get(ForeignProperties.DUPLICATE_ID) : id;
+    }
+
+    void borrowTrail(ReceivedDuplicateIds received) {
+        if (hasOwnId) {
+            Object id = values.contains(DuplicateIdProperties.TRAIL) ? null : duplicateId();
+            borrowedTrail = id == null ? null : received.trailOf(id);
+        }
     }
 
     boolean contains(String name) throws JMSException {
@@ -91,8 +147,9 @@ final class MessageProperties {
     }
 
     /**
-     * Whether a property only repeats Artemis's duplicate id. It is not listed: in a copy of all properties, it would
-     * stay behind when the application changes or removes the id that it knows.
+     * Whether a property only repeats Artemis's duplicate id, as an older STOMP gateway has stored it. It is not
+     * listed: in a copy of all properties, it would stay behind when the application changes or removes the id that
+     * it knows.
      */
     private static boolean isTranslatedId(PropertyTable table, int index) {
         return DuplicateIdProperties.ID.equals(table.name(index))
@@ -167,10 +224,11 @@ final class MessageProperties {
             }
             case DuplicateIdProperties.ID, ForeignProperties.DUPLICATE_ID -> {
                 put(name, value);
-                Object trail = ReceivedDuplicateId.trailOf(value);
-                if (trail != null) {
-                    put(DuplicateIdProperties.TRAIL, trail);
-                }
+                hasOwnId = true;
+            }
+            case DuplicateIdProperties.TRAIL -> {
+                put(name, value);
+                hasOwnTrail = true;
             }
             default -> put(name, PropertyNameValidator.typed(name, value));
         }
@@ -221,11 +279,14 @@ final class MessageProperties {
             // An empty list has a header, which could take a forwarded message beyond the limit.
             return;
         }
-        out.beginValues(MessagePart.PROPERTIES, count);
+        out.beginValues(MessagePart.PROPERTIES, borrowedTrail == null ? count : count + 1);
         for (int i = 0; i < table.size(); i++) {
             if (count == table.size() || !isAboutOrigin(table.name(i), omitsSender)) {
                 out.putValue(names.encode(i, table.name(i)), table.value(i));
             }
+        }
+        if (borrowedTrail != null) {
+            out.putValue(names.encode(table.size(), DuplicateIdProperties.TRAIL), borrowedTrail);
         }
         if (envelope != null) {
             out.putEnvelope(envelope, 0, envelope.length);

@@ -3,6 +3,7 @@ package io.epona.jms.session;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.FixedFields;
 import io.epona.protocol.message.SenderStamper;
 
@@ -36,6 +37,10 @@ public record EncodedMessageSlice(byte[] array, int offset, int length) {
     /** By how much a current broker lets the message exceed its limit. */
     int importAllowance() {
         return SenderStamper.importAllowance(buffer(), offset, length);
+    }
+
+    int trailLength() {
+        return DuplicateIdProperties.trailLength(buffer(), offset, length);
     }
 
     private NioBuffer buffer() {

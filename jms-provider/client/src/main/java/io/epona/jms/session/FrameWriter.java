@@ -71,6 +71,8 @@ public final class FrameWriter {
     private volatile int messageLimit = Protocol.HIGHEST_MESSAGE_LIMIT;
 
     private volatile boolean allowsImportedStamps = true;
+
+    private volatile boolean exemptsTrails = true;
     private volatile long lastFlushNs;
 
     public FrameWriter(ClientLoop loop, FailureScope scope) {
@@ -101,6 +103,7 @@ public final class FrameWriter {
             acceptsCompression = isCompressionAccepted;
             messageLimit = newMessageLimit;
             allowsImportedStamps = protocolVersion >= Protocol.IMPORTED_STAMP_VERSION;
+            exemptsTrails = protocolVersion >= Protocol.DUPLICATE_TRAIL_VERSION;
         } finally {
             lock.unlock();
         }
@@ -134,6 +137,9 @@ public final class FrameWriter {
      */
     public boolean isWithinLimit(EncodedMessageSlice message, int length) {
         int excess = length - messageLimit;
+        if (excess > 0 && exemptsTrails) {
+            excess -= message.trailLength();
+        }
         return excess <= 0 || allowsImportedStamps && excess <= message.importAllowance();
     }
 

@@ -7,6 +7,7 @@ import io.epona.jms.session.EncodedMessageSlice;
 import io.epona.jms.session.LinkCall;
 import io.epona.jms.session.SessionLink;
 import io.epona.protocol.GroupHash;
+import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.DuplicateIdSlot;
 import io.epona.protocol.shard.ShardRule;
 import jakarta.jms.JMSException;
@@ -72,7 +73,13 @@ final class SendRouter {
             return false;
         }
         String key = idKeys.of(destination, shards, rule.owner(producerSlot));
-        return idSlot.appliesTo(buffer, message.offset(), message.length(), key);
+        return idSlot.appliesTo(buffer, message.offset(), message.length(), key)
+                && (!idSlot.isForeignId() || checksForeignIds(rule.owner(DuplicateIdSlot.SLOT)));
+    }
+
+    /** An older shard would reject the message as misrouted. */
+    private boolean checksForeignIds(int shard) throws JMSException {
+        return !shards.isConnected(shard) || shards.on(shard).protocolVersion() >= Protocol.DUPLICATE_TRAIL_VERSION;
     }
 
     private int shardOf(EponaDestination destination, String group, boolean hasId) {

@@ -3,6 +3,7 @@ package io.epona.gateway.core;
 import io.epona.buffer.NioBuffer;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
 import io.epona.protocol.message.FixedFields;
@@ -162,11 +163,16 @@ public final class CoreSession {
         return isOpen && !isResolving && !connection.hasEnded();
     }
 
+    private boolean isTooLong(byte[] message) {
+        int excess = message.length - connection.maxMessageLength();
+        return excess > 0 && excess > DuplicateIdProperties.trailLength(viewOf(message), 0, message.length);
+    }
+
     private boolean tryProcess(Operation next) {
         byte[] message = next.message();
         if (message == null || failure != null) {
             complete(takeFirst(), failure);
-        } else if (message.length > connection.maxMessageLength()) {
+        } else if (isTooLong(message)) {
             complete(takeFirst(), connection.tooLong(message.length));
         } else if (credit <= 0 || !hasKind(message)) {
             return false;

@@ -6,7 +6,9 @@ import java.util.Map;
 
 /** The properties of ActiveMQ Classic and Artemis that Epona honours, in the JMS client and in the gateways. */
 public final class ForeignProperties {
+    /** The broker reads it in a message without {@link DuplicateIdProperties#ID}. */
     public static final String DUPLICATE_ID = "_AMQ_DUPL_ID";
+
     public static final String DELAY = "AMQ_SCHEDULED_DELAY";
 
     private static final int MAX_SHOWN_LENGTH = 64;
@@ -14,17 +16,13 @@ public final class ForeignProperties {
     private ForeignProperties() {}
 
     /**
-     * Translates the properties of a message that is being sent. The delays are removed, so that a consumer that
+     * Translates the delays of a message that is being sent. They are removed, so that a consumer that
      * forwards all properties does not delay the message again.
      *
      * @return the delivery time that they ask for, or 0
      * @throws UnencodableMessageException if a delay or time is not a number, or is negative
      */
     public static long translate(Map<String, Object> properties, long nowMs) {
-        Object id = properties.get(DUPLICATE_ID);
-        if (id != null) {
-            properties.putIfAbsent(DuplicateIdProperties.ID, id);
-        }
         long delayMs = take(properties, DELAY);
         long timeMs = Math.max(take(properties, "AMQ_SCHEDULED_TIME"), take(properties, "_AMQ_SCHED_DELIVERY"));
         return Math.max(timeMs, delayMs == 0 ? 0 : nowMs + Math.min(delayMs, Long.MAX_VALUE - nowMs));

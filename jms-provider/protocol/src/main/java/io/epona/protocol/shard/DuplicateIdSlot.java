@@ -1,6 +1,8 @@
 package io.epona.protocol.shard;
 
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.EncodedMessage;
+import io.epona.protocol.message.ForeignProperties;
 import io.epona.protocol.message.ImportedMessageFlag;
 import io.epona.protocol.message.ValueReader;
 import io.epona.protocol.wire.ValueKind;
@@ -19,8 +21,11 @@ public final class DuplicateIdSlot {
      */
     public static final int SLOT = 0;
 
+    private static final byte[] FOREIGN_KEY = ForeignProperties.DUPLICATE_ID.getBytes(StandardCharsets.UTF_8);
+
     private final EncodedMessage message = new EncodedMessage();
     private final ValueReader properties = new ValueReader();
+    private boolean isForeignId;
     private String key = "";
     private byte[] keyBytes = {};
 
@@ -50,16 +55,32 @@ public final class DuplicateIdSlot {
             key = idKey;
             keyBytes = idKey.getBytes(StandardCharsets.UTF_8);
         }
+        isForeignId = false;
         try {
+            boolean hasForeignId = false;
             do {
-                if (properties.hasName(keyBytes)) {
-                    return properties.kind() != ValueKind.NOTHING
-                            && (properties.kind() != ValueKind.TEXT || properties.contentLength() > 0);
+                if (properties.hasName(keyBytes) && properties.kind() != ValueKind.NOTHING) {
+                    return isId();
                 }
+                hasForeignId |= properties.hasName(FOREIGN_KEY) && isId();
             } while (properties.next());
-            return false;
+            isForeignId = hasForeignId && key.equals(DuplicateIdProperties.ID);
+            return isForeignId;
         } catch (IndexOutOfBoundsException malformed) {
             return false;
         }
+    }
+
+    private boolean isId() {
+        return properties.kind() != ValueKind.NOTHING
+                && (properties.kind() != ValueKind.TEXT || properties.contentLength() > 0);
+    }
+
+    /**
+     * Whether the message to which the slot last applied has its id only in {@link ForeignProperties#DUPLICATE_ID}.
+     * Older clients and shards place such a message like one without an id.
+     */
+    public boolean isForeignId() {
+        return isForeignId;
     }
 }

@@ -4,8 +4,10 @@ import io.epona.buffer.NioBuffer;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.SenderStamper;
+import io.epona.protocol.message.ValueReader;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -76,7 +78,8 @@ public record ImportedMessage(
      */
     public int requiredLimit(boolean countsStamp) {
         EncodedMessage headers = headers();
-        int length = MessageCompression.plainLength(headers.buffer(), 0, encoded.length);
+        int length = MessageCompression.plainLength(headers.buffer(), 0, encoded.length)
+                - DuplicateIdProperties.trailLength(headers, new ValueReader());
         return countsStamp ? length : length - SenderStamper.allowance(headers);
     }
 

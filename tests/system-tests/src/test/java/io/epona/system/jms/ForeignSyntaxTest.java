@@ -225,7 +225,7 @@ class ForeignSyntaxTest extends JmsTest {
 
         JMSConsumer consumer = context.createConsumer(plain);
         assertEquals("a", consumer.receive(TIMEOUT_MS).getStringProperty("_AMQ_DUPL_ID"));
-        assertEquals("b", consumer.receive(TIMEOUT_MS).getStringProperty("JMS_Epona_DuplicateId"));
+        assertEquals("b", consumer.receive(TIMEOUT_MS).getStringProperty("_AMQ_DUPL_ID"));
     }
 
     @Test

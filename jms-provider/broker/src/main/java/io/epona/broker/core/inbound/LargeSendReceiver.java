@@ -10,8 +10,10 @@ import io.epona.broker.storage.reserve.DiskUse;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.compression.MessageCompression;
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.SenderStamper;
+import io.epona.protocol.message.ValueReader;
 import io.epona.protocol.wire.MessageHeaderDecoder;
 import io.epona.protocol.wire.SendDecoder;
 import org.agrona.DirectBuffer;
@@ -56,7 +58,9 @@ public final class LargeSendReceiver {
     ExternalBodyWriter beginBody(BrokerConnection connection, EncodedMessage message, int messageLength) {
         String name = message.text(EncodedMessage.MessagePart.DESTINATION);
         PermissionScope destination = message.isForQueue() ? PermissionScope.queue(name) : PermissionScope.topic(name);
-        boolean isStored = messageLength - SenderStamper.importAllowance(message) <= messageLimit
+        int exempt =
+                SenderStamper.importAllowance(message) + DuplicateIdProperties.trailLength(message, new ValueReader());
+        boolean isStored = messageLength - exempt <= messageLimit
                 && versions.allows(EffectsSchemaVersions.EXTERNAL_BODIES)
                 && connection.authorizer().maySend(destination)
                 && throttle.reserve().admit(DiskUse.BODY, 1, messageLength);

@@ -53,7 +53,7 @@ final class DroppedRepeat {
             String key = destination.duplicateDetection().idKey();
             if (!key.equals(idKey)) {
                 idKey = key;
-                idReader = new MessagePropertyReader(key);
+                idReader = MessagePropertyReader.ofDuplicateId(key);
             }
             EncodedMessage dropped = message.decode();
             identity = identityOf(dropped);

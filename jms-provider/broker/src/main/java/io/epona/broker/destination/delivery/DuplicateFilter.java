@@ -45,7 +45,7 @@ public final class DuplicateFilter {
     /** The property that {@link #reader} reads. Nearly always, all destinations use the same. */
     private String idKey = DuplicateDetection.DEFAULT.idKey();
 
-    private MessagePropertyReader reader = new MessagePropertyReader(idKey);
+    private MessagePropertyReader reader = MessagePropertyReader.ofDuplicateId(idKey);
     /** Null until the first id: loading the JDK's security providers would delay the start. */
     private MessageDigest digest;
 
@@ -85,7 +85,7 @@ public final class DuplicateFilter {
         }
         if (!idKey.equals(detection.idKey())) {
             idKey = detection.idKey();
-            reader = new MessagePropertyReader(idKey);
+            reader = MessagePropertyReader.ofDuplicateId(idKey);
         }
         String id = message.property(reader);
         // All messages with an empty id would be duplicates of the first.
@@ -109,6 +109,11 @@ public final class DuplicateFilter {
         StoredMessage stored = message.stored();
         return detection.isOn()
                 && idSlot.appliesTo(stored.buffer(), stored.offset(), stored.length(), detection.idKey());
+    }
+
+    /** See {@link DuplicateIdSlot#isForeignId}. Valid after {@link #takesIdSlot} has returned true. */
+    public boolean isForeignId() {
+        return idSlot.isForeignId();
     }
 
     /**
@@ -183,23 +188,26 @@ public final class DuplicateFilter {
         boolean isPersistent = message.isPersistent();
         boolean isImported = isImported(message);
         long visits = isImported ? 1 : visitsOf(destination, id, message);
-        boolean isNew = store.add(destination.number(), hash(id), isPersistent, window, effects);
-        boolean isKept = isNew || isImported;
-        if (visits > 1) {
-            // If the id is new here, the earlier visits were to a destination of the same name on another broker. The
-            // window then remembers this visit too, so that the forwarder's repeats do not pass for returns.
-            UUID visit = hash(id + '\0' + visits);
-            if (isNew) {
-                store.add(destination.number(), visit, isPersistent, window, effects);
-            } else {
-                isKept = !store.contains(destination.number(), visit);
-            }
-        }
+        int number = destination.number();
+        UUID first = hash(id);
+        UUID visit = new UUID(first.getMostSignificantBits(), first.getLeastSignificantBits() + Math.max(2, visits));
+        // A later visit with an unknown id comes from a queue of the same name on another broker, or has outlasted the
+        // window. That visit is remembered in place of the id, so that a forwarder's repeats do not pass for returns.
+        // A topic cannot do that, since each of its subscribers may return the same visit.
+        boolean isByVisit = store.contains(number, visit)
+                || visits > 1 && !store.contains(number, first) && isAddressedToQueue(destination, id);
+        boolean isNew = store.add(number, isByVisit ? visit : first, isPersistent, window, effects);
+        boolean isKept = isNew || isImported || visits > 1 && !isByVisit;
         if (!isKept) {
             droppedCount++;
             repeat.onDropped(destination, message);
         }
         return isKept;
+    }
+
+    /** For the message that {@link #visitsOf} has parsed. */
+    private boolean isAddressedToQueue(SendDestination destination, String id) {
+        return parsed.property(routedFrom) == null ? destination.isQueue() : id.startsWith("queue:");
     }
 
     /** How often a message has been sent to its address with its id, this time included. */

@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class DuplicateTrail {
     private static final int MAX_ENTRIES = 16;
-    private static final int MAX_ENTRY_LENGTH = 32;
+    private static final int MAX_ENTRY_LENGTH = DuplicateIdProperties.MAX_TRAIL_LENGTH / MAX_ENTRIES - 1;
     private static final char COUNT_PREFIX = '*';
 
     private DuplicateTrail() {}
@@ -53,7 +53,7 @@ final class DuplicateTrail {
     }
 
     private static List<String> entries(String trail) {
-        boolean isValid = trail != null && !trail.isEmpty() && trail.length() <= MAX_ENTRIES * (MAX_ENTRY_LENGTH + 1);
+        boolean isValid = trail != null && !trail.isEmpty() && trail.length() <= DuplicateIdProperties.MAX_TRAIL_LENGTH;
         return isValid ? List.of(trail.split(" ")) : List.of();
     }
 

@@ -1,7 +1,9 @@
 package io.epona.broker.message.selector;
 
+import io.epona.protocol.message.DuplicateIdProperties;
 import io.epona.protocol.message.EncodedMessage;
 import io.epona.protocol.message.EncodedMessage.MessagePart;
+import io.epona.protocol.message.ForeignProperties;
 import io.epona.protocol.message.ValueReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -12,10 +14,23 @@ public final class MessagePropertyReader {
     private final ValueReader reader = new ValueReader();
     private final SelectorValue value = new SelectorValue();
     private final byte[] name;
+    /** Null for none. */
+    private final byte[] fallback;
 
     /** @param name the property name */
     public MessagePropertyReader(String name) {
+        this(name, null);
+    }
+
+    private MessagePropertyReader(String name, String fallback) {
         this.name = name.getBytes(StandardCharsets.UTF_8);
+        this.fallback = fallback == null ? null : fallback.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Reads the duplicate id of a destination with this key. Artemis's property stands in for the default one. */
+    public static MessagePropertyReader ofDuplicateId(String key) {
+        return new MessagePropertyReader(
+                key, key.equals(DuplicateIdProperties.ID) ? ForeignProperties.DUPLICATE_ID : null);
     }
 
     /** The value as text, null if there is none. */
@@ -32,16 +47,26 @@ public final class MessagePropertyReader {
     public String valueOf(DirectBuffer buffer, int offset, int length) {
         try {
             reader.wrap(buffer, offset, length);
+            String other = null;
             while (reader.next()) {
                 if (reader.hasName(name)) {
-                    NamedPropertyDecoder.decode(reader, value);
-                    return Objects.toString(value.toObject(), null);
+                    String text = currentText();
+                    if (text != null || fallback == null) {
+                        return text;
+                    }
+                } else if (fallback != null && other == null && reader.hasName(fallback)) {
+                    other = currentText();
                 }
             }
-            return null;
+            return other;
         } catch (IndexOutOfBoundsException e) {
             // The properties are malformed, so none can be read.
             return null;
         }
+    }
+
+    private String currentText() {
+        NamedPropertyDecoder.decode(reader, value);
+        return Objects.toString(value.toObject(), null);
     }
 }

@@ -29,6 +29,7 @@ import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A duplicate id is stored once during and after a move. */
@@ -170,10 +171,10 @@ class MovedDuplicateIdSimulationTest {
 
     @Extended
     @ParameterizedTest
-    @ValueSource(strings = {ID, "_AMQ_DUPL_ID"})
-    void shouldKeepMessagesWithoutAGroupUniqueAndInOrderOnAnyPlacement(String key) {
+    @CsvSource({ID + "," + ID, "_AMQ_DUPL_ID,_AMQ_DUPL_ID", "_AMQ_DUPL_ID," + ID})
+    void shouldKeepMessagesWithoutAGroupUniqueAndInOrderOnAnyPlacement(String key, String setting) {
         shards.run(admin -> {
-            admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", key));
+            admin.setQueueProperties("orders", true, Map.of("duplicateIdKey", setting));
             Connection connection = shards.connect();
             List<String> ids = new ArrayList<>();
             for (List<Integer> to : List.of(List.of(0), List.of(0, 1, 2), List.of(1, 2), List.of(0, 2))) {

@@ -2,6 +2,7 @@ package io.epona.system.jms.delivery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.BrokerBuilder;
 import io.epona.broker.EponaBroker;
@@ -12,6 +13,7 @@ import io.epona.jms.admin.EponaAdmin;
 import io.epona.jms.destination.EponaQueue;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Durability;
+import io.epona.protocol.Protocol;
 import io.epona.system.jms.JmsTest;
 import io.epona.testing.Extended;
 import jakarta.jms.JMSConsumer;
@@ -19,12 +21,18 @@ import jakarta.jms.JMSContext;
 import jakarta.jms.JMSException;
 import jakarta.jms.Message;
 import jakarta.jms.Queue;
+import jakarta.jms.ResourceAllocationRuntimeException;
+import jakarta.jms.Topic;
 import jakarta.jms.XAJMSContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import javax.transaction.xa.XAResource;
 import javax.transaction.xa.Xid;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +82,12 @@ class ReturnedMessageTest extends JmsTest {
         context.createProducer().setProperty(key, "invoice-1").send(queue, "invoice");
     }
 
+    private void produceInOwnSession(String key) {
+        try (JMSContext own = context.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+            own.createProducer().setProperty(key, "invoice-1").send(WORK, "repeat");
+        }
+    }
+
     private static Message receive(JMSContext receiver, Queue queue) {
         try (JMSConsumer consumer = receiver.createConsumer(queue)) {
             Message message = consumer.receive(TIMEOUT_MS);
@@ -114,7 +128,7 @@ class ReturnedMessageTest extends JmsTest {
             for (int attempt = 0; attempt < 4; attempt++) {
                 Message received = receive(context, WORK);
                 assertEquals("invoice-1", received.getStringProperty(key));
-                produce(WORK, key);
+                CompletableFuture.runAsync(() -> produceInOwnSession(key)).get();
                 template.createProducer().setDeliveryDelay(1).send(WORK, attempt < 2 ? received : copy(received));
             }
         }
@@ -131,6 +145,160 @@ class ReturnedMessageTest extends JmsTest {
         context.createProducer().setProperty(ID, id).send(WORK, "retry");
 
         assertCount(1, context, WORK);
+    }
+
+    private void produceIds(Queue queue, int count) {
+        for (int id = 0; id < count; id++) {
+            context.createProducer().setProperty(ID, "" + id).send(queue, "invoice");
+        }
+    }
+
+    @Test
+    void shouldKeepABatchWhoseIdsAreReadInAnotherThread() throws Exception {
+        produceIds(WORK, 3);
+        FutureTask<List<String>> reader = new FutureTask<>(() -> {
+            try (JMSContext own = context.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+                List<String> ids = new ArrayList<>();
+                while (ids.size() < 3) {
+                    ids.add(receive(own, WORK).getStringProperty(ID));
+                }
+                return ids;
+            }
+        });
+        new Thread(reader).start();
+
+        reader.get().forEach(id -> context.createProducer().setProperty(ID, id).send(WORK, "retry"));
+        produceIds(WORK, 3);
+
+        assertCount(3, context, WORK);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {JMSContext.SESSION_TRANSACTED, JMSContext.CLIENT_ACKNOWLEDGE})
+    void shouldKeepRetriesWithEqualIdsUntilTheirOriginalsAreAcknowledged(int mode) throws Exception {
+        produceIds(WORK, 3);
+        produceIds(OTHER, 3);
+        try (JMSContext worker = context.createContext(mode)) {
+            for (Queue queue : List.of(WORK, OTHER)) {
+                JMSConsumer consumer = worker.createConsumer(queue);
+                for (int i = 0; i < 3; i++) {
+                    assertNotNull(consumer.receive(TIMEOUT_MS));
+                }
+                consumer.close();
+            }
+            // The same session in another thread, and another session in the same thread.
+            CompletableFuture.runAsync(
+                            () -> worker.createProducer().setProperty(ID, 0).send(WORK, "retry"))
+                    .get();
+            produceIds(WORK, 2);
+            // Neither of them: a producer's repeat.
+            CompletableFuture.runAsync(() -> produceIds(WORK, 3)).get();
+            if (worker.getTransacted()) {
+                worker.commit();
+            } else {
+                worker.acknowledge();
+            }
+            produceIds(WORK, 3);
+
+            assertCount(3, context, WORK);
+        }
+    }
+
+    @Test
+    void shouldKeepARetryWithAnEqualIdOfTheLastMessageOnly() throws Exception {
+        produceIds(WORK, 2);
+        receive(context, WORK).getLongProperty(ID);
+        receive(context, WORK).getLongProperty(ID);
+
+        produceIds(WORK, 2);
+
+        assertEquals("1", receive(context, WORK).getStringProperty(ID));
+        assertCount(0, context, WORK);
+    }
+
+    @Test
+    void shouldKeepAListenersRetryWithAnEqualId() throws Exception {
+        produce(WORK, ID);
+        CountDownLatch calls = new CountDownLatch(3);
+        try (JMSContext worker = context.createContext(JMSContext.AUTO_ACKNOWLEDGE)) {
+            worker.createConsumer(WORK).setMessageListener(message -> {
+                if (calls.getCount() > 1) {
+                    produce(WORK, ID);
+                }
+                calls.countDown();
+            });
+
+            assertTrue(calls.await(TIMEOUT_MS, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    @Test
+    void shouldDropARepeatWithTheIdOfABrowsedMessage() throws Exception {
+        produce(WORK, ID);
+        Message browsed = (Message) context.createBrowser(WORK).getEnumeration().nextElement();
+
+        context.createProducer().setProperty(ID, browsed.getStringProperty(ID)).send(WORK, "repeat");
+
+        assertCount(1, context, WORK);
+    }
+
+    @Test
+    void shouldKeepTheReturnOfEachSubscriberAfterTheIdHasLeftTheWindow() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(uri())) {
+            admin.setTopicProperties("news", true, Map.of("duplicateWindow", "1"));
+        }
+        Topic news = context.createTopic("news");
+        JMSConsumer first = context.createConsumer(news);
+        JMSConsumer second = context.createConsumer(news);
+        context.createProducer()
+                .setProperty(ID, 1)
+                .send(news, "old")
+                .setProperty(ID, 2)
+                .send(news, "new");
+
+        context.createProducer().send(news, first.receive(TIMEOUT_MS)).send(news, second.receive(TIMEOUT_MS));
+
+        for (String body : List.of("new", "old", "old")) {
+            assertEquals(body, first.receiveBody(String.class, TIMEOUT_MS));
+        }
+    }
+
+    @Test
+    void shouldGiveEachForwardedMessageOnePlaceInTheWindow(@TempDir Path data) throws Exception {
+        produceIds(WORK, 3);
+        List<Message> received = List.of(receive(context, WORK), receive(context, WORK), receive(context, WORK));
+
+        try (EponaBroker central =
+                        EponaBroker.builder().dataDirectory(data).port(0).start();
+                EponaAdmin admin = EponaAdmin.connect(central.uri());
+                JMSContext remote = new EponaConnectionFactory(central.uri()).createContext()) {
+            admin.setQueueProperties("work", true, Map.of("duplicateWindow", "3"));
+            for (int round = 0; round < 2; round++) {
+                received.forEach(message -> remote.createProducer().send(WORK, message));
+            }
+            remote.createProducer().setProperty(ID, 0).send(WORK, "the producer's repeat");
+
+            assertCount(3, remote, WORK);
+        }
+    }
+
+    @Test
+    void shouldForwardAndReturnAMessageOfTheLargestSize() throws Exception {
+        for (int length = Protocol.MAX_MESSAGE_LENGTH - 100; ; length -= 8) {
+            try {
+                context.createProducer().setProperty(ID, "1").send(WORK, new byte[length]);
+                break;
+            } catch (ResourceAllocationRuntimeException e) {
+                assertEquals("EPONA-2002", e.getErrorCode());
+            }
+        }
+
+        for (int i = 0; i < 2; i++) {
+            context.createProducer().send(WORK, receive(context, WORK));
+        }
+        context.createProducer().send(new EponaQueue("next"), receive(context, WORK));
+
+        receive(context, new EponaQueue("next"));
     }
 
     @Test
@@ -172,8 +340,8 @@ class ReturnedMessageTest extends JmsTest {
         Xid xid = BranchXid.of(126, Integer.toString(length).getBytes("UTF-8"), new byte[] {1});
         try (XAJMSContext branch = new EponaXAConnectionFactory(uri()).createXAContext()) {
             branch.getXAResource().start(xid, XAResource.TMNOFLAGS);
-            branch.createProducer().send(WORK, receive(branch, WORK));
             branch.createProducer().setProperty(ID, 1).send(WORK, "repeat");
+            branch.createProducer().send(WORK, receive(branch, WORK));
             branch.getXAResource().end(xid, XAResource.TMSUCCESS);
             branch.getXAResource().prepare(xid);
         }
