@@ -242,6 +242,7 @@ final class EponaConsumer implements QueueReceiver, TopicSubscriber, ConsumerWit
                 peeked = null;
                 InboundDelivery delivery = consumer.takePeeked();
                 keepGroupOf(delivery);
+                session.onReceived(next.message());
                 session.settle(next.source(), delivery);
             }
             return isNext;

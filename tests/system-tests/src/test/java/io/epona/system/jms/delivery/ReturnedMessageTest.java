@@ -182,7 +182,8 @@ class ReturnedMessageTest extends JmsTest {
             for (Queue queue : List.of(WORK, OTHER)) {
                 JMSConsumer consumer = worker.createConsumer(queue);
                 for (int i = 0; i < 3; i++) {
-                    assertNotNull(consumer.receive(TIMEOUT_MS));
+                    assertNotNull(
+                            i == 0 ? consumer.receiveBody(String.class, TIMEOUT_MS) : consumer.receive(TIMEOUT_MS));
                 }
                 consumer.close();
             }
@@ -213,6 +214,8 @@ class ReturnedMessageTest extends JmsTest {
         produceIds(WORK, 2);
 
         assertEquals("1", receive(context, WORK).getStringProperty(ID));
+        assertCount(0, context, WORK);
+        produceIds(WORK, 2);
         assertCount(0, context, WORK);
     }
 
