@@ -24,6 +24,7 @@ import jakarta.jms.MessageProducer;
 import jakarta.jms.Session;
 import jakarta.jms.TransactionRolledBackException;
 import jakarta.jms.XASession;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -224,12 +225,14 @@ class HoldDeadlineSimulationTest extends MoveScenario {
             owner.close();
             shards.broker(0).start();
 
-            List<String> orders = listen(ORDERS);
+            // The opening waits for the former consumer, so the times count from its beginning.
+            List<List<String>> opened = new ArrayList<>();
+            Coroutine.start(Coroutine.current().process(), "listener", () -> opened.add(listen(ORDERS)));
 
             pass(PAST_DEADLINE_MS - SOON_MS);
-            assertEquals(List.of(), orders);
+            assertEquals(List.of(), opened.isEmpty() ? List.of() : opened.get(0));
             pass(2 * SOON_MS);
-            assertEquals(List.of("a:1"), orders);
+            assertEquals(List.of(List.of("a:1")), opened);
         });
     }
 
