@@ -148,7 +148,16 @@ final class MessageLifecycleModel {
 
     private void expire(ModelMessageCopy copy) {
         expiries.add(copy.source);
-        deadLetter(copy, topology.policy(copy.source.modelDestinationName).queueOf("expiryQueue"), "expired");
+        ModelDestinationName queue = expiryQueueOf(copy.source.modelDestinationName);
+        // A wildcard subscription without an expiry queue uses that of the message's topic.
+        if (queue == null && copy.source.modelDestinationName.isTopic()) {
+            queue = expiryQueueOf(copy.message().destination());
+        }
+        deadLetter(copy, queue, "expired");
+    }
+
+    private ModelDestinationName expiryQueueOf(ModelDestinationName destination) {
+        return topology.policy(destination).queueOf("expiryQueue");
     }
 
     /** @param queue null to drop it */
