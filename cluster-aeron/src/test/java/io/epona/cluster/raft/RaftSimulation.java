@@ -15,7 +15,9 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import org.agrona.UnsafeApi;
 
 /**
  * One seeded trial of a {@link SimulatedCluster}. A trial that fails writes its trace to {@code target}, and names its
@@ -198,6 +200,7 @@ final class RaftSimulation {
         Path directory = Files.isWritable(memory)
                 ? Files.createTempDirectory(memory, "epona-raft-")
                 : Files.createTempDirectory("epona-raft-");
+        seedAeron();
         SimulatedCluster cluster = new SimulatedCluster(members, electionTimeoutMs, directory, random, corrections);
         try {
             // Where a link drops datagrams, the sends of every other node fail with an error.
@@ -221,6 +224,17 @@ final class RaftSimulation {
             cluster.close();
             NodeDataDirectories.delete(directory);
         }
+    }
+
+    /**
+     * Aeron takes its session and term ids from {@link ThreadLocalRandom}, whose seed no API sets. With about one set
+     * of ids in 50, a blocking call takes another number of duty cycles, and the trial takes another course.
+     */
+    private void seedAeron() {
+        // The first use in a thread would replace the seed.
+        ThreadLocalRandom.current();
+        long offset = UnsafeApi.objectFieldOffset(Thread.class, "threadLocalRandomSeed");
+        UnsafeApi.putLong(Thread.currentThread(), offset, seed);
     }
 
     Path traceFile() {
