@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 import org.agrona.BitUtil;
 
@@ -63,6 +64,20 @@ final class AeronRecordingScanner {
             position += length;
         }
         return position;
+    }
+
+    /**
+     * A position at or before the start of the write that has made the log end where it does, and in the same file.
+     *
+     * @param from the start of a frame, before which everything is synced
+     */
+    long lastWriteStart(long from, long end) throws IOException {
+        // A write lies within one file, and a file begins with a frame.
+        long base = recording.segmentBase(end - 1);
+        // A padding frame may be longer than a whole write, since only its header is written.
+        AtomicLong dataEnd = new AtomicLong(Math.max(from, base));
+        run(dataEnd.get(), end, (data, endPosition) -> dataEnd.set(endPosition));
+        return Math.max(base, dataEnd.get() - MAX_WRITE_LENGTH);
     }
 
     /** The checksum does not cover the header, but nearly all of the header follows from the position. */

@@ -293,9 +293,8 @@ public final class RaftLogStartupRepair {
         if (end == from) {
             return;
         }
-        // A write lies within one file, and a file begins with a frame.
         long base = log.segmentBase(end - 1);
-        long start = Math.max(base, end - AeronRecordingScanner.MAX_WRITE_LENGTH);
+        long start = new AeronRecordingScanner(log).lastWriteStart(from, end);
         DurableFileOperations.rewrite(log.segment(base), start - base, end - base);
         // The kernel may have evicted an unwritten page since the scan. Only now does the cache match the disk.
         if (new AeronRecordingScanner(log).run(Math.max(from, base), end, IGNORE) != end) {

@@ -264,6 +264,25 @@ class RaftLogWriterTest {
     }
 
     @Test
+    void shouldFindTheLastWriteBeforeAPaddingFrameThatIsLongerThanAWrite() throws IOException {
+        int fileLength = 4 * AeronRecordingScanner.MAX_WRITE_LENGTH;
+        writer.close();
+        writer.open(1, 0, fileLength, 0);
+        append(SECTOR, 0);
+        byte[] padding = new byte[HEADER_LENGTH];
+        putHeader(padding, 0, end, fileLength - SECTOR, HeaderFlyweight.HDR_TYPE_PAD);
+        writer.append(new UnsafeBuffer(padding), 0, fileLength - SECTOR);
+        assertTrue(writer.beginWrite());
+
+        var layout = new AeronArchiveRecording.Layout(fileLength, fileLength, FIRST_TERM_ID, 8_192);
+        var scanner = new AeronRecordingScanner(
+                new AeronArchiveRecording(archive, 1, 0, AeronArchiveRecording.OPEN, layout, true));
+
+        assertEquals(fileLength, scanner.run(0, fileLength, (frame, at) -> {}));
+        assertEquals(0, scanner.lastWriteStart(0, fileLength));
+    }
+
+    @Test
     void shouldReportOnlyWhatIsSyncedAndAcceptMoreMeanwhile() throws IOException {
         writeUpTo(SECTOR, SECTOR, 0);
         append(SECTOR, 0);
