@@ -63,6 +63,9 @@ final class LeaderSearch {
         /** Null unless it has accepted a socket, and not yet responded. */
         private LeaderQuery query;
 
+        /** Null until its first query. */
+        private ScheduledFuture<?> timeout;
+
         Candidate(Host host, InetSocketAddress address, long dueNs) {
             this.host = host;
             this.address = address;
@@ -170,10 +173,14 @@ final class LeaderSearch {
         }
         candidate.query =
                 new LeaderQuery(link, candidate.host, candidate.address, leader -> onEnded(candidate, leader));
+        // A machine that has vanished meanwhile never closes the socket, and may return as the leader.
+        candidate.timeout =
+                loop.schedule(candidate.query::cancel, uri.option(UriOption.CONNECT_TIMEOUT_MS), TimeUnit.MILLISECONDS);
         return candidate.query;
     }
 
     private void onEnded(Candidate candidate, Optional<Leader> leader) {
+        Optional.ofNullable(candidate.timeout).ifPresent(timeout -> timeout.cancel(false));
         candidate.query = null;
         candidate.isAsked = false;
         candidate.leader = leader;

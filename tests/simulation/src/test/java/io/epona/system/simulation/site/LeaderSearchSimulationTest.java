@@ -126,6 +126,22 @@ class LeaderSearchSimulationTest {
     }
 
     @Test
+    void shouldAskAnAddressAgainThatHasNotRespondedToAQuery() {
+        SimulatedBroker frozen = world.newBroker(OTHER_CLUSTER_PORT, true);
+        frozen.start();
+        String uri = SiteWorld.address(PORT, PORT + 1, frozen.port()) + "?heartbeatMs=10000&connectTimeoutMs=500";
+        connect(new EponaConnectionFactory(uri).with(world.newRuntime(1)), 1);
+        sockets.clear();
+
+        frozen.pause(VirtualScheduler.ms(60_000));
+        cluster.pause(VirtualScheduler.ms(19_000));
+        world.pass(18_000);
+
+        assertTrue(sockets.stream().filter(frozen::serves).count() > 1, "the address is asked again");
+        assertTrue(sockets.stream().noneMatch(cluster::serves), "the connection keeps its socket");
+    }
+
+    @Test
     void shouldAskNobodyWhileTheLeaderSendsHeartbeats() {
         SimulatedBroker other = world.newBroker(OTHER_CLUSTER_PORT, true);
         other.start();
