@@ -2,6 +2,7 @@ package io.epona.broker.destination.delivery;
 
 import io.epona.broker.destination.DestinationRegistry;
 import io.epona.broker.destination.SendDestination;
+import io.epona.broker.destination.delivery.DuplicateTrail.Visit;
 import io.epona.broker.destination.policy.ShardMembership;
 import io.epona.broker.message.MessageGroupKey;
 import io.epona.broker.message.selector.MessagePropertyReader;
@@ -41,6 +42,7 @@ public final class DuplicateFilter {
     private final MessagePropertyReader routedFrom = new MessagePropertyReader(RouteResolver.ROUTED_FROM);
     private final MessagePropertyReader trails = new MessagePropertyReader(DuplicateIdProperties.TRAIL);
     private final MessagePropertyReader deadLetterOrigin = new MessagePropertyReader("JMS_Epona_OriginalDestination");
+    private final DuplicateTrail trailWriter = new DuplicateTrail();
     private final EncodedMessageCopier copier = new EncodedMessageCopier();
     /** The property that {@link #reader} reads. Nearly always, all destinations use the same. */
     private String idKey = DuplicateDetection.DEFAULT.idKey();
@@ -169,8 +171,7 @@ public final class DuplicateFilter {
                 String key = DuplicateTrail.keyOf(destination.uri() + '\n' + id);
                 // A dead letter may lack a trail, as after an import.
                 int minVisits = destination.uri().equals(message.property(deadLetterOrigin)) ? 1 : 0;
-                long visits = Math.max(minVisits, DuplicateTrail.visits(received, key)) + 1;
-                trail = DuplicateTrail.with(trail == null ? received : trail, key, visits);
+                trail = trailWriter.extend(received, trail == null ? received : trail, key, minVisits);
             }
         }
         if (trail != null) {
@@ -187,15 +188,15 @@ public final class DuplicateFilter {
         int window = destination.duplicateDetection().window();
         boolean isPersistent = message.isPersistent();
         boolean isImported = isImported(message);
-        long visits = isImported ? 1 : visitsOf(destination, id, message);
+        Visit latest = isImported ? Visit.FIRST : visitOf(destination, id, message);
+        long visits = latest.count();
         int number = destination.number();
         UUID first = hash(id);
         UUID visit = new UUID(first.getMostSignificantBits(), first.getLeastSignificantBits() + Math.max(2, visits));
-        // A later visit with an unknown id comes from a queue of the same name on another broker, or has outlasted the
-        // window. That visit is remembered in place of the id, so that a forwarder's repeats do not pass for returns.
-        // A topic cannot do that, since each of its subscribers may return the same visit.
-        boolean isByVisit = store.contains(number, visit)
-                || visits > 1 && !store.contains(number, first) && isAddressedToQueue(destination, id);
+        // A later visit with an unknown id may come from a destination of the same name on another broker. That visit
+        // is remembered in place of the id, so that a forwarder's repeats do not pass for returns.
+        boolean isByVisit = !latest.isLocalReturn()
+                && (store.contains(number, visit) || visits > 1 && !store.contains(number, first));
         boolean isNew = store.add(number, isByVisit ? visit : first, isPersistent, window, effects);
         boolean isKept = isNew || isImported || visits > 1 && !isByVisit;
         if (!isKept) {
@@ -205,21 +206,16 @@ public final class DuplicateFilter {
         return isKept;
     }
 
-    /** For the message that {@link #visitsOf} has parsed. */
-    private boolean isAddressedToQueue(SendDestination destination, String id) {
-        return parsed.property(routedFrom) == null ? destination.isQueue() : id.startsWith("queue:");
-    }
-
     /** How often a message has been sent to its address with its id, this time included. */
-    private long visitsOf(SendDestination destination, String id, StoredMessage message) {
+    private Visit visitOf(SendDestination destination, String id, StoredMessage message) {
         parser.parse(message, parsed);
         String trail = parsed.property(trails);
         if (!DuplicateTrail.hasReturn(trail)) {
-            return 1;
+            return Visit.FIRST;
         }
         // The id of a routed copy starts with the address.
         boolean isRouted = parsed.property(routedFrom) != null;
-        return DuplicateTrail.visits(trail, DuplicateTrail.keyOf(isRouted ? id : destination.uri() + '\n' + id));
+        return DuplicateTrail.latest(trail, DuplicateTrail.keyOf(isRouted ? id : destination.uri() + '\n' + id));
     }
 
     /** Called before a send with its routed copies, or a transaction, is published. */

@@ -410,6 +410,37 @@ class ReturnedMessageTest extends JmsTest {
         }
     }
 
+    @Test
+    void shouldDropTheRepeatOfAForwarderToATopicOfTheSameNameOnAnotherBroker(@TempDir Path data) throws Exception {
+        Topic news = context.createTopic("news");
+        JMSConsumer forwarder = context.createConsumer(news);
+        context.createProducer().setProperty(ID, 1).send(news, "forwarded");
+        Message received = forwarder.receive(TIMEOUT_MS);
+
+        try (EponaBroker central =
+                        EponaBroker.builder().dataDirectory(data).port(0).start();
+                JMSContext remote = new EponaConnectionFactory(central.uri()).createContext()) {
+            JMSConsumer subscriber = remote.createConsumer(news);
+            remote.createProducer().send(news, received).send(news, received).send(news, "last");
+
+            assertEquals("forwarded", subscriber.receiveBody(String.class, TIMEOUT_MS));
+            assertEquals("last", subscriber.receiveBody(String.class, TIMEOUT_MS));
+        }
+    }
+
+    @Test
+    void shouldKeepTwoReturnsToAQueueAfterTheIdHasLeftTheWindow() throws Exception {
+        try (EponaAdmin admin = EponaAdmin.connect(uri())) {
+            admin.setQueueProperties("work", true, Map.of("duplicateWindow", "1"));
+        }
+        produceIds(WORK, 2);
+        Message oldest = receive(context, WORK);
+
+        context.createProducer().send(WORK, oldest).send(WORK, oldest);
+
+        assertCount(3, context, WORK);
+    }
+
     @ParameterizedTest
     @CsvSource({"14,15", "15,16", "16,16"})
     void shouldRememberTheLastSixteenDestinations(int hops, int entries) throws Exception {
