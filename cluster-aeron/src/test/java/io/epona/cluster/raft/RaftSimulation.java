@@ -15,8 +15,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
+import org.agrona.BitUtil;
 import org.agrona.UnsafeApi;
 
 /**
@@ -227,12 +227,12 @@ final class RaftSimulation {
     }
 
     /**
-     * Aeron takes its session and term ids from {@link ThreadLocalRandom}, whose seed no API sets. With about one set
-     * of ids in 50, a blocking call takes another number of duty cycles, and the trial takes another course.
+     * Aeron draws its session and term ids from the thread's generator, whose seed no API sets. With about one set of
+     * ids in 50, a blocking call takes another number of duty cycles, and the trial takes another course.
      */
     private void seedAeron() {
-        // The first use in a thread would replace the seed.
-        ThreadLocalRandom.current();
+        // A thread's first draw would replace the seed.
+        BitUtil.generateRandomisedId();
         long offset = UnsafeApi.objectFieldOffset(Thread.class, "threadLocalRandomSeed");
         UnsafeApi.putLong(Thread.currentThread(), offset, seed);
     }
