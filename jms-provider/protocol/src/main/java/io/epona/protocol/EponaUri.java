@@ -278,8 +278,8 @@ public record EponaUri(
         if (CREDENTIALS.contains(key.toLowerCase(Locale.ROOT))) {
             return noCredentials("option " + key);
         }
-        String nearest = UriOption.nearest(key);
-        return new IllegalArgumentException("unknown option: option=" + key + " nearest=" + nearest);
+        return new IllegalArgumentException(ForeignUriOptions.errorFor(key)
+                .orElseGet(() -> "unknown option: option=" + key + " nearest=" + UriOption.nearest(key)));
     }
 
     /** This URI with the hosts of another. It never gives up TLS, and keeps its own TLS settings if it has any. */

@@ -1,5 +1,6 @@
 package io.epona.protocol;
 
+import io.epona.protocol.text.QuantityUnit;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -34,25 +35,19 @@ public enum UriOption {
     /** Whether a commit on several shards returns without waiting for any but its coordinator. */
     EARLY_SHARD_COMMITS(
             "earlyShardCommits",
-            0,
-            0,
-            1,
-            "1: a local commit on several shards returns once it is decided, perhaps before all of them show it"),
+            false,
+            "`true`: a local commit on several shards returns once it is decided, perhaps before all of them show it"),
     /** Whether {@code XAResource.end} returns without waiting for the broker. */
     EARLY_BRANCH_ENDS(
             "earlyBranchEnds",
-            0,
-            0,
-            1,
-            "1: `XAResource.end` does not wait for the broker, and `prepare` or `commit` reports a rollback"
+            false,
+            "`true`: `XAResource.end` does not wait for the broker, and `prepare` or `commit` reports a rollback"
                     + " instead"),
     /** Whether {@code XAResource.start} returns without waiting for the broker. */
     EARLY_BRANCH_STARTS(
             "earlyBranchStarts",
-            0,
-            0,
-            1,
-            "1: `XAResource.start` does not wait for the broker, and `prepare` or `commit` reports a rollback"
+            false,
+            "`true`: `XAResource.start` does not wait for the broker, and `prepare` or `commit` reports a rollback"
                     + " instead"),
     /** Heartbeat interval. */
     HEARTBEAT_MS("heartbeatMs", 10_000, 100, 600_000, "idle time after which a heartbeat is sent"),
@@ -70,10 +65,8 @@ public enum UriOption {
     /** Whether opening a durable subscription with another definition replaces it, as JMS prescribes. */
     REPLACE_SUBSCRIPTIONS(
             "replaceSubscriptions",
-            1,
-            0,
-            1,
-            "0: opening a durable subscription with another topic, selector or `noLocal` fails, instead of deleting its"
+            true,
+            "`false`: opening a durable subscription with another topic, selector or `noLocal` fails, instead of deleting its"
                     + " messages"),
     /** Longest time to wait for the response of a connected broker. */
     REQUEST_TIMEOUT_MS(
@@ -81,10 +74,8 @@ public enum UriOption {
     /** Whether the resume timeout fails only the calls, and not the connection. */
     RESUME_FOREVER(
             "resumeForever",
-            1,
-            0,
-            1,
-            "0: the connection [fails for good](#replacing-failover) after `resumeTimeoutMs`, instead of only its calls"),
+            true,
+            "`false`: the connection [fails for good](#replacing-failover) after `resumeTimeoutMs`, instead of only its calls"),
     /** Longest time that calls wait for a reconnect. */
     RESUME_TIMEOUT_MS(
             "resumeTimeoutMs",
@@ -98,17 +89,13 @@ public enum UriOption {
     /** Whether the client uses all shards. */
     SHARD_ROUTING(
             "shardRouting",
-            1,
-            0,
-            1,
-            "0: use only the [shard](../concepts/shards.md#clients-that-cannot-route) that the URI names"),
+            true,
+            "`false`: use only the [shard](../concepts/shards.md#clients-that-cannot-route) that the URI names"),
     /** Whether temporary destinations are created on another shard while shard 0 is unreachable. */
     TEMPORARY_FAILOVER(
             "temporaryFailover",
-            0,
-            0,
-            1,
-            "1: create temporary destinations on another shard while shard 0 is [down](../concepts/shards.md#when-a-shard-is-down)"),
+            false,
+            "`true`: create temporary destinations on another shard while shard 0 is [down](../concepts/shards.md#when-a-shard-is-down)"),
     /** How much of a transaction is buffered for a resend after a reconnect. */
     TRANSACTION_REPLAY_BYTES(
             "transactionReplayBytes",
@@ -126,25 +113,32 @@ public enum UriOption {
     /** Whether {@code acknowledge} returns without waiting for the broker. */
     ASYNC_ACKNOWLEDGE(
             "asyncAcknowledge",
-            0,
-            0,
-            1,
-            "1: `acknowledge` [does not wait](jms-extensions.md#asynchronous-acknowledgement) for the broker"),
+            false,
+            "`true`: `acknowledge` [does not wait](jms-extensions.md#asynchronous-acknowledgement) for the broker"),
     /** Whether the exception listener also gets the errors that leave the connection usable. */
     REPORT_WARNINGS(
             "reportWarnings",
-            0,
-            0,
-            1,
-            "1: the `ExceptionListener` also gets [warnings](jms-extensions.md#warnings), which leave the connection usable");
+            false,
+            "`true`: the `ExceptionListener` also gets [warnings](jms-extensions.md#warnings), which leave the connection usable");
 
     private final String key;
     private final int defaultValue;
     private final int min;
     private final int max;
     private final String meaning;
+    private final boolean isFlag;
+
+    /** An option that is on or off. Its value is 1 or 0, and may also be written so. */
+    UriOption(String key, boolean isOnByDefault, String meaning) {
+        this(key, isOnByDefault ? 1 : 0, 0, 1, meaning, true);
+    }
 
     UriOption(String key, int defaultValue, int min, int max, String meaning) {
+        this(key, defaultValue, min, max, meaning, false);
+    }
+
+    UriOption(String key, int defaultValue, int min, int max, String meaning, boolean isFlag) {
+        this.isFlag = isFlag;
         this.key = key;
         this.defaultValue = defaultValue;
         this.min = min;
@@ -162,9 +156,14 @@ public enum UriOption {
         return defaultValue;
     }
 
-    /** The lowest and the highest value allowed, as text. */
+    /** The default value, as the manual shows it. */
+    String defaultText() {
+        return isFlag ? Boolean.toString(defaultValue == 1) : Integer.toString(defaultValue);
+    }
+
+    /** The values that are allowed, as text. */
     public String range() {
-        return min + ".." + max;
+        return isFlag ? "true, false" : min + ".." + max;
     }
 
     /** The description of the option, with its unit. */
@@ -205,7 +204,7 @@ public enum UriOption {
 
     int parse(String text) {
         try {
-            int value = Integer.parseInt(text);
+            int value = Integer.parseInt(toPlain(text));
             if (value >= min && value <= max) {
                 return value;
             }
@@ -215,7 +214,22 @@ public enum UriOption {
         throw new IllegalArgumentException(invalidValue(text));
     }
 
+    private String toPlain(String text) {
+        if (isFlag && (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false"))) {
+            return Boolean.parseBoolean(text) ? "1" : "0";
+        }
+        return unit().toPlain(text);
+    }
+
+    /** The name of an option ends in its unit. */
+    private QuantityUnit unit() {
+        if (key.endsWith("Ms")) {
+            return QuantityUnit.MILLISECONDS;
+        }
+        return key.endsWith("Bytes") ? QuantityUnit.BYTES : QuantityUnit.NONE;
+    }
+
     private String invalidValue(String text) {
-        return "option value not allowed: option=" + key + " value=" + text + " allowed=" + range();
+        return "option value not allowed: option=" + key + " value=" + text + " allowed=" + range() + unit().hint(text);
     }
 }

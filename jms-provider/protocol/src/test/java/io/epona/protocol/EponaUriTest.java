@@ -46,6 +46,24 @@ class EponaUriTest {
         assertEquals(10_000, uri.option(UriOption.HEARTBEAT_MS));
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "ASYNC_ACKNOWLEDGE, true, 1",
+        "ASYNC_ACKNOWLEDGE, TRUE, 1",
+        "ASYNC_ACKNOWLEDGE, 1, 1",
+        "RESUME_FOREVER, false, 0",
+        "RESUME_FOREVER, 0, 0",
+        "RESUME_TIMEOUT_MS, 2m, 120000",
+        "CONNECT_TIMEOUT_MS, 1.5s, 1500",
+        "HEARTBEAT_MS, 250ms, 250",
+        "PREFETCH_BYTES, 4MB, 4194304",
+        "CONSUMER_PRIORITY, -5, -5",
+    })
+    void shouldReadValuesAsSettingsDo(UriOption option, String text, int value) {
+        assertEquals(
+                value, EponaUri.parse("epona://a?" + option.key() + "=" + text).option(option));
+    }
+
     @Test
     void shouldReadTheNameOfABrokerInThisJvm() {
         EponaUri uri = EponaUri.parse("vm://orders?prefetchMessages=1");
@@ -113,6 +131,15 @@ class EponaUriTest {
         "epona://a?heartbeatMs=99, allowed=100..600000",
         "epona://a?heartbeatMs=600001, allowed=100..600000",
         "epona://a?heartbeatMs=soon, value=soon",
+        "epona://a?heartbeatMs=1M, 'units=ms,s,m,h,d'",
+        "epona://a?heartbeatMs=601s, value=601s allowed=100..600000",
+        "epona://a?sendTimeoutMs=25d, value=25d",
+        "epona://a?prefetchBytes=1s, 'units=B,KB'",
+        "epona://a?prefetchMessages=true, value=true",
+        "epona://a?prefetchMessages=1k, value=1k",
+        "epona://a?shardRouting=yes, 'allowed=true, false'",
+        "epona://a?shardRouting=2, 'allowed=true, false'",
+        "epona://a?jms.prefetchPolicy.queuePrefetch=1, prefetchMessages",
     })
     void shouldDescribeTheError(String uri, String named) {
         IllegalArgumentException e = assertThrows(IllegalArgumentException.class, () -> EponaUri.parse(uri));
@@ -177,10 +204,11 @@ class EponaUriTest {
         }
         for (UriOption option : UriOption.values()) {
             rows.add(String.format(
-                    "| `%s` | %d | %s | %s |", option.key(), option.defaultValue(), option.range(), option.meaning()));
+                    "| `%s` | %s | %s | %s |", option.key(), option.defaultText(), option.range(), option.meaning()));
         }
         Collections.sort(rows);
-        GeneratedManual.updateRows(manual, line -> line.matches("\\| `\\w+` \\| (none|-?\\d+) \\|.*\\|.*\\|"), rows);
+        GeneratedManual.updateRows(
+                manual, line -> line.matches("\\| `\\w+` \\| (none|true|false|-?\\d+) \\|.*\\|.*\\|"), rows);
 
         rows.removeAll(Files.readAllLines(manual));
 
