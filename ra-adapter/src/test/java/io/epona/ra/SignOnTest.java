@@ -3,6 +3,7 @@ package io.epona.ra;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.epona.broker.EponaBroker;
 import io.epona.broker.users.User;
@@ -80,6 +81,17 @@ class SignOnTest {
         connection.destroy();
         assertThrows(
                 SecurityException.class, () -> factory.createManagedConnection(subject("bob", "wrong"), SignOn.NONE));
+    }
+
+    @Test
+    void shouldRepeatARejectionWithoutAskingTheBroker() throws Exception {
+        ServerConnectionFactory factory = server.pool();
+        assertThrows(JMSSecurityException.class, () -> factory.createConnection("bob", "stale"));
+
+        String repeated = assertThrows(JMSSecurityException.class, () -> factory.createConnection("bob", "stale"))
+                .getMessage();
+
+        assertTrue(repeated.contains("not tried again"), repeated);
     }
 
     @Test

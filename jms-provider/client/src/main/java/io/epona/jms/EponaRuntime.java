@@ -1,6 +1,7 @@
 package io.epona.jms;
 
 import io.epona.jms.facade.ConnectionGroup;
+import io.epona.jms.link.RejectedLogins;
 import io.epona.jms.link.SharedClientResources;
 import io.epona.jms.session.ClientPlatform;
 import jakarta.jms.JMSException;
@@ -23,6 +24,7 @@ import jakarta.jms.JMSException;
  */
 public final class EponaRuntime implements AutoCloseable {
     private final ConnectionGroup connections;
+    private final RejectedLogins rejections;
 
     /** Creates a separate runtime. */
     public EponaRuntime() {
@@ -31,6 +33,11 @@ public final class EponaRuntime implements AutoCloseable {
 
     EponaRuntime(SharedClientResources client) {
         this.connections = new ConnectionGroup(client);
+        this.rejections = client.rejections();
+    }
+
+    RejectedLogins rejections() {
+        return rejections;
     }
 
     ConnectionGroup connections() {

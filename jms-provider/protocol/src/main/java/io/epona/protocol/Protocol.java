@@ -217,6 +217,9 @@ public final class Protocol {
     public static final int MAX_USER_LENGTH = 255;
     /** How long a connection may take from being accepted to its {@code Hello}. */
     public static final long HANDSHAKE_TIMEOUT_MS = 10_000;
+
+    /** The longest time for which a broker delays the rejection of a login. */
+    public static final long MAX_LOGIN_DELAY_MS = 3_200;
     /** Every broker remembers a lost producer for at least this long: the default resume timeout, with a margin. */
     public static final long MIN_PRODUCER_RETENTION_MS = 120_000;
 

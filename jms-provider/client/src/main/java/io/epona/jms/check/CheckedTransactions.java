@@ -58,7 +58,7 @@ public final class CheckedTransactions implements AutoCloseable {
      * @param checker null for a process that only sends; another process of the group must then have one
      */
     public static CheckedTransactions open(CheckSettings settings, TransactionChecker checker) throws JMSException {
-        BrokerUriAndCredentials target = new BrokerUriAndCredentials(
+        BrokerUriAndCredentials target = BrokerUriAndCredentials.withoutFactory(
                 EponaUri.parse(settings.uri()), Credentials.of(settings.userName(), settings.password()));
         ShardedConnection link = new ShardedConnection(
                 target,

@@ -56,6 +56,12 @@ final class BrokerAddressRotation {
         remainingHosts = Math.max(1, hosts.size());
     }
 
+    /** Skips the remaining addresses. */
+    void endRound() {
+        remainingHosts = 0;
+        addresses.clear();
+    }
+
     boolean isRoundOver() {
         return remainingHosts == 0 && addresses.isEmpty();
     }

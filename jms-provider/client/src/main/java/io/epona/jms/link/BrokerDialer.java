@@ -47,6 +47,9 @@ final class BrokerDialer {
     /** The least silence for which the client leaves a broker that has accepted its socket. */
     private static final long SILENCE_MS = 1_000 + LATE_MS;
 
+    /** The least time for a verdict on a login. A client that left sooner would never learn of a rejection. */
+    private static final long VERDICT_MS = Protocol.MAX_LOGIN_DELAY_MS + 1_000;
+
     private final SharedClientEventLoop.Lease lease;
     private final ClientLoop loop;
     private final ClientPlatform platform;
@@ -70,7 +73,7 @@ final class BrokerDialer {
     /** The error code for this round: that of a rejection, which retrying may not fix, if there was one. */
     private ErrorCode code = ErrorCode.CONNECT_FAILED;
 
-    /** Whether an attempt of this round failed because of a rejection by the broker or of its certificate. */
+    /** Whether an attempt of this round was rejected, has rejected a certificate, or has used up the only login. */
     private boolean isRejected;
     /**
      * Whether a socket was ever accepted and then closed silently, as by a load balancer that has picked a follower.
@@ -82,6 +85,10 @@ final class BrokerDialer {
     private boolean isPeerSlow;
     /** Incremented when an attempt ends, so that callbacks of earlier attempts are ignored. */
     private int attempt;
+    /** The attempt that has produced the latest link. */
+    private int linkAttempt;
+    /** Whether the current attempt has sent its secret, and the broker has neither accepted nor rejected that. */
+    private boolean isAwaitingVerdict;
 
     private String target = "";
     private Host host;
@@ -108,7 +115,7 @@ final class BrokerDialer {
 
     /**
      * @param onConnected creates the listener for a connected link
-     * @param onAbandoned closes the link of an attempt that is given up for a leader at another address
+     * @param onAbandoned closes the link of an attempt that is given up
      * @param onRoundFailed receives the addresses that were tried, and why each failed
      */
     BrokerDialer(
@@ -178,7 +185,8 @@ final class BrokerDialer {
         if (brokerAddressRotation.areSeveral()) {
             long startNs = loop.nowNs();
             Optional<Leader> known = lease.leaders().get(uri.hosts());
-            Predicate<Leader> isBetter = leader -> !triedLeaders.contains(leader)
+            Predicate<Leader> isBetter = leader -> !isAwaitingVerdict
+                    && !triedLeaders.contains(leader)
                     && (awaitsAccept.getAsBoolean()
                             || known.filter(leader::succeeds).isPresent()
                             || loop.nowNs() - startNs >= TimeUnit.MILLISECONDS.toNanos(SILENCE_MS));
@@ -250,6 +258,42 @@ final class BrokerDialer {
         }
     }
 
+    /** Whether the latest link belongs to the current attempt, and not to one that has timed out. */
+    boolean isLinkCurrent() {
+        return linkAttempt == attempt;
+    }
+
+    /**
+     * Stays with the current attempt, which sends its secret now. The broker's silence may be the delay of a rejection,
+     * and each further address would count as another failed login.
+     *
+     * @param mayRepeat whether the other addresses are tried if no verdict arrives
+     */
+    void awaitVerdict(boolean mayRepeat) {
+        isAwaitingVerdict = true;
+        cancelTimer();
+        long waitMs = Math.max(timeoutMs, VERDICT_MS);
+        timer = loop.schedule(() -> onNoVerdict(mayRepeat, waitMs), waitMs, TimeUnit.MILLISECONDS);
+    }
+
+    private void onNoVerdict(boolean mayRepeat, long waitedMs) {
+        isPeerSlow = true;
+        endTicket(DialLimiter.Outcome.TIMED_OUT);
+        onAbandoned.run();
+        if (!mayRepeat) {
+            isRejected = true;
+            isOnSharedSocket = false;
+            brokerAddressRotation.endRound();
+        }
+        failed(attempt, unreachable("no response to the login: waitedMs=" + waitedMs), false);
+    }
+
+    /** The broker has accepted the login, and the attempt goes on. */
+    void onVerdict() {
+        isAwaitingVerdict = false;
+        restartTimer();
+    }
+
     /** Ends the current attempt, which has reached a broker. */
     void onSucceeded() {
         endTicket(DialLimiter.Outcome.CONNECTED);
@@ -260,6 +304,7 @@ final class BrokerDialer {
     void stop() {
         attempt++;
         isAccepted = false;
+        isAwaitingVerdict = false;
         cancelTimer();
         endTicket(DialLimiter.Outcome.FAILED);
         if (watch != null) {
@@ -299,8 +344,16 @@ final class BrokerDialer {
         return (mayReachCluster() || brokerAddressRotation.isNameUnknown()) && !isRejected;
     }
 
+    /** The error for a first connection whose last round has failed. */
+    ErrorCodeAndText explain(ErrorCodeAndText tried) {
+        // A rejection names its own remedy.
+        boolean needsAdvice = tried.code() == ErrorCode.CONNECT_FAILED && uri.vmName() == null;
+        String advice = needsAdvice ? "; " + advice() : "";
+        return new ErrorCodeAndText(tried.code(), "no broker could be reached: tried=" + tried.text() + advice);
+    }
+
     /** The remedy for a round in which no broker has responded. */
-    String advice() {
+    private String advice() {
         if (brokerAddressRotation.isNameUnknown()) {
             return "the host name does not resolve, so check the URI and the name server";
         }
@@ -521,6 +574,10 @@ final class BrokerDialer {
     }
 
     private FrameListener connected(int current, FrameLink link) {
-        return current == attempt ? onConnected.apply(link) : DiscardingFrameListener.closing(link);
+        if (current != attempt) {
+            return DiscardingFrameListener.closing(link);
+        }
+        linkAttempt = current;
+        return onConnected.apply(link);
     }
 }

@@ -8,19 +8,44 @@ import io.epona.protocol.EponaUri;
  * @param entryAddress that of the application's URI, which may have led to this shard; null for a broker in this JVM
  */
 public record BrokerUriAndCredentials(
-        EponaUri uri, Credentials credentials, DeploymentMemory memory, String entryAddress) {
-    public BrokerUriAndCredentials(EponaUri uri, Credentials credentials, DeploymentMemory memory) {
-        this(uri, credentials, memory, uri.address());
+        EponaUri uri,
+        Credentials credentials,
+        DeploymentMemory memory,
+        RejectedLogins rejections,
+        String entryAddress) {
+    public BrokerUriAndCredentials(
+            EponaUri uri, Credentials credentials, DeploymentMemory memory, RejectedLogins rejections) {
+        this(uri, credentials, memory, rejections, uri.address());
     }
 
     /** For a connection that has no predecessors. */
     public BrokerUriAndCredentials(EponaUri uri, Credentials credentials) {
-        this(uri, credentials, new DeploymentMemory());
+        this(uri, credentials, new DeploymentMemory(), new RejectedLogins());
     }
 
-    /** The same options and login for another broker, which need not be a shard yet. */
+    /**
+     * For an API that connects without a factory, and so remembers rejections in the default runtime. A broker in this
+     * JVM does not delay them, and its HTTP port must see each one.
+     */
+    public static BrokerUriAndCredentials withoutFactory(EponaUri uri, Credentials credentials) {
+        return uri.vmName() == null
+                ? new BrokerUriAndCredentials(
+                        uri, credentials, new DeploymentMemory(), SharedClientResources.SHARED.rejections())
+                : new BrokerUriAndCredentials(uri, credentials);
+    }
+
+    /** The same options and login for another shard. */
     public BrokerUriAndCredentials at(String address) {
+        return at(address, rejections);
+    }
+
+    /** The same for a broker that need not be a shard yet, and so may have other users. */
+    public BrokerUriAndCredentials atAnyBroker(String address) {
+        return at(address, new RejectedLogins());
+    }
+
+    private BrokerUriAndCredentials at(String address, RejectedLogins known) {
         return new BrokerUriAndCredentials(
-                uri.withHostsOf(EponaUri.parse(address)), credentials, new DeploymentMemory(), entryAddress);
+                uri.withHostsOf(EponaUri.parse(address)), credentials, new DeploymentMemory(), known, entryAddress);
     }
 }

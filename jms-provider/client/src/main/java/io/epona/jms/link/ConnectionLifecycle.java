@@ -9,13 +9,11 @@ import io.epona.logging.AsyncLogger;
 import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.UriOption;
 import io.epona.protocol.loop.ClientLoop;
 import io.epona.protocol.loop.FailureScope;
 import io.epona.protocol.shard.ShardPromotion;
-import io.epona.protocol.shard.ShardSets;
 import io.epona.protocol.transport.FrameLink;
 import io.epona.protocol.transport.FrameListener;
 import io.epona.protocol.transport.FrameSessions;
@@ -32,6 +30,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     private final EponaUri uri;
     private final LoginMethod login;
+    private final LoginAttempts attempts;
     private final SiteTracker site;
     private final CutTokens cutTokens;
     private final DeploymentMemory memory;
@@ -87,6 +86,7 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         identity = ConnectionIdentity.of(uri, random);
         initialBackoff = new ReconnectBackoff(random);
         login = new LoginMethod(target, lease);
+        attempts = new LoginAttempts(target, login, lease.loop());
         site = new SiteTracker(lease.epochs(), target.entryAddress(), shards, this::leaveSite);
         cutTokens = lease.cutTokens();
         this.memory = target.memory();
@@ -134,7 +134,10 @@ final class ConnectionLifecycle implements FrameReader.Owner {
 
     /** Connects the first socket. */
     void connect(CompletableFuture<Void> outcome) {
-        if (beginWait(outcome)) {
+        ErrorCodeAndText rejection = attempts.knownRejection();
+        if (rejection != null) {
+            fail(outcome, login.withAdvice(rejection));
+        } else if (beginWait(outcome)) {
             startDialing();
         }
     }
@@ -194,15 +197,30 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         reader = connected;
         Runnable onAuthenticated = () -> {
             if (reader == connected) {
+                attempts.end();
+                dialer.onVerdict();
                 onReachable();
             }
         };
         if (login.isAnonymous()) {
             onReachable();
         } else {
-            connected.authenticate(login.newHandshake(identity.connectionId(), onAuthenticated));
+            connected.authenticate(login.newHandshake(identity.connectionId(), this::admit, onAuthenticated));
         }
         return connected;
+    }
+
+    private boolean admit(FrameReader from, String secret) {
+        if (from != reader || !dialer.isLinkCurrent()) {
+            return false;
+        }
+        ErrorCodeAndText rejection = attempts.begin(secret, state == ConnectionState.LOST);
+        if (rejection == null) {
+            dialer.awaitVerdict(state == ConnectionState.LOST);
+        } else {
+            from.end(rejection);
+        }
+        return rejection == null;
     }
 
     /** The broker has accepted the link and authenticated the user, if there is one. */
@@ -399,15 +417,20 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     private void onHandshakeFailed(ErrorCodeAndText reason) {
-        if (isFinal(reason)) {
+        if (isFinal(reason) || attempts.mayHaveCounted(reason)) {
+            attempts.onFailed(reason);
             dialer.stop();
             moveTo(ConnectionState.NEW);
-            fail(waiting, new ErrorCodeAndText(reason.code(), reason.text() + login.adviceFor(reason.code())));
+            fail(waiting, login.withAdvice(reason));
         } else {
-            if (state == ConnectionState.GREETING) {
-                moveTo(ConnectionState.DIALING);
-            }
+            moveBackToDialing();
             dialer.fail(reason);
+        }
+    }
+
+    private void moveBackToDialing() {
+        if (state == ConnectionState.GREETING) {
+            moveTo(ConnectionState.DIALING);
         }
     }
 
@@ -425,9 +448,8 @@ final class ConnectionLifecycle implements FrameReader.Owner {
     }
 
     private void onLostAgain(boolean wasWelcomed, ErrorCodeAndText reason) {
-        // The token file may be late in being renewed.
-        boolean awaitsToken = reason.code() == ErrorCode.AUTHENTICATION_FAILED && login.usesTokenFile();
-        if (isFinal(reason) && !awaitsToken && (wasWelcomed || !awaitsUser(reason.code()))) {
+        if (isFinal(reason) && !login.isWorthRepeating(reason.code(), wasWelcomed, shards)) {
+            attempts.onFailed(reason);
             fail(reason);
         } else if (wasWelcomed) {
             shards.onAttemptEnded(false);
@@ -436,17 +458,6 @@ final class ConnectionLifecycle implements FrameReader.Owner {
         } else {
             dialer.fail(reason);
         }
-    }
-
-    /**
-     * A shard without destinations that rejects the login counts as down, until it has the same users as the others. A
-     * directory's password is not tried again, since that could lock the account.
-     */
-    private boolean awaitsUser(ErrorCode code) {
-        return (code == ErrorCode.AUTHENTICATION_FAILED || code == ErrorCode.AUTHENTICATION_REQUIRED)
-                && login.mechanism() != LoginMechanism.LDAP
-                && shards.map() != null
-                && !ShardSets.contains(shards.map().shardsWithSlots(), shards.shard());
     }
 
     private void onRoundFailed(ErrorCodeAndText reason) {
@@ -460,23 +471,17 @@ final class ConnectionLifecycle implements FrameReader.Owner {
             reconnects.onRoundFailed(reason.text());
         } else if (dialer.isWorthRetrying() && loop.nowNs() - firstDeadlineNs < 0) {
             // A cluster may be in the middle of a leader election.
-            if (state == ConnectionState.GREETING) {
-                moveTo(ConnectionState.DIALING);
-            }
+            moveBackToDialing();
             dialer.startRoundAfter(initialBackoff.nextDelayMs());
         } else {
             moveTo(ConnectionState.NEW);
-            // A rejection names its own remedy.
-            boolean needsAdvice = reason.code() == ErrorCode.CONNECT_FAILED && uri.vmName() == null;
-            String advice = needsAdvice ? "; " + dialer.advice() : "";
-            fail(
-                    waiting,
-                    new ErrorCodeAndText(reason.code(), "no broker could be reached: tried=" + reason.text() + advice));
+            fail(waiting, dialer.explain(reason));
         }
     }
 
     /** Closes a link whose handshake did not complete in time. */
     private void dropUnwelcomed() {
+        attempts.end();
         if (reader != null) {
             FrameReader dropped = reader;
             reader = null;

@@ -25,6 +25,7 @@ final class DirectoryHandshake implements LoginHandshake {
     private final String tokenFile;
     private final EventLoop loop;
     private final ClientPlatform platform;
+    private final Gate gate;
     private final Runnable onDone;
 
     /**
@@ -37,7 +38,9 @@ final class DirectoryHandshake implements LoginHandshake {
             String tokenFile,
             EventLoop loop,
             ClientPlatform platform,
+            Gate gate,
             Runnable onDone) {
+        this.gate = gate;
         this.request = request;
         this.credentials = credentials;
         this.tokenFile = tokenFile;
@@ -80,9 +83,11 @@ final class DirectoryHandshake implements LoginHandshake {
     }
 
     /** A token can be longer than a handshake frame, so the secret travels in parts. An empty one ends it. */
-    private static void send(FrameReader reader, String secret) {
+    private void send(FrameReader reader, String secret) {
         if (secret.length() > DirectoryLoginRequest.MAX_SECRET_LENGTH) {
             reader.end(failure("password or token too long: limit=" + DirectoryLoginRequest.MAX_SECRET_LENGTH));
+            return;
+        } else if (!gate.admit(reader, secret)) {
             return;
         }
         int start = 0;

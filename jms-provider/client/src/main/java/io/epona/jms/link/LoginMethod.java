@@ -1,12 +1,15 @@
 package io.epona.jms.link;
 
 import io.epona.jms.session.ClientPlatform;
+import io.epona.jms.session.ErrorCodeAndText;
+import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.DirectoryLoginRequest;
 import io.epona.protocol.EponaUri;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.LoginMechanism;
 import io.epona.protocol.UriText;
 import io.epona.protocol.loop.ClientLoop;
+import io.epona.protocol.shard.ShardSets;
 import java.util.UUID;
 
 /** Chooses how a connection authenticates, from its URI and credentials. */
@@ -39,16 +42,48 @@ final class LoginMethod {
         return usesTokenFile() ? LoginMechanism.OIDC : uri.loginMechanism();
     }
 
-    LoginHandshake newHandshake(UUID connectionId, Runnable onDone) {
+    LoginHandshake newHandshake(UUID connectionId, LoginHandshake.Gate gate, Runnable onDone) {
         LoginMechanism mechanism = mechanism();
         if (mechanism == LoginMechanism.SCRAM) {
-            return new ScramHandshake(credentials, loop, platform, onDone);
+            return new ScramHandshake(credentials, loop, platform, gate, onDone);
         }
         DirectoryLoginRequest request = new DirectoryLoginRequest(mechanism, connectionId, credentials.user());
-        return new DirectoryHandshake(request, credentials, uri.text(UriText.TOKEN_FILE), loop, platform, onDone);
+        String tokenFile = uri.text(UriText.TOKEN_FILE);
+        return new DirectoryHandshake(request, credentials, tokenFile, loop, platform, gate, onDone);
     }
 
-    String adviceFor(ErrorCode code) {
+    /** Whether a directory may lock the account after a few wrong attempts. */
+    boolean canLockAccount() {
+        return mechanism() == LoginMechanism.LDAP;
+    }
+
+    /**
+     * Whether a reconnect goes on after this rejection. A token file may be late in being renewed. A shard without
+     * destinations that rejects the login counts as down, until it has the same users as the others.
+     */
+    boolean isWorthRepeating(ErrorCode code, boolean wasWelcomed, ShardListener shards) {
+        if (code == ErrorCode.AUTHENTICATION_FAILED && usesTokenFile()) {
+            return true;
+        }
+        return (code == ErrorCode.AUTHENTICATION_FAILED || code == ErrorCode.AUTHENTICATION_REQUIRED)
+                && !wasWelcomed
+                && !canLockAccount()
+                && shards.map() != null
+                && !ShardSets.contains(shards.map().shardsWithSlots(), shards.shard());
+    }
+
+    /** The error for a first connection that makes no further attempt after this end of its link. */
+    ErrorCodeAndText withAdvice(ErrorCodeAndText reason) {
+        if (ConnectionEnding.of(reason.code()) == ConnectionEnding.RESUMABLE) {
+            return new ErrorCodeAndText(
+                    ErrorCode.CONNECT_FAILED,
+                    "login was cut off, and repeating it could lock the account: broker=" + uri.address() + " cause="
+                            + reason.text());
+        }
+        return new ErrorCodeAndText(reason.code(), reason.text() + adviceFor(reason.code()));
+    }
+
+    private String adviceFor(ErrorCode code) {
         if (code == ErrorCode.MALFORMED_FRAME && mechanism() != LoginMechanism.SCRAM) {
             return "; the broker may be too old for directory logins";
         }

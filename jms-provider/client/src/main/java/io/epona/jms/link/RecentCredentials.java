@@ -22,4 +22,9 @@ public final class RecentCredentials {
         recent.add(known);
         return known;
     }
+
+    /** Drops the credentials with this user name and password. */
+    public void forget(Credentials credentials) {
+        recent.removeIf(credentials::isSameAs);
+    }
 }

@@ -14,11 +14,13 @@ final class ScramHandshake implements LoginHandshake {
     private final Credentials credentials;
     private final EventLoop loop;
     private final ClientPlatform platform;
+    private final Gate gate;
     private final Runnable onDone;
     private final ScramClient client;
 
     /** @param onDone runs on the event loop once both sides have authenticated each other */
-    ScramHandshake(Credentials credentials, EventLoop loop, ClientPlatform platform, Runnable onDone) {
+    ScramHandshake(Credentials credentials, EventLoop loop, ClientPlatform platform, Gate gate, Runnable onDone) {
+        this.gate = gate;
         this.platform = platform;
         this.credentials = credentials;
         this.loop = loop;
@@ -43,7 +45,11 @@ final class ScramHandshake implements LoginHandshake {
     private void respond(FrameReader reader, String challenge) {
         try {
             OutgoingFrame proof = ConnectionFrameEncoder.proof(client.proof(challenge, credentials::keys));
-            EventLoops.execute(loop, () -> reader.writeNow(proof));
+            EventLoops.execute(loop, () -> {
+                if (gate.admit(reader, credentials.password())) {
+                    reader.writeNow(proof);
+                }
+            });
         } catch (ScramException e) {
             EventLoops.execute(loop, () -> reader.end(rejection(e)));
         }

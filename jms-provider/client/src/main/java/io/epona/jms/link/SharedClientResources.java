@@ -14,10 +14,12 @@ import java.util.stream.Stream;
  */
 public final class SharedClientResources {
     /** The default runtime of the process. */
-    public static final SharedClientResources SHARED = new SharedClientResources(ClientPlatform.SYSTEM);
+    public static final SharedClientResources SHARED =
+            new SharedClientResources(ClientPlatform.SYSTEM, new RejectedLogins(true));
 
     private final ClientPlatform platform;
     private final SharedClientEventLoop loop;
+    private final RejectedLogins rejections;
     private final List<XaParticipantRegistry> participants = Stream.generate(XaParticipantRegistry::new)
             .limit(ShardMap.MAX_SHARDS)
             .toList();
@@ -26,6 +28,11 @@ public final class SharedClientResources {
     private final SilentShards silentShards = new SilentShards();
 
     public SharedClientResources(ClientPlatform platform) {
+        this(platform, new RejectedLogins());
+    }
+
+    private SharedClientResources(ClientPlatform platform, RejectedLogins rejections) {
+        this.rejections = rejections;
         this.platform = platform;
         this.loop = new SharedClientEventLoop(platform);
     }
@@ -45,6 +52,10 @@ public final class SharedClientResources {
 
     public ResourceManagerIds resourceManagerIds() {
         return resourceManagerIds;
+    }
+
+    public RejectedLogins rejections() {
+        return rejections;
     }
 
     public SilentShards silentShards() {

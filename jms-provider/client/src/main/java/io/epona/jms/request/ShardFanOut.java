@@ -51,7 +51,7 @@ public final class ShardFanOut implements AutoCloseable {
 
     /** @throws IllegalArgumentException with code {@code EPONA-1014} if the URI is invalid */
     public static ShardFanOut connect(String uri, Credentials credentials) throws JMSException {
-        return connect(new BrokerUriAndCredentials(parse(uri), credentials), SharedClientResources.SHARED);
+        return connect(BrokerUriAndCredentials.withoutFactory(parse(uri), credentials), SharedClientResources.SHARED);
     }
 
     public static ShardFanOut connect(BrokerUriAndCredentials target, SharedClientResources resources)

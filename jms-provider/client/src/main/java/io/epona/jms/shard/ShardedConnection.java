@@ -372,7 +372,7 @@ public final class ShardedConnection {
      * performs the handshake.
      */
     public ResumableConnection connectTo(String address) throws JMSException {
-        return ResumableConnection.connect(target.at(address), resources, ShardListener.NONE, failure -> {});
+        return ResumableConnection.connect(target.atAnyBroker(address), resources, ShardListener.NONE, failure -> {});
     }
 
     /**

@@ -2,6 +2,7 @@ package io.epona.server.cluster;
 
 import io.epona.broker.replica.ClusterView;
 import io.epona.jms.admin.EponaAdmin;
+import io.epona.protocol.ErrorCode;
 import io.epona.server.monitor.ClusterReportReader;
 import io.epona.server.shell.AdminCommandOptions;
 import io.epona.server.shell.CliExitCode;
@@ -90,7 +91,7 @@ final class ClusterStepDownCommand implements Callable<Integer> {
      * Returns a leader's own view. The former leader still accepts connections for a moment: it may name a successor
      * that does not serve yet, or drop the connection, which must then not wait for it to return.
      */
-    private Optional<ClusterView> poll(String password) {
+    private Optional<ClusterView> poll(String password) throws JMSException {
         String url = options.broker().url().replaceFirst("&+$", "");
         url += (url.contains("?") ? "&" : "?") + "resumeTimeoutMs=1000&shardRouting=0";
         try (EponaAdmin admin = EponaAdmin.connect(url, options.broker().user(), password)) {
@@ -98,6 +99,10 @@ final class ClusterStepDownCommand implements Callable<Integer> {
                     .filter(choice::isChosen)
                     .filter(view -> view.self().role() == ClusterView.Role.LEADER);
         } catch (JMSException e) {
+            if (ErrorCode.AUTHENTICATION_FAILED.label().equals(e.getErrorCode())) {
+                // Each further poll would be a failed login, and a directory may lock the account.
+                throw e;
+            }
             LOGGER.debug("no leader responds yet: cause={}", e.getMessage());
             return Optional.empty();
         }

@@ -45,7 +45,7 @@ public final class FakeDirectory implements UserDirectory {
     }
 
     /** How many lookups have started. */
-    int lookupCount() {
+    public int lookupCount() {
         return lookups.get();
     }
 

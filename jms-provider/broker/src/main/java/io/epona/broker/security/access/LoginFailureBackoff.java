@@ -1,5 +1,6 @@
 package io.epona.broker.security.access;
 
+import io.epona.protocol.Protocol;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.agrona.concurrent.EpochClock;
@@ -10,8 +11,8 @@ import org.agrona.concurrent.EpochClock;
  */
 public final class LoginFailureBackoff {
     private static final int ADDRESS_LIMIT = 1024;
-    private static final long FIRST_DELAY_MS = 100;
     private static final int MAX_DOUBLINGS = 5;
+    private static final long FIRST_DELAY_MS = Protocol.MAX_LOGIN_DELAY_MS >> MAX_DOUBLINGS;
     private static final long MEMORY_MS = 60_000;
 
     private final EpochClock clock;
