@@ -17,7 +17,10 @@ public final class StompGatewayProvider implements GatewayProvider {
 
     @Override
     public Gateway start(GatewayHost host, GatewaySettings settings) throws IOException {
-        AllowedOrigins origins = new AllowedOrigins(settings.origins());
+        AllowedOrigins origins = new AllowedOrigins(
+                settings.origins(),
+                settings.address().getHostString(),
+                () -> !settings.requiresTls() && (!host.hasUsers() || host.isAnonymousAllowed()));
         return GatewayServer.start(protocol(), host, settings, socket -> {
             StompConnection connection = new StompConnection(socket, origins);
             socket.channel().pipeline().addLast(connection);

@@ -166,7 +166,8 @@ class WebSocketTest {
 
     /** Saves waiting ten seconds: the deadline passes right after the client's first bytes. */
     private static StompConnection withShortDeadline(GatewaySocket socket) {
-        StompConnection connection = new StompConnection(socket, new AllowedOrigins(List.of()));
+        StompConnection connection =
+                new StompConnection(socket, new AllowedOrigins(List.of(), "localhost", () -> false));
         socket.channel().pipeline().addLast(connection, new ChannelInboundHandlerAdapter() {
             @Override
             public void channelReadComplete(ChannelHandlerContext context) {

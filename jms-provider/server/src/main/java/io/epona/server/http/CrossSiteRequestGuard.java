@@ -1,14 +1,11 @@
 package io.epona.server.http;
 
+import io.epona.protocol.transport.DnsRebinding;
 import io.epona.shaded.io.netty.handler.codec.http.HttpHeaders;
-import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** Protects the HTTP port against cross-site request forgery (CSRF) and DNS rebinding. */
 final class CrossSiteRequestGuard {
-    private static final Pattern ADDRESS = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}|\\[[0-9a-f:.%]+\\]");
-    private static final Pattern PORT = Pattern.compile(":\\d*$");
     private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD", "OPTIONS");
     private static final Set<String> OWN_SITES = Set.of("same-origin", "none");
 
@@ -25,7 +22,7 @@ final class CrossSiteRequestGuard {
      */
     CrossSiteRequestGuard(String ownName, boolean checksHostName) {
         this.checksHostName = checksHostName;
-        this.ownName = ownName.toLowerCase(Locale.ROOT);
+        this.ownName = ownName;
     }
 
     void check(String method, HttpHeaders headers) throws HttpException {
@@ -34,8 +31,7 @@ final class CrossSiteRequestGuard {
             // Browsers always send a Host header.
             return;
         }
-        String name = PORT.matcher(host.toLowerCase(Locale.ROOT)).replaceFirst("");
-        if (checksHostName && !ADDRESS.matcher(name).matches() && !name.equals("localhost") && !name.equals(ownName)) {
+        if (checksHostName && DnsRebinding.isPossible(host, ownName)) {
             throw new HttpException(
                     HttpException.FORBIDDEN, "Host header must be an IP address, localhost or http.host: host=" + host);
         }

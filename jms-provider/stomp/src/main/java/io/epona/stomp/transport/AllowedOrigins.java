@@ -1,7 +1,9 @@
 package io.epona.stomp.transport;
 
+import io.epona.protocol.transport.DnsRebinding;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BooleanSupplier;
 
 /**
  * Decides which web pages may open a WebSocket. A browser lets any page connect to any address, with the user's network
@@ -9,9 +11,19 @@ import java.util.Locale;
  */
 public final class AllowedOrigins {
     private final List<String> origins;
+    private final String ownName;
+    private final BooleanSupplier isOpen;
 
-    /** @param origins {@code *} for all; empty for the pages of the host to which the browser has connected */
-    public AllowedOrigins(List<String> origins) {
+    /**
+     * Creates the rules of one port.
+     *
+     * @param origins {@code *} for all; empty for the pages of the host to which the browser has connected
+     * @param ownName the configured host name or address of the port
+     * @param isOpen whether a client needs neither TLS nor a login, each of which stops DNS rebinding
+     */
+    public AllowedOrigins(List<String> origins, String ownName, BooleanSupplier isOpen) {
+        this.ownName = ownName;
+        this.isOpen = isOpen;
         this.origins = origins.stream().map(AllowedOrigins::normalize).toList();
     }
 
@@ -24,6 +36,10 @@ public final class AllowedOrigins {
             return true;
         } else if (!origins.isEmpty()) {
             return origins.contains(normalize(origin));
+        }
+        // A page that came over HTTPS can open a WebSocket only with TLS, which a proxy may have terminated.
+        if (!origin.startsWith("https://") && isOpen.getAsBoolean() && DnsRebinding.isPossible(host, ownName)) {
+            return false;
         }
         int scheme = origin.indexOf("://");
         return scheme > 0 && withoutPort(origin.substring(scheme + 3)).equalsIgnoreCase(withoutPort(host));

@@ -34,7 +34,27 @@ class WebSocketCodecTest {
     })
     void shouldCheckTheOrigin(String setting, String origin, String host, boolean isAllowed) {
         assertEquals(
-                isAllowed, new AllowedOrigins(setting == null ? List.of() : List.of(setting)).allows(origin, host));
+                isAllowed,
+                new AllowedOrigins(setting == null ? List.of() : List.of(setting), "own", () -> false)
+                        .allows(origin, host));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        ",http://rebound.example:61613,rebound.example:61613,false",
+        ",http://127.0.0.1.example,127.0.0.1.example,false",
+        ",http://localhost:3000,localhost:61613,true",
+        ",http://10.0.0.1,10.0.0.1:61613,true",
+        ",http://[::1]:8080,[::1]:61613,true",
+        ",http://own,OWN:61613,true",
+        ",https://shop.example,shop.example,true",
+        ",,shop.example,true",
+        "http://shop.example,http://shop.example,shop.example:61613,true"
+    })
+    void shouldStopDnsRebindingOnAnOpenPort(String setting, String origin, String host, boolean isAllowed) {
+        List<String> origins = setting == null ? List.of() : List.of(setting);
+
+        assertEquals(isAllowed, new AllowedOrigins(origins, "own", () -> true).allows(origin, host));
     }
 
     @ParameterizedTest
@@ -123,7 +143,7 @@ class WebSocketCodecTest {
 
             assertThrows(
                     StompException.class,
-                    () -> new WebSocketHandshake(new AllowedOrigins(List.of())).read(in),
+                    () -> new WebSocketHandshake(new AllowedOrigins(List.of(), "localhost", () -> false)).read(in),
                     "seed=" + seed);
         }
     }
