@@ -61,12 +61,7 @@ final class ShardedBroker implements KillableBroker {
     }
 
     private void join(int shard, Consumer<String> progress) throws IOException {
-        MoveOptions options = new MoveOptions(WAIT_LIMIT, false, line -> {
-            // The first broker may serve before it is a shard, so the demo cannot follow this advice.
-            if (!line.contains("shardRequired")) {
-                progress.accept(line);
-            }
-        });
+        MoveOptions options = new MoveOptions(WAIT_LIMIT, false, progress);
         try (EponaAdmin admin = EponaAdmin.connect(uri())) {
             admin.shards().add(shards.get(shard).uri(), options);
             admin.shards()

@@ -126,7 +126,7 @@ public final class ShardAccess {
      */
     void checkJoined() throws RequestRejectedException {
         if (shards.isMissing()) {
-            throw new RequestRejectedException(ErrorCode.WRONG_SHARD, ShardMembership.MISSING);
+            throw new RequestRejectedException(ErrorCode.WRONG_SHARD, shards.missingReason());
         }
     }
 

@@ -6,7 +6,6 @@ import io.epona.jms.request.BrokerRequests;
 import io.epona.jms.request.ShardFanOut;
 import io.epona.jms.shard.ShardedConnection;
 import io.epona.protocol.ErrorCode;
-import io.epona.protocol.report.ReportType;
 import io.epona.protocol.shard.ShardMap;
 import io.epona.protocol.shard.ShardSets;
 import jakarta.jms.JMSException;
@@ -70,14 +69,6 @@ final class ShardAddition implements AutoCloseable {
         }
         new SupervisorCheck(waits, shards.connection().newId(), findings).run(brokers, joiner, address);
         new DefinitionCopier(List.copyOf(brokers.values()), (name, isQueue) -> true).check(List.of(joiner));
-        brokers.put(address, joiner);
-        for (Map.Entry<String, AdminSession> broker : brokers.entrySet()) {
-            if (broker.getValue().rows(ReportType.SHARD, "").get(0).isUnguarded()) {
-                findings.warn(
-                        "shard would confirm sends after losing its data, set shardRequired=true",
-                        "address=" + broker.getKey());
-            }
-        }
         StorageCheck.checkRoom(joiner, "address=" + address, 0, findings);
         if (known.addresses().size() == 1) {
             new ConsumerCheck(shards, next, findings).checkOnlyShard(shards.on(0));

@@ -141,13 +141,6 @@ record ShardHealthFindings(
                                 ? "start it with epona run of this release"
                                 : "check its supervisor's settings, and the network"));
             }
-            if (report.isUnguarded() && status.shards().size() > 1) {
-                warnings.add(finding(
-                        shard,
-                        "would confirm sends after losing its data",
-                        "shardRequired=false",
-                        "set shardRequired=true in its configuration"));
-            }
             addUnsettled(shard, report, warnings);
         });
         addMove(warnings);

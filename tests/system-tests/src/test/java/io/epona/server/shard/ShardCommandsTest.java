@@ -120,9 +120,8 @@ class ShardCommandsTest {
             assertLine(err(1, add + " --force"), "--allow-cut-off");
             assertLine(out(0, add + " --dry-run --allow-cut-off"), "^warning: .*every shard.*DLQ");
             assertLine(out(0, "shards status"), "has no shards");
-            assertLine(err(0, add + " --allow-cut-off"), "set shardRequired=true: address=" + shards.uri(1));
+            assertLine(err(0, add + " --allow-cut-off"), "every shard.*DLQ");
         }
-        assertLine(err(0, "shards status"), "shard 1 would confirm sends.*shardRequired");
         try (EponaAdmin admin = EponaAdmin.connect(shards.uri(0))) {
             admin.setQueueProperties("single", true, Map.of("exclusive", "true"));
         }

@@ -27,6 +27,7 @@ import io.epona.protocol.ConnectionEnding;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.shard.ShardPromotion;
+import io.epona.protocol.shard.SupervisedShard;
 import io.epona.protocol.transport.FrameCacheWarmer;
 import io.epona.protocol.transport.FrameStream;
 import java.util.ArrayList;
@@ -276,6 +277,10 @@ public final class ClientSocketHandler {
         ShardMembership shards = sendDestinations.shards();
         HandshakeDecoder.Routing routing = hello.routing();
         if (routing != null && routing.mapId() != 0) {
+            if (hello.name().equals(SupervisedShard.CONNECTION_NAME)
+                    && access.users().administersBroker(user)) {
+                shards.onClaimed();
+            }
             ShardAccess.requireShard(shards, routing.mapId(), routing.shard(), routing.mapVersion());
             if (ShardAccess.cannotFollow(shards, hello.protocolVersion(), routing.mapVersion())) {
                 throw new ProtocolViolationException(ErrorCode.CLOSED_BY_ADMINISTRATOR, ShardAccess.CANNOT_FOLLOW);

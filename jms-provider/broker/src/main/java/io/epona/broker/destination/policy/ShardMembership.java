@@ -23,10 +23,6 @@ public final class ShardMembership implements JournaledState {
     /** The first effects version with shards. */
     public static final int EFFECTS_VERSION = EffectType.SHARD_MAP_SET.sinceVersion();
 
-    /** The reason for rejecting a request while {@link #isMissing}. */
-    public static final String MISSING =
-            "broker has lost its data or has not joined yet, run epona shards replace or add: setting=shardRequired";
-
     /** The reason for rejecting a request while {@link #isRestored}. */
     public static final String RESTORED = "shard was restored alone, and lacks the changes of the others until it is"
             + " reconciled; if that does not happen by itself, run epona shards resume";
@@ -48,6 +44,7 @@ public final class ShardMembership implements JournaledState {
     private long restoredFromMs;
     private long backupGeneration = 1;
     private boolean isRequired;
+    private boolean isClaimed;
     private boolean mayHaveConceded;
     private int expectedShard = -1;
 
@@ -62,7 +59,21 @@ public final class ShardMembership implements JournaledState {
 
     /** Whether the broker must be a shard, and has not joined yet or has lost its data. */
     public boolean isMissing() {
-        return isRequired && map == null;
+        return (isRequired || isClaimed) && map == null;
+    }
+
+    /** The reason for rejecting a request while {@link #isMissing}. */
+    public String missingReason() {
+        return "broker has lost its data or has not joined yet, run epona shards replace or add: "
+                + (isRequired ? "setting=shardRequired" : "expectedShard=" + expectedShard);
+    }
+
+    /**
+     * Notes that another shard's supervisor, logged in as an administrator, has a shard at this broker's address. A
+     * broker that has lost its data has no other way to know. It is {@linkplain #isMissing missing} until it has a map.
+     */
+    public void onClaimed() {
+        isClaimed = true;
     }
 
     /**

@@ -62,7 +62,7 @@ public final class XaVerbDispatcher {
         if (branch == null && membership.isMissing()) {
             // The branch may be prepared on another shard. After XAER_NOTA, its transaction manager would forget it.
             return new XaBranchResult(
-                    XAException.XAER_RMFAIL, ErrorCode.WRONG_SHARD.label() + " " + ShardMembership.MISSING);
+                    XAException.XAER_RMFAIL, ErrorCode.WRONG_SHARD.label() + " " + membership.missingReason());
         } else if (request.firstPart() != null) {
             return earlyStarts.checkPresent(request, branch);
         } else if (request.isFirstPhase() && branch != null && branch.isEarlyAndActive()) {
