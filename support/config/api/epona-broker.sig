@@ -130,6 +130,7 @@ meth public void admit(java.nio.file.Path) throws java.io.IOException
 meth public void admit(java.nio.file.Path,int) throws java.io.IOException
 meth public void reportClientPorts(java.util.function.Supplier<java.util.Map<java.lang.Integer,java.lang.String>>)
 meth public void reportReloadErrors(java.util.function.Supplier<java.lang.String>)
+meth public void requireTrustedPeers()
 meth public void stepDown()
 
 CLSS public abstract interface static io.epona.broker.replica.Agreement$Member

@@ -11,6 +11,7 @@ x-node: &node
     dockerfile: Containerfile
   environment:
     EPONA_CLUSTER_MEMBERS: epona-0:7670,epona-1:7670,epona-2:7670
+    EPONA_ANONYMOUS: "true"
     EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
   # Netty unpacks its native library here.
   tmpfs:
@@ -54,6 +55,7 @@ services:
     profiles: [shards-2, shards-3]
     environment:
       EPONA_CLUSTER_MEMBERS: epona-shard1-0:7670,epona-shard1-1:7670,epona-shard1-2:7670
+      EPONA_ANONYMOUS: "true"
       EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
       EPONA_SHARD_REQUIRED: "true"
     hostname: epona-shard1-0
@@ -74,6 +76,7 @@ services:
     profiles: [shards-3]
     environment:
       EPONA_CLUSTER_MEMBERS: epona-shard2-0:7670,epona-shard2-1:7670,epona-shard2-2:7670
+      EPONA_ANONYMOUS: "true"
       EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
       EPONA_SHARD_REQUIRED: "true"
     hostname: epona-shard2-0

@@ -9,6 +9,7 @@ services:
       context: ..
       dockerfile: Containerfile
     environment:
+      EPONA_ANONYMOUS: "true"
       EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
       EPONA_SITE_PARTNER: epona-b:7666
     ports:
@@ -30,6 +31,7 @@ services:
   epona-b:
     <<: *broker
     environment:
+      EPONA_ANONYMOUS: "true"
       EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
       EPONA_SITE_PARTNER: epona-a:7666
       EPONA_SITE_STANDBY: "true"

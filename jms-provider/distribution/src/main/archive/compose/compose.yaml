@@ -12,6 +12,7 @@ services:
       context: ..
       dockerfile: Containerfile
     environment:
+      EPONA_ANONYMOUS: "true"
       EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
     ports:
       - 127.0.0.1:7667:7667
@@ -32,6 +33,7 @@ services:
     <<: *broker
     profiles: [shards-2, shards-3, shards-4]
     environment: &shard
+      EPONA_ANONYMOUS: "true"
       EPONA_JAVA_OPTS: -XX:MaxRAMPercentage=40
       EPONA_SHARD_REQUIRED: "true"
     command: [run, --host=0.0.0.0, --port=7677]

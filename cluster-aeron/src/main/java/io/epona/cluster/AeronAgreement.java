@@ -61,6 +61,7 @@ public final class AeronAgreement implements Agreement {
     private static final Logger LOGGER = LoggerFactory.getLogger(AeronAgreement.class);
 
     private final NodeSettings settings;
+    private final NetworkSettings network;
     private final Supplier<Map<String, Integer>> commonSettings;
     private final ClusterSocketFactory sockets;
     private final PeerStatusPoller peers;
@@ -107,6 +108,7 @@ public final class AeronAgreement implements Agreement {
         this.clock = clock;
         clocks = new PeerClockPoller(clock);
         this.settings = settings.forNode();
+        network = settings.network();
         this.commonSettings = commonSettings;
         sockets = new ClusterSocketFactory(this.settings);
         peers = new PeerStatusPoller(this.settings, sockets);
@@ -119,6 +121,11 @@ public final class AeronAgreement implements Agreement {
             throw new IllegalStateException("a cluster node needs these JVM flags, which the epona launcher sets: "
                     + String.join(" ", JVM_FLAGS));
         }
+    }
+
+    @Override
+    public void requireTrustedPeers() {
+        network.requireTlsOrTrustedNetwork();
     }
 
     @Override
@@ -166,9 +173,9 @@ public final class AeronAgreement implements Agreement {
                                 settings.logLength(),
                                 JournalConfig.builder(journal).build().segmentLength()));
             }
-            BootstrapNetworkCheck network = new BootstrapNetworkCheck(settings, sockets, peers);
+            BootstrapNetworkCheck check = new BootstrapNetworkCheck(settings, sockets, peers);
             long incarnation = node.bootstrapStatus().incarnation();
-            new BootstrapProgress(settings, journal, peers, network, incarnation).await(progress);
+            new BootstrapProgress(settings, journal, peers, check, incarnation).await(progress);
         } finally {
             close();
         }

@@ -15,8 +15,8 @@ import java.util.regex.Pattern;
  * @param mtu the largest frame of a new Raft log, in bytes; 0 for 1408, or up to 65408 if all members are on loopback
  * @param sourcePorts such as {@code 7680-7711}; empty lets the system choose
  * @param tls the node's certificate and the authorities of the others; null for no encryption
- * @param isTlsRequired with certificates: false also accepts unencrypted traffic, while a cluster is being switched
- *     over
+ * @param isTlsRequired false declares that the network is trusted: a node with certificates then also accepts
+ *     unencrypted traffic, and one without them may have users
  * @param bindAddress the host name or address on which the node opens its cluster ports, such as {@code 0.0.0.0}; empty
  *     for that of its member name, or for all addresses if TLS is required and others could not reach the node there
  */
@@ -52,6 +52,19 @@ public record NetworkSettings(int mtu, String sourcePorts, TlsFiles tls, boolean
                     + " allowed=a host name or address without a port");
         }
         ClusterUdpSourcePorts.parse(sourcePorts);
+    }
+
+    /**
+     * Checks that these settings suit a broker whose clients need credentials. Any node that joins gets all messages.
+     *
+     * @throws IllegalArgumentException if the node has no certificate, and the network is not declared as trusted
+     */
+    public void requireTlsOrTrustedNetwork() {
+        if (tls == null && isTlsRequired) {
+            throw new IllegalArgumentException("clients need credentials, but whoever reaches the cluster ports could"
+                    + " read and change all messages: set cluster.tls.certificate and cluster.tls.trust, or"
+                    + " cluster.tls.required=false if the network is trusted");
+        }
     }
 
     /** The largest frame of a new Raft log of these members. */

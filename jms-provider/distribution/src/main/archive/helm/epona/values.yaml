@@ -104,6 +104,8 @@ cluster:
   antiAffinity: required
   # Spreads the nodes evenly over zones: preferred, required or none. A zone in topologySpreadConstraints replaces it.
   zoneSpread: preferred
+  # true lets a cluster with users run without TLS. Whoever reaches its cluster ports can then read and change all messages.
+  trustedNetwork: false
 
 metrics:
   # Serves /metrics on the probe port, without authentication.

@@ -78,6 +78,7 @@ public final class SecureCluster implements Closeable {
                 "http.port=-1",
                 "cluster.node=" + node,
                 "cluster.members=" + addresses(firstMemberPort, ClusterMember.PORTS),
+                "cluster.tls.required=false",
                 // A starting application server takes all processors.
                 "cluster.heartbeatTimeoutMs=3000"));
         String data = directory.resolve("node" + node).toString();

@@ -115,12 +115,16 @@ record BrokerConfig(
                 access.verifiesSenders());
     }
 
+    /** Whether clients need a login or a certificate, at least for some permissions. */
+    boolean checksCredentials() {
+        return access.users() != null || listeners.requiresClientCertificates();
+    }
+
     /** Whether the broker is unauthenticated and reachable from other machines without the operator having opted in. */
     boolean isUnintentionallyOpen() {
         InetSocketAddress address = new InetSocketAddress(listeners.host(), 0);
         return listeners.hasPorts()
-                && !listeners.requiresClientCertificates()
-                && access.users() == null
+                && !checksCredentials()
                 && access.isAnonymousAllowed() == null
                 && !address.isUnresolved()
                 && !address.getAddress().isLoopbackAddress();

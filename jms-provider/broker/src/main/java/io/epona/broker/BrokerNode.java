@@ -71,7 +71,8 @@ public final class BrokerNode implements AutoCloseable {
 
     /**
      * Starts a node, which is a follower until it is elected. If its users, permissions or certificate are invalid, its
-     * memory is too small, or a gateway is missing, it has {@linkplain #failure failed} on return.
+     * memory is too small, a gateway is missing, or it has users but does not
+     * {@linkplain Agreement#requireTrustedPeers trust its peers}, it has {@linkplain #failure failed} on return.
      *
      * @param builder the same on all nodes, except for directory and address
      * @param agreement the consensus module; closed together with this node
@@ -99,6 +100,9 @@ public final class BrokerNode implements AutoCloseable {
     private void openFiles() {
         try {
             config.checkMemory();
+            if (config.checksCredentials()) {
+                consensus().ifPresent(Agreement::requireTrustedPeers);
+            }
             config.listeners().gateways().check();
             ReloadingSslContext tls = config.listeners().newTlsContext();
             state = new NodeState(cluster, site, users, tls, new ClientPortProbe(config.listeners()));

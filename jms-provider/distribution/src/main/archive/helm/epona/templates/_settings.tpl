@@ -55,6 +55,8 @@ EPONA_CLUSTER_MTU: {{ .Values.cluster.mtu | quote }}
 EPONA_CLUSTER_TLS_CERTIFICATE: /etc/epona/tls/tls.crt
 EPONA_CLUSTER_TLS_KEY: /etc/epona/tls/tls.key
 EPONA_CLUSTER_TLS_TRUST: /etc/epona/tls/ca.crt
+{{- else if .Values.cluster.trustedNetwork }}
+EPONA_CLUSTER_TLS_REQUIRED: "false"
 {{- end }}
 {{- end }}
 {{- end }}
@@ -133,6 +135,8 @@ imagePullSecrets:
 {{- fail "users.quotas requires users.enabled" -}}
 {{- else if and .Values.tls.enabled (not .Values.tls.secret) -}}
 {{- fail "set tls.secret to a Secret with tls.crt, tls.key and ca.crt, or tls.enabled=false for plaintext" -}}
+{{- else if and .Values.users.enabled (gt (int .Values.replicas) 1) (not .Values.tls.enabled) (not .Values.cluster.trustedNetwork) -}}
+{{- fail "a cluster with users needs tls.enabled, or cluster.trustedNetwork=true if whoever reaches its cluster ports may read and change all messages" -}}
 {{- else if and .Values.metrics.podMonitor (not .Values.metrics.enabled) -}}
 {{- fail "metrics.podMonitor requires metrics.enabled" -}}
 {{- end -}}

@@ -44,11 +44,21 @@ class HelmChartTest {
         }
     }
 
+    @Test
+    void shouldTellTheNodesThatTheNetworkIsTrusted() throws Exception {
+        YamlNode broker = RenderedChart.of(directory, REQUIRED + ",tls.enabled=false,cluster.trustedNetwork=true")
+                .container();
+
+        assertEquals(
+                "false", broker.at("env").named("EPONA_CLUSTER_TLS_REQUIRED").text("value"));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "image.repository=, set image.repository",
         "users.secret=, users.enabled=false",
         "tls.secret=, tls.enabled=false",
+        "tls.enabled=false, cluster.trustedNetwork=true",
         "metrics.podMonitor=true, requires metrics.enabled",
         "storage.size=20GB, size",
         "logLevel=loud, logLevel",

@@ -34,7 +34,7 @@ class HelmUpgradeGuardsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"replicas=1", "replicas=5", "tls.enabled=false"})
+    @ValueSource(strings = {"replicas=1", "replicas=5", "tls.enabled=false,cluster.trustedNetwork=true"})
     void shouldChangeAnImmutableObjectBeforeThePods(String change) throws Exception {
         YamlNode installed = layout("replicas=3");
 

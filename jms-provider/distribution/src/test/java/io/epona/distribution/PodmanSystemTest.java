@@ -88,10 +88,17 @@ class PodmanSystemTest {
     }
 
     @Test
+    void shouldRefuseToServeEverybodyUnlessItIsToldTo() throws Exception {
+        host.run(
+                "podman run --rm $1 >refusal 2>&1 && exit 1; [ $? = 3 ] && grep EPONA_ANONYMOUS=true refusal",
+                PodmanImage.NAME);
+    }
+
+    @Test
     void shouldServeUnderAUserIdThatTheImageDoesNotKnow() throws Exception {
         // Podman would give a new volume to the container's user, so this uses the directory of the image.
         host.run(
-                "podman run -d --name epona --user 1000680000:0 --passwd=false --image-volume=ignore $1",
+                "podman run -d --name epona -e EPONA_ANONYMOUS=true --user 1000680000:0 --passwd=false --image-volume=ignore $1",
                 PodmanImage.NAME);
 
         host.await("podman healthcheck run epona");

@@ -61,7 +61,7 @@ class SystemdServiceSystemTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"resumeGraceMs=soon", NODE + " users=missing.txt"})
+    @ValueSource(strings = {"resumeGraceMs=soon", NODE + " cluster.tls.required=false users=missing.txt"})
     void shouldFailARestartWithABrokenConfiguration(String settings) throws Exception {
         machine.run("cp /etc/epona/epona.properties good; echo 10.7.0.1 mq0 | sudo tee -a /etc/hosts");
         configure(settings + " data=other/data");

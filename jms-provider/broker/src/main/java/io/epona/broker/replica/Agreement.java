@@ -47,6 +47,15 @@ public interface Agreement extends AutoCloseable {
      */
     void propose(Place batchId, byte[] batch);
 
+    /**
+     * Called before the first {@link #admit} if the broker's clients need credentials.
+     *
+     * @throws IllegalArgumentException if a node without any could join, and the settings do not allow that explicitly
+     */
+    default void requireTrustedPeers() {
+        // An implementation without a network has no strangers.
+    }
+
     /** This machine's wall clock. */
     default EpochClock clock() {
         return SystemEpochClock.INSTANCE;

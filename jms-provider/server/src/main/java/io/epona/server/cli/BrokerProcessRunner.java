@@ -8,6 +8,7 @@ import io.epona.broker.replica.NotAMemberException;
 import io.epona.server.BuildVersion;
 import io.epona.server.config.BrokerConfigurer;
 import io.epona.server.config.ClusterNodeConfigurer;
+import io.epona.server.config.ConfigException;
 import io.epona.server.config.ConfigKey;
 import io.epona.server.config.IgnoredConfigFiles;
 import io.epona.server.config.ServerConfiguration;
@@ -56,6 +57,7 @@ record BrokerProcessRunner(
         if (configuration.has(ConfigKey.CLUSTER_MEMBERS) || configuration.has(ConfigKey.SITE_PARTNER)) {
             ClusterNodeConfigurer.shortenDnsCache();
         }
+        refuseIgnoredFiles();
         logConfiguration();
         audit.open();
         BrokerBuilder builder = builder();
@@ -74,6 +76,17 @@ record BrokerProcessRunner(
             return run(builder, Optional.of(http), signals, out, err);
         } catch (IOException e) {
             throw new CommandFailedException(CliExitCode.START_REFUSED, CommandErrorReporter.cause(e), e);
+        }
+    }
+
+    private void refuseIgnoredFiles() throws CommandFailedException {
+        try {
+            // The demo, the benchmarks and the launcher start such a broker, in a data directory of their own.
+            if (!isUntilStdinEnds) {
+                IgnoredConfigFiles.check(configuration);
+            }
+        } catch (ConfigException e) {
+            throw new CommandFailedException(CliExitCode.START_REFUSED, e.getMessage(), e);
         }
     }
 

@@ -11,6 +11,7 @@ import io.epona.protocol.tls.ServerTls;
 import io.epona.protocol.tls.ServerTls.ClientCertificates;
 import io.epona.protocol.tls.TlsException;
 import io.epona.protocol.tls.TlsFiles;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -23,8 +24,22 @@ import java.util.stream.Stream;
 public final class BrokerConfigurer {
     private BrokerConfigurer() {}
 
-    /** Returns a builder that is ready to start the configured broker. */
+    /**
+     * Returns a builder that is ready to start the configured broker.
+     *
+     * @throws IllegalArgumentException if the settings are incomplete or invalid
+     */
     public static BrokerBuilder builder(ServerConfiguration configuration) {
+        // The image has chosen the address, and not the operator.
+        if (configuration.isInImage() && isUnintentionallyOpen(configuration)) {
+            throw new IllegalArgumentException("broker in the container image has no users: set them up with epona init"
+                    + " or EPONA_USERS, or give everybody full access with EPONA_ANONYMOUS=true: host="
+                    + configuration.text(ConfigKey.HOST));
+        }
+        return newBuilder(configuration);
+    }
+
+    private static BrokerBuilder newBuilder(ServerConfiguration configuration) {
         BrokerBuilder builder = EponaBroker.builder()
                 .host(configuration.text(ConfigKey.HOST))
                 .port(configuration.integer(ConfigKey.PORT))
@@ -77,6 +92,22 @@ public final class BrokerConfigurer {
             tls.ifPresent(builder::tls);
         }
         return builder;
+    }
+
+    /** Whether clients need a login or a certificate, at least for some permissions. */
+    static boolean checksCredentials(ServerConfiguration configuration) {
+        return configuration.has(ConfigKey.USERS)
+                || clients(configuration, ConfigKey.TLS_CLIENT_CERTIFICATES) == ClientCertificates.REQUIRED
+                        && !configuration.has(ConfigKey.TLS_PORT);
+    }
+
+    /** Whether everybody on the network has full access, and no setting says that this is intended. */
+    public static boolean isUnintentionallyOpen(ServerConfiguration configuration) {
+        if (checksCredentials(configuration) || configuration.has(ConfigKey.ANONYMOUS)) {
+            return false;
+        }
+        InetSocketAddress address = new InetSocketAddress(configuration.text(ConfigKey.HOST), 0);
+        return !address.isUnresolved() && !address.getAddress().isLoopbackAddress();
     }
 
     /**

@@ -120,12 +120,16 @@ public final class ClusterNodeConfigurer {
      */
     public static NetworkSettings network(ServerConfiguration configuration) {
         TlsFiles tls = tlsFiles(configuration);
-        return new NetworkSettings(
+        NetworkSettings network = new NetworkSettings(
                 configuration.integer(ConfigKey.CLUSTER_MTU),
                 configuration.text(ConfigKey.CLUSTER_SOURCE_PORTS),
                 tls.equals(new TlsFiles(null, null, null, null)) ? null : tls,
                 configuration.flag(ConfigKey.CLUSTER_TLS_REQUIRED),
                 configuration.text(ConfigKey.CLUSTER_BIND_ADDRESS));
+        if (BrokerConfigurer.checksCredentials(configuration)) {
+            network.requireTlsOrTrustedNetwork();
+        }
+        return network;
     }
 
     /** Empty if the nodes use no TLS, or this one's number is invalid. */

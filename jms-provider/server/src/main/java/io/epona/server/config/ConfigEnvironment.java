@@ -27,6 +27,7 @@ final class ConfigEnvironment {
     private static final String PREFIX = "EPONA_";
     private static final String FILE = "_FILE";
     private static final String CONFIG = "EPONA_CONFIG";
+    private static final String IN_IMAGE = "EPONA_IN_IMAGE";
     private static final String DESTINATIONS = "EPONA_DESTINATIONS";
 
     /** Read by the launcher, the commands and client applications, or customary in scripts and images. */
@@ -84,6 +85,11 @@ final class ConfigEnvironment {
             name.append(Character.isUpperCase(letter) ? "_" : "").append(letter == '.' ? '_' : letter);
         }
         return name.toString().toUpperCase(Locale.ROOT);
+    }
+
+    /** Consumes the variable that the container image sets. */
+    boolean isInImage() {
+        return unread.remove(IN_IMAGE) != null;
     }
 
     /** Consumes the variable that names the configuration file. */

@@ -132,7 +132,7 @@ public enum ConfigKey {
             "",
             ConfigValueRule.flag(),
             "also accept anonymous clients when `users` is set; off by default. Without `users`, `true`"
-                    + " confirms that open remote access is intended"),
+                    + " confirms that open remote access is intended, which the container image requires"),
     /** Verified senders. */
     VERIFY_SENDER(
             "verifySender",
@@ -439,13 +439,13 @@ public enum ConfigKey {
     /** Trusted CAs for node certificates. */
     CLUSTER_TLS_TRUST(
             "cluster.tls.trust", "", ConfigValueRule.path(), "truststore: the CAs that issue node certificates"),
-    /** Migration to TLS. */
+    /** Trust in the network between nodes. */
     CLUSTER_TLS_REQUIRED(
             "cluster.tls.required",
             "true",
             ConfigValueRule.flag(),
-            "whether a node with a certificate rejects unencrypted traffic; `false` while migrating a cluster"
-                    + " to TLS"),
+            "`false` declares the network between the nodes [trusted](../operations/cluster.md#encryption): a node with"
+                    + " users then needs no certificate, and one with a certificate also accepts unencrypted traffic"),
     /** Other site. */
     SITE_PARTNER(
             "site.partner",

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSource;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -31,15 +32,34 @@ public final class IgnoredConfigFiles {
                 .toList();
     }
 
-    /** Returns the edited files of the installation and the working directory, unless the configuration has a file. */
-    public static List<Path> find(ServerConfiguration configuration) {
-        Path current = Path.of("").toAbsolutePath();
-        return configuration.file().isPresent() ? List.of() : find(home().orElse(current), current);
+    /**
+     * Refuses to open a data directory without the file that may belong to it. The broker would serve its messages
+     * without a login, and drop the history that the file retains.
+     */
+    public static void check(ServerConfiguration configuration) throws ConfigException {
+        List<Path> files = configuration.flag(ConfigKey.MEMORY) ? List.of() : find(configuration);
+        if (!files.isEmpty()) {
+            throw new ConfigException("refusing to ignore a configuration file; name it with --config or EPONA_CONFIG,"
+                    + " or name an empty file to start without its users and other settings: file=" + files.get(0));
+        }
     }
 
-    static List<Path> find(Path home, Path current) {
+    /**
+     * Returns the edited files at the data directory, in the working directory and of the installation, unless the
+     * configuration has a file.
+     */
+    public static List<Path> find(ServerConfiguration configuration) {
+        Path current = Path.of("").toAbsolutePath();
+        Path data = current.resolve(configuration.text(ConfigKey.DATA)).normalize();
+        return configuration.file().isPresent() ? List.of() : find(home().orElse(current), current, data);
+    }
+
+    static List<Path> find(Path home, Path current, Path data) {
         Path installed = home.equals(DEBIAN_HOME) ? DEBIAN_FILE : home.resolve(IN_ARCHIVE);
-        return Stream.of(installed, current.resolve(IN_ARCHIVE), current.resolve(NAME))
+        Stream<Path> nearby = Stream.of(data, data.getParent(), current)
+                .filter(Objects::nonNull)
+                .flatMap(directory -> Stream.of(directory.resolve(NAME), directory.resolve(IN_ARCHIVE)));
+        return Stream.concat(nearby, Stream.of(installed))
                 .distinct()
                 .filter(IgnoredConfigFiles::hasSettings)
                 .toList();

@@ -38,6 +38,8 @@ public final class ServerConfiguration {
     /** Null if there is none. */
     private Path file;
 
+    private boolean isInImage;
+
     private record Value(String text, String origin) {}
 
     private ServerConfiguration() {
@@ -65,6 +67,7 @@ public final class ServerConfiguration {
     public static ServerConfiguration read(Path file, Map<String, String> variables) throws ConfigException {
         ServerConfiguration configuration = new ServerConfiguration();
         ConfigEnvironment environment = new ConfigEnvironment(variables);
+        configuration.isInImage = environment.isInImage();
         Optional<Path> named = environment.configFile();
         configuration.file = file == null ? named.orElse(null) : file;
         if (configuration.file != null) {
@@ -203,6 +206,11 @@ public final class ServerConfiguration {
     /** Returns the configuration file that was read. */
     public Optional<Path> file() {
         return Optional.ofNullable(file);
+    }
+
+    /** Whether the process runs in Epona's container image. */
+    boolean isInImage() {
+        return isInImage;
     }
 
     /** Returns the probable mistakes that do not prevent a start. */

@@ -92,7 +92,7 @@ final class SettingsCheck {
                             "file is world-readable, which allows offline password guessing: file=" + file,
                             "chmod o-r " + ShellWord.of(file));
                 }
-            } else if (!configuration.flag(ConfigKey.ANONYMOUS) && isRemotelyReachable()) {
+            } else if (BrokerConfigurer.isUnintentionallyOpen(configuration)) {
                 report.addFinding(
                         USERS,
                         "are not configured, so anyone who can reach the port has full access: host="
@@ -168,12 +168,6 @@ final class SettingsCheck {
         } catch (IllegalArgumentException e) {
             report.addFinding("settings", "are invalid: " + e.getMessage(), "correct them");
         }
-    }
-
-    /** Whether the broker listens on an address other than loopback. */
-    private boolean isRemotelyReachable() {
-        InetSocketAddress address = new InetSocketAddress(configuration.text(ConfigKey.HOST), 0);
-        return !address.isUnresolved() && !address.getAddress().isLoopbackAddress();
     }
 
     private void checkCertificate(Instant now) {

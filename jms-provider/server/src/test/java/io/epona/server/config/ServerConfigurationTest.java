@@ -202,14 +202,16 @@ class ServerConfigurationTest {
     void shouldFindAnIgnoredFileOnlyOnceItIsEdited(@TempDir Path elsewhere) throws IOException {
         Path file = Files.createDirectory(directory.resolve("conf")).resolve("epona.properties");
         Files.writeString(file, "# comment\n\n#users=\n");
-        assertEquals(List.of(), IgnoredConfigFiles.find(directory, directory));
+        assertEquals(List.of(), IgnoredConfigFiles.find(directory, directory, directory));
 
         for (String edited : List.of("users=users.txt", "port=1\nport=2")) {
             Files.writeString(file, edited);
 
-            assertEquals(List.of(file), IgnoredConfigFiles.find(directory, elsewhere));
-            assertEquals(List.of(file), IgnoredConfigFiles.find(elsewhere, directory));
-            assertEquals(List.of(file), IgnoredConfigFiles.find(directory, file.getParent()));
+            assertEquals(List.of(file), IgnoredConfigFiles.find(directory, elsewhere, elsewhere));
+            assertEquals(List.of(file), IgnoredConfigFiles.find(elsewhere, directory, elsewhere));
+            assertEquals(List.of(file), IgnoredConfigFiles.find(directory, file.getParent(), elsewhere));
+            assertEquals(List.of(file), IgnoredConfigFiles.find(elsewhere, elsewhere, file.resolveSibling("data")));
+            assertEquals(List.of(file), IgnoredConfigFiles.find(elsewhere, elsewhere, file.getParent()));
         }
     }
 }

@@ -28,6 +28,18 @@ class RunSystemTest {
     private Path directory;
 
     @Test
+    void shouldRefuseADataDirectoryWithoutTheConfigurationFileBesideIt(@TempDir Path setup) throws Exception {
+        Path file = Files.writeString(setup.resolve("epona.properties"), "users=users.txt");
+        Path data = setup.resolve("data");
+
+        CliProcess refused = CliProcess.run("", "run", "--data", data.toString(), "--port", "0");
+
+        assertEquals(CliExitCode.START_REFUSED, refused.exitCode(), refused.err()::toString);
+        assertTrue(refused.err().toString().contains("file=" + file), refused.err()::toString);
+        assertFalse(Files.exists(data));
+    }
+
+    @Test
     void shouldExitWithThreeIfANodeCannotReadItsUsers(@TempDir Path data) throws Exception {
         int port = Ports.nextRange(15);
         String members = "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(port, port + 5, port + 10);
@@ -42,6 +54,7 @@ class RunSystemTest {
                 "--data=" + data,
                 "--cluster-node=0",
                 "--cluster-members=" + members,
+                "--config=" + Files.writeString(data.resolve("trusting.conf"), "cluster.tls.required=false"),
                 "--users=" + data.resolve("missing"))) {
             assertEquals(CliExitCode.START_REFUSED, node.exitCode(), node.err()::toString);
             assertTrue(node.err().toString().contains("users file cannot be read"), node.err()::toString);

@@ -107,6 +107,9 @@ public final class ProcessCluster implements AutoCloseable {
             settings.add(nodes.stream()
                     .map(node -> node.member.host() + ":" + node.member.port())
                     .collect(Collectors.joining(",", "cluster.members=", "")));
+            if (isSecured && ownSettings.stream().noneMatch(line -> line.startsWith("cluster.tls."))) {
+                settings.add("cluster.tls.required=false");
+            }
         }
         if (isSecured) {
             settings.addAll(ProductionConditions.configLines());
