@@ -257,6 +257,8 @@
         <data name="globalId" id="8" type="shortText" />
         <data name="qualifier" id="9" type="shortText" />
         <data name="clientId" id="10" type="shortText" />
+        <!-- The users of its sessions, as lines "user NAME" -->
+        <data name="access" id="13" type="shortText" sinceVersion="25" />
     </sbe:message>
     <!-- A branch was completed. If it committed, the messages added and removed in the same group are its work. -->
     <sbe:message name="BranchCompleted" id="33">
@@ -267,6 +269,8 @@
         <field name="shards" id="6" type="shardSet" sinceVersion="12" />
         <data name="globalId" id="4" type="shortText" />
         <data name="qualifier" id="5" type="shortText" />
+        <!-- Of a heuristic outcome: the branch's users, and the permissions that its work took, one in each line -->
+        <data name="access" id="7" type="shortText" sinceVersion="25" />
     </sbe:message>
     <!-- The outcome of a branch is no longer needed. -->
     <sbe:message name="BranchForgotten" id="34">

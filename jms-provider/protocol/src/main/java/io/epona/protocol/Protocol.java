@@ -146,6 +146,9 @@ public final class Protocol {
     /** The first version with {@code KeepGroup}. */
     public static final int KEEP_GROUP_VERSION = 31;
 
+    /** The first version whose clients keep the sessions of different users in separate XA branches. */
+    public static final int BRANCH_PER_USER_VERSION = 31;
+
     /** The first version in which the response to {@code LocateMessage} says for how long the log is complete. */
     public static final int LOG_SPAN_VERSION = 31;
 

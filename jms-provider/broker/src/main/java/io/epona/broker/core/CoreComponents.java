@@ -77,6 +77,7 @@ import io.epona.broker.transaction.xa.BackupGuard;
 import io.epona.broker.transaction.xa.CrossShardKeyHolds;
 import io.epona.broker.transaction.xa.CrossShardResolver;
 import io.epona.broker.transaction.xa.TransactionStatusCheckSender;
+import io.epona.broker.transaction.xa.XaBranchAccessReader;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaBranchCompleter;
 import io.epona.broker.transaction.xa.XaBranchDeadLetterSender;
@@ -475,6 +476,7 @@ final class CoreComponents {
                 router,
                 largeCommitter,
                 deadLetters,
+                new XaBranchAccessReader(delivery.reader),
                 delivery.removal,
                 delivery.redelivery,
                 keyHolds::release);

@@ -19,6 +19,7 @@ import io.epona.broker.storage.memory.InMemoryMessageStore;
 import io.epona.broker.transaction.XaBranchWork;
 import io.epona.broker.transaction.large.LargeTransaction;
 import io.epona.broker.transaction.xa.XaBranch;
+import io.epona.broker.transaction.xa.XaBranchAccess;
 import io.epona.broker.transaction.xa.XaBranchStore;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
@@ -125,6 +126,7 @@ public final class XaBranchRecovery implements EffectHandler.Branches {
         XaBranch branch = new XaBranch(
                 xid, new XaBranchRecordEncoder.BranchOrigin(connection, effect.clientId(), startedMs), 0, work.sent);
         producers.forEachLong(branch::addProducer);
+        XaBranchAccess.parse(effect.access()).users().forEach(branch::addUser);
         work.sent.restoreSender(senderOf(branch));
         branch.prepare(number, preparedMs, effect.shards());
         if (effect.committing() == 1) {
@@ -148,7 +150,7 @@ public final class XaBranchRecovery implements EffectHandler.Branches {
             drop(branch.number());
             store.remove(branch);
         }
-        store.outcomes().put(xid, effect.outcome(), effect.completedMs(), effect.shards(), position);
+        store.outcomes().put(xid, effect.outcome(), effect.completedMs(), effect.shards(), position, effect.access());
     }
 
     @Override

@@ -149,6 +149,13 @@ public final class BrokerSession implements XaParticipantSession {
         return acknowledger.consumers();
     }
 
+    @Override
+    public Stream<MessageQueue> queuesInFlight() {
+        return consumers().values().stream()
+                .filter(consumer -> consumer.unacknowledgedCount() > 0)
+                .map(BrokerConsumer::queue);
+    }
+
     /** The queues of which its unprepared XA branches hold messages. */
     Stream<MessageQueue> queuesInBranches() {
         return branches.unpreparedOf(this).stream().flatMap(branch -> branch.work().consumed().keySet().stream());

@@ -25,6 +25,7 @@ import io.epona.broker.users.Quota;
 import io.epona.broker.users.ReloadOrigin;
 import io.epona.broker.users.SecurityAuditLog;
 import io.epona.broker.users.User;
+import io.epona.protocol.BranchXid;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.message.ForeignPropertySyntax;
@@ -215,6 +216,21 @@ public final class ConnectionAuthorizer implements DestinationAuthorizer, Report
                     Permission.ADMINISTER, PermissionScope.queue(pattern), new AuthorizationDecision(false, 0, reason));
             throw new RequestRejectedException(
                     ErrorCode.NOT_AUTHORIZED, "not allowed, " + reason + ": user=" + userName());
+        }
+    }
+
+    /** Whether the broker has a permissions file. */
+    boolean hasRules() {
+        return access.users().hasRights();
+    }
+
+    /** Audits a request for another user's XA branch. A transaction manager repeats it, so it is logged once. */
+    void auditBranchDenial(BranchXid xid) {
+        if (auditedDenials.size() >= CACHE_LIMIT) {
+            auditedDenials.clear();
+        }
+        if (auditedDenials.add("branch " + xid)) {
+            audit("refused", "xid", xid, "reason", "branch is another user's");
         }
     }
 

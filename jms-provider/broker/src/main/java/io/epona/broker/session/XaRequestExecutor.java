@@ -9,6 +9,7 @@ import io.epona.broker.session.outbound.BranchListingRow;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.transaction.xa.CrossShardResolver;
+import io.epona.broker.transaction.xa.XaAssociation;
 import io.epona.broker.transaction.xa.XaBranch;
 import io.epona.broker.transaction.xa.XaBranchAssociations;
 import io.epona.broker.transaction.xa.XaBranchResult;
@@ -19,13 +20,11 @@ import io.epona.broker.users.PermissionScope;
 import io.epona.logging.AsyncLogger;
 import io.epona.protocol.BranchXid;
 import io.epona.protocol.Protocol;
-import io.epona.protocol.TransactionStatusCheckProtocol;
 import io.epona.protocol.XidFormat;
 import io.epona.protocol.shard.BranchResolution;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchState;
 import io.epona.protocol.wire.BranchVerb;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,6 +51,7 @@ public final class XaRequestExecutor {
 
     private final XaBranchAssociations branches;
     private final XaVerbDispatcher dispatcher;
+    private final XaBranchAuthorizer access;
     private final CrossShardResolver resolver;
     private final BrokerEventLoop loop;
     private final FlowControl flow;
@@ -71,6 +71,7 @@ public final class XaRequestExecutor {
         this.resolver = resolver;
         this.branches = branches;
         this.dispatcher = dispatcher;
+        this.access = new XaBranchAuthorizer(branches.store(), dispatcher);
         this.flow = flow;
         this.loop = flow.loop();
         this.responses = responses;
@@ -83,7 +84,13 @@ public final class XaRequestExecutor {
             long request,
             XaBranchAssociations.XaStartRequest start) {
         connection.checkMayResumeWork();
-        respond(connection, session, request, branches.start(session, start));
+        XaBranchResult result =
+                branches.start(session, start, known -> access.checkJoin(connection, known, start.firstPart() != null));
+        XaAssociation association = session.association();
+        if (association != null && !association.isRepetition()) {
+            association.branch().addUser(connection.userName());
+        }
+        respond(connection, session, request, result);
     }
 
     public void end(
@@ -143,6 +150,13 @@ public final class XaRequestExecutor {
             long request,
             XaCompleteRequest requested,
             long sinceNs) {
+        XaBranchResult refusal = isHeuristic(requested.verb()) ? null : access.checkCompletion(connection, requested);
+        if (refusal != null) {
+            long backupGeneration = branches.backupGuard().generation();
+            session.afterDurable(
+                    socket -> frames.branchResponse(socket, request, session.number(), refusal, backupGeneration));
+            return;
+        }
         int generation = connection.generation();
         Runnable retry = () -> {
             // After a resume the client resends the request.
@@ -244,8 +258,7 @@ public final class XaRequestExecutor {
             throws RequestRejectedException {
         XaBranch branch = branches.store().find(xid);
         if (verb == BranchVerb.PREPARE || branch != null && branch.isPrepared()) {
-            PermissionScope queue = PermissionScope.queue(TransactionStatusCheckProtocol.queueOf(
-                    new String(xid.getBranchQualifier(), StandardCharsets.UTF_8)));
+            PermissionScope queue = XaBranchAuthorizer.checkQueueOf(xid);
             if (!authorizer.has(Permission.SEND, queue)) {
                 authorizer.require(Permission.RECEIVE, queue);
             }
@@ -267,18 +280,17 @@ public final class XaRequestExecutor {
     public void list(BrokerConnection connection, BrokerSession session, long request, boolean isAll) {
         responses.readOnly(connection, request, () -> {
             connection.authorizer().shards().checkJoined();
-            // Any transaction manager may list prepared branches, because it needs them for recovery.
             if (isAll) {
                 connection.authorizer().require(Permission.ADMINISTER, PermissionScope.BROKER);
             }
-            List<BranchListingRow> listed = listed(isAll);
+            List<BranchListingRow> listed = listed(connection, isAll);
             session.afterDurable(socket -> responses.readOnly(
                     connection, request, () -> frames.branchesListed(socket, request, session.number(), listed)));
         });
     }
 
     /** @param isAll whether to include branches that are not prepared */
-    private List<BranchListingRow> listed(boolean isAll) {
+    private List<BranchListingRow> listed(BrokerConnection connection, boolean isAll) {
         List<BranchListingRow> listed = new ArrayList<>();
         for (XaBranch branch : branches.store().all()) {
             // A transaction manager would roll back a cross-shard transaction, which is not in its log.
@@ -292,6 +304,7 @@ public final class XaRequestExecutor {
                     : BranchState.HEURISTICALLY_ROLLED_BACK;
             listed.add(new BranchListingRow(xid, state, null, entry.completedMs()));
         });
+        listed.removeIf(row -> !access.mayList(connection, row.xid()));
         if (listed.size() <= Protocol.MAX_GROUP_COUNT) {
             return listed;
         }

@@ -1,6 +1,9 @@
 package io.epona.jms.link;
 
 import io.epona.protocol.EponaUri;
+import io.epona.protocol.UriText;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The URI and credentials with which to connect, and what earlier connections have found there.
@@ -47,5 +50,13 @@ public record BrokerUriAndCredentials(
     private BrokerUriAndCredentials at(String address, RejectedLogins known) {
         return new BrokerUriAndCredentials(
                 uri.withHostsOf(EponaUri.parse(address)), credentials, new DeploymentMemory(), known, entryAddress);
+    }
+
+    /** Whether both are known to log in as the same user. Without a name, a token or a certificate may decide that. */
+    public boolean isSameUser(BrokerUriAndCredentials other) {
+        return credentials.isSameUser(other.credentials)
+                && (!credentials.isAnonymous()
+                        || Stream.of(UriText.TOKEN_FILE, UriText.TLS_CERTIFICATE)
+                                .allMatch(option -> Objects.equals(uri.text(option), other.uri.text(option))));
     }
 }

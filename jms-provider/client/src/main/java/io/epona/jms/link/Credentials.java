@@ -55,6 +55,11 @@ public final class Credentials {
                         other.password().getBytes(StandardCharsets.UTF_16BE));
     }
 
+    /** Whether both name the same user. Without a name, only equal tokens are known to do that. */
+    boolean isSameUser(Credentials other) {
+        return user.isEmpty() ? isSameAs(other) : user.equals(other.user);
+    }
+
     boolean isAnonymous() {
         return user.isEmpty();
     }

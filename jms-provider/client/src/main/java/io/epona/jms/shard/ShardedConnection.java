@@ -520,11 +520,13 @@ public final class ShardedConnection {
     }
 
     /**
-     * Whether both share a runtime and a broker or deployment. The result never changes. The handshakes must be
-     * complete.
+     * Whether both share a runtime, a broker or deployment, and a user. The result never changes. The handshakes must
+     * be complete.
      */
     public boolean canShareBranches(ShardedConnection other) {
-        return resources == other.resources && resourceManagerId.equals(other.resourceManagerId);
+        return resources == other.resources
+                && resourceManagerId.equals(other.resourceManagerId)
+                && target.isSameUser(other.target);
     }
 
     private ResourceManagerIds.Endpoint endpoint() {

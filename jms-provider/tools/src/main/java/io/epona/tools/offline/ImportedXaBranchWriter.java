@@ -119,7 +119,7 @@ final class ImportedXaBranchWriter {
                     branch.xid(),
                     branch.origin(),
                     branch.preparedMs(),
-                    producers,
+                    new XaBranchRecordEncoder.BranchSessions(producers, ""),
                     branch.shards(),
                     branch.isCommitting());
             group.end();

@@ -40,6 +40,13 @@ public final class XaBranchRecordEncoder {
      */
     public record BranchOrigin(ConnectionId connection, String clientId, long startedMs) {}
 
+    /**
+     * The sessions of a branch.
+     *
+     * @param access names their users; empty if they are unknown
+     */
+    public record BranchSessions(LongArrayList producers, String access) {}
+
     /** Records a message sent by a branch that is being prepared. Needs an open group. */
     public void sent(long branch, StoredMessage message) {
         effects.requireGroup();
@@ -89,7 +96,6 @@ public final class XaBranchRecordEncoder {
     /**
      * Records that a branch is prepared, as the last effect of the open group.
      *
-     * @param producers ids of the participating sessions
      * @param shards the set of shards of a cross-shard transaction; usually 0
      */
     public void prepared(
@@ -97,13 +103,15 @@ public final class XaBranchRecordEncoder {
             BranchXid xid,
             BranchOrigin origin,
             long preparedMs,
-            LongArrayList producers,
+            BranchSessions sessions,
             int shards,
             boolean isCommitting) {
         effects.requireGroup();
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
         byte[] clientId = origin.clientId().getBytes(StandardCharsets.UTF_8);
+        byte[] access = sessions.access().getBytes(StandardCharsets.UTF_8);
+        LongArrayList producers = sessions.producers();
         int length = HEADER
                 + BranchPreparedEncoder.BLOCK_LENGTH
                 + BranchPreparedEncoder.ProducersEncoder.HEADER_SIZE
@@ -113,7 +121,9 @@ public final class XaBranchRecordEncoder {
                 + BranchPreparedEncoder.qualifierHeaderLength()
                 + qualifier.length
                 + BranchPreparedEncoder.clientIdHeaderLength()
-                + clientId.length;
+                + clientId.length
+                + BranchPreparedEncoder.accessHeaderLength()
+                + access.length;
         MutableDirectBuffer buffer = effects.claim(EffectType.BRANCH_PREPARED, length);
         prepared.wrapAndApplyHeader(buffer, effects.claimOffset(), header)
                 .branch(branch)
@@ -130,7 +140,8 @@ public final class XaBranchRecordEncoder {
         }
         prepared.putGlobalId(globalId, 0, globalId.length)
                 .putQualifier(qualifier, 0, qualifier.length)
-                .putClientId(clientId, 0, clientId.length);
+                .putClientId(clientId, 0, clientId.length)
+                .putAccess(access, 0, access.length);
         effects.commit();
     }
 
@@ -140,6 +151,12 @@ public final class XaBranchRecordEncoder {
      * @param shards the set of shards for which it is pinned; usually 0
      */
     public void completed(BranchXid xid, BranchOutcome outcome, long completedMs, int shards) {
+        completed(xid, outcome, completedMs, shards, "");
+    }
+
+    /** @param accessText says who may see and forget a heuristic outcome */
+    public void completed(BranchXid xid, BranchOutcome outcome, long completedMs, int shards, String accessText) {
+        byte[] access = accessText.getBytes(StandardCharsets.UTF_8);
         byte[] globalId = xid.getGlobalTransactionId();
         byte[] qualifier = xid.getBranchQualifier();
         int length = HEADER
@@ -147,7 +164,9 @@ public final class XaBranchRecordEncoder {
                 + BranchCompletedEncoder.globalIdHeaderLength()
                 + globalId.length
                 + BranchCompletedEncoder.qualifierHeaderLength()
-                + qualifier.length;
+                + qualifier.length
+                + BranchCompletedEncoder.accessHeaderLength()
+                + access.length;
         MutableDirectBuffer buffer = effects.claim(EffectType.BRANCH_COMPLETED, length);
         completed
                 .wrapAndApplyHeader(buffer, effects.claimOffset(), header)
@@ -156,7 +175,8 @@ public final class XaBranchRecordEncoder {
                 .shards(shards)
                 .formatId(xid.getFormatId())
                 .putGlobalId(globalId, 0, globalId.length)
-                .putQualifier(qualifier, 0, qualifier.length);
+                .putQualifier(qualifier, 0, qualifier.length)
+                .putAccess(access, 0, access.length);
         effects.commit();
     }
 

@@ -54,7 +54,10 @@ public final class XaBranch {
     private final Set<XaBranchPart> startedParts = new LinkedHashSet<>();
 
     private final Set<Long> producers = new LinkedHashSet<>();
+    private final Set<String> users = new LinkedHashSet<>(2);
     private final Set<XaParticipantSession> associatedSessions = new LinkedHashSet<>();
+    /** Null until it is first needed. */
+    private XaBranchAccess preparedAccess;
     /** Null unless the branch was started early, in this incarnation of the broker. */
     private XaBranchPart firstPart;
 
@@ -182,7 +185,7 @@ public final class XaBranch {
     /**
      * Whether this part began the branch, and not another one with the same Xid. Recovery restores only the sessions.
      */
-    boolean beganWith(XaBranchPart part) {
+    public boolean beganWith(XaBranchPart part) {
         return firstPart == null ? isPrepared() && involves(part.producerId()) : firstPart.equals(part);
     }
 
@@ -208,6 +211,30 @@ public final class XaBranch {
     /** Whether any session is currently associated with the branch. */
     boolean hasAssociatedSession() {
         return !associatedSessions.isEmpty();
+    }
+
+    Set<XaParticipantSession> associatedSessions() {
+        return associatedSessions;
+    }
+
+    /** Notes the user of a session. Any beyond the limit are judged by their permissions alone. */
+    public void addUser(String name) {
+        if (users.size() < XaBranchAccess.MAX_USERS) {
+            users.add(name);
+        }
+    }
+
+    /** See {@link XaBranchAccess#users}. */
+    public Set<String> users() {
+        return users;
+    }
+
+    XaBranchAccess preparedAccess() {
+        return preparedAccess;
+    }
+
+    void setPreparedAccess(XaBranchAccess access) {
+        preparedAccess = access;
     }
 
     void addPart(XaBranchPart part) {

@@ -25,6 +25,7 @@ import io.epona.protocol.reason.RejectionKind;
 import io.epona.protocol.wire.BranchEnd;
 import io.epona.protocol.wire.BranchStart;
 import java.util.List;
+import java.util.function.Function;
 import javax.transaction.xa.XAException;
 
 /**
@@ -113,7 +114,9 @@ public final class XaBranchAssociations {
         return backupGuard;
     }
 
-    public XaBranchResult start(XaParticipantSession session, XaStartRequest start) {
+    /** @param checkJoin returns the response if the session may not join an active branch, and otherwise null */
+    public XaBranchResult start(
+            XaParticipantSession session, XaStartRequest start, Function<XaBranch, XaBranchResult> checkJoin) {
         if (start.kind() != BranchStart.REPLAY) {
             session.onBranchStarted();
         }
@@ -125,7 +128,14 @@ public final class XaBranchAssociations {
             }
         }
         XaBranch branch = store.find(start.xid());
-        if (start.firstPart() != null) {
+        XaBranchResult refusal = isJoin(start, branch) ? checkJoin.apply(branch) : null;
+        if (refusal != null) {
+            if (start.kind() == BranchStart.REPLAY) {
+                // The client goes on without the response. Its branch then lacks this part, and cannot commit.
+                discard(session, start);
+            }
+            return refusal;
+        } else if (start.firstPart() != null) {
             return startEarly(session, start, branch);
         }
         return switch (start.kind()) {
@@ -136,6 +146,12 @@ public final class XaBranchAssociations {
                 throw new ProtocolViolationException(
                         ErrorCode.MALFORMED_FRAME, "unknown XA start kind: kind=" + start.kind());
         };
+    }
+
+    private static boolean isJoin(XaStartRequest start, XaBranch known) {
+        return known != null
+                && known.isActive()
+                && (start.firstPart() == null ? start.kind() != BranchStart.BEGIN : known.beganWith(start.firstPart()));
     }
 
     /**

@@ -35,6 +35,7 @@ public final class XaBranchCompleter {
     private final SentMessageRouter router;
     private final LargeTransactionCommitter largeCommitter;
     private final XaBranchDeadLetterSender deadLetters;
+    private final XaBranchAccessReader access;
     private final MessageRemover removal;
     private final RedeliveryHandler redelivery;
     private final XaBranchStore store;
@@ -47,6 +48,7 @@ public final class XaBranchCompleter {
             SentMessageRouter router,
             LargeTransactionCommitter largeCommitter,
             XaBranchDeadLetterSender deadLetters,
+            XaBranchAccessReader access,
             MessageRemover removal,
             RedeliveryHandler redelivery,
             Consumer<XaBranch> onCompleted) {
@@ -56,9 +58,14 @@ public final class XaBranchCompleter {
         this.router = router;
         this.largeCommitter = largeCommitter;
         this.deadLetters = deadLetters;
+        this.access = access;
         this.removal = removal;
         this.redelivery = redelivery;
         this.store = branches.store();
+    }
+
+    XaBranchAccess accessOf(XaBranch branch) {
+        return access.of(branch);
     }
 
     /** Requires that {@link #checkPreconditions} has passed. */
@@ -266,7 +273,7 @@ public final class XaBranchCompleter {
             // Sessions have their own sockets, so this can overtake an end. That end then requeues its deliveries.
             reject(branch, XAException.XA_RBROLLBACK, "rolled back before a session had ended its part");
         } else {
-            undo(branch, BranchOutcome.ROLLED_BACK);
+            undo(branch, () -> store.recordOutcome(branch.xid(), BranchOutcome.ROLLED_BACK, effects));
         }
         return resultOfRollback(branch);
     }
@@ -293,15 +300,15 @@ public final class XaBranchCompleter {
      * the message. 3. The client resumes and claims the message, which one of its own branches seems to confirm. 4. The
      * branch is rolled back again, and the message also goes to another client.
      */
-    private void undo(XaBranch branch, BranchOutcome outcome) {
+    private void undo(XaBranch branch, Runnable recordOutcome) {
         List<MessageQueue> queues = List.copyOf(branch.work().consumed().keySet());
         branch.work().undo(redelivery);
         if (branch.isPrepared()) {
-            complete(branch, outcome);
+            complete(branch, recordOutcome);
             long position = effects.lastPosition();
             queues.forEach(queue -> queue.withhold(0, position));
         } else {
-            end(branch, outcome, false);
+            end(branch, BranchOutcome.ROLLED_BACK, false);
         }
     }
 
@@ -336,14 +343,20 @@ public final class XaBranchCompleter {
                 "heuristic commit by operator: xid={} clientId={}",
                 branch.xid(),
                 branch.origin().clientId());
-        apply(branch, BranchOutcome.HEURISTICALLY_COMMITTED);
+        apply(branch, heuristicRecorder(branch, BranchOutcome.HEURISTICALLY_COMMITTED));
         return XaBranchResult.OK;
     }
 
     XaBranchResult operatorRollBack(XaBranch branch) {
         logOperatorRollback(branch, XaBranch.XaBranchState.PREPARED);
-        undo(branch, BranchOutcome.HEURISTICALLY_ROLLED_BACK);
+        undo(branch, heuristicRecorder(branch, BranchOutcome.HEURISTICALLY_ROLLED_BACK));
         return resultOfRollback(branch);
+    }
+
+    /** Must be called while the branch still has its work. */
+    private Runnable heuristicRecorder(XaBranch branch, BranchOutcome outcome) {
+        XaBranchAccess kept = access.of(branch);
+        return () -> store.recordHeuristic(branch.xid(), outcome, kept, effects);
     }
 
     XaBranchResult operatorAbort(XaBranch branch) {

@@ -190,6 +190,14 @@ public final class XaBranchStore implements JournaledState {
         outcomes.put(xid, outcome, nowMs, shards, effects.lastPosition());
     }
 
+    /** Journals an operator's decision, and who may see and forget it. */
+    void recordHeuristic(BranchXid xid, BranchOutcome outcome, XaBranchAccess access, JournalEffectWriter effects) {
+        long nowMs = nowMs();
+        String text = access.toText();
+        new XaBranchRecordEncoder(effects).completed(xid, outcome, nowMs, 0, text);
+        outcomes.put(xid, outcome, nowMs, 0, effects.lastPosition(), text);
+    }
+
     /** Discards a branch's outcome, in the journal too. */
     void forgetOutcome(BranchXid xid, JournalEffectWriter effects) {
         outcomes.remove(xid);
@@ -219,7 +227,7 @@ public final class XaBranchStore implements JournaledState {
                     branch.xid(),
                     branch.origin(),
                     branch.preparedMs(),
-                    branch.producers(),
+                    new XaBranchRecordEncoder.BranchSessions(branch.producers(), XaBranchAccess.textOf(branch.users())),
                     branch.shards(),
                     branch.isCommitting());
             group.end();
@@ -273,7 +281,7 @@ public final class XaBranchStore implements JournaledState {
 
     private static void write(XaOutcomeTable.XaOutcomeEntry outcome, JournalEffectWriter journalEffectWriter) {
         new XaBranchRecordEncoder(journalEffectWriter)
-                .completed(outcome.xid(), outcome.outcome(), outcome.completedMs(), outcome.shards());
+                .completed(outcome.xid(), outcome.outcome(), outcome.completedMs(), outcome.shards(), outcome.access());
     }
 
     /** Adds the branches' sent and consumed messages to the audit. */

@@ -56,6 +56,8 @@ public final class XaOutcomeTable {
         private long position;
         /** The branch's first part, kept only if the outcome is not journaled. */
         private XaBranch.XaBranchPart firstPart;
+        /** The text of the branch's {@link XaBranchAccess}, kept only with a heuristic outcome. */
+        private String access = "";
 
         private XaOutcomeEntry(
                 BranchXid xid, BranchOutcome outcome, boolean isReadOnly, long completedMs, long position) {
@@ -98,6 +100,10 @@ public final class XaOutcomeTable {
             return part.equals(firstPart);
         }
 
+        String access() {
+            return access;
+        }
+
         boolean isCommitted() {
             return outcome == BranchOutcome.COMMITTED || outcome == BranchOutcome.HEURISTICALLY_COMMITTED;
         }
@@ -120,7 +126,13 @@ public final class XaOutcomeTable {
      * @param shards see {@link XaOutcomeEntry#shards}
      */
     public void put(BranchXid xid, BranchOutcome outcome, long completedMs, int shards, long position) {
+        put(xid, outcome, completedMs, shards, position, "");
+    }
+
+    /** @param access the text of the {@link XaBranchAccess} of a branch that an operator has decided */
+    public void put(BranchXid xid, BranchOutcome outcome, long completedMs, int shards, long position, String access) {
         XaOutcomeEntry entry = new XaOutcomeEntry(xid, outcome, false, completedMs, position);
+        entry.access = access;
         entry.shards = shards;
         put(entry);
     }

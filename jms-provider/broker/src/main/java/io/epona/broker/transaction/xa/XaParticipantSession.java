@@ -1,9 +1,11 @@
 package io.epona.broker.transaction.xa;
 
 import io.epona.broker.destination.SendingConnectionIdentity;
+import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.transaction.DeliveryIdRange;
 import io.epona.broker.transaction.TransactionSendBuffer;
 import io.epona.broker.transaction.XaBranchWork;
+import java.util.stream.Stream;
 
 /** A session, as seen by the XA branches that it is associated with. */
 public interface XaParticipantSession {
@@ -14,6 +16,9 @@ public interface XaParticipantSession {
 
     /** The session's sends since it was associated with the branch. */
     TransactionSendBuffer transaction();
+
+    /** The queues of its unacknowledged deliveries. */
+    Stream<MessageQueue> queuesInFlight();
 
     /** The current association, or null. */
     XaAssociation association();

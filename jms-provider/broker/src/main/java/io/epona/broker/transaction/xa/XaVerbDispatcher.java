@@ -39,6 +39,16 @@ public final class XaVerbDispatcher {
         this.holds = holds;
     }
 
+    /** Whose an open branch or a heuristic outcome is; null if there is neither. */
+    public XaBranchAccess accessOf(BranchXid xid) {
+        XaBranch branch = store.find(xid);
+        if (branch != null) {
+            return completer.accessOf(branch);
+        }
+        XaOutcomeTable.XaOutcomeEntry outcome = store.outcomes().heuristic().get(xid);
+        return outcome == null ? null : XaBranchAccess.parse(outcome.access());
+    }
+
     public XaBranchResult complete(XaCompleteRequest request) {
         XaBranch branch = store.find(request.xid());
         XaBranchResult mismatch = checkIdentity(request, branch);
