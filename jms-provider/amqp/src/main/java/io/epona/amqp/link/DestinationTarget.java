@@ -43,7 +43,7 @@ final class DestinationTarget implements LinkTarget {
                 address = resolved;
                 session = context.core().openSession(mode);
                 // So that its messages do not fall behind later ones of other links.
-                session.whenIdle(() -> result.done(describe(), null));
+                session.whenIdle(() -> result.done(describe(), session.failure()));
             } else {
                 result.done(null, error);
             }

@@ -3,10 +3,12 @@ package io.epona.amqp.link;
 import io.epona.amqp.frame.AmqpErrors;
 import io.epona.gateway.core.Completion;
 import io.epona.gateway.core.CoreError;
+import io.epona.protocol.ErrorCode;
 import java.util.function.Supplier;
 import org.apache.qpid.protonj2.types.messaging.Source;
 import org.apache.qpid.protonj2.types.messaging.Target;
 import org.apache.qpid.protonj2.types.messaging.Terminus;
+import org.apache.qpid.protonj2.types.transactions.Coordinator;
 import org.apache.qpid.protonj2.types.transport.Attach;
 import org.apache.qpid.protonj2.types.transport.Detach;
 import org.apache.qpid.protonj2.types.transport.ErrorCondition;
@@ -40,8 +42,15 @@ final class LinkEndpoint {
     void attach(Link newLink) {
         link = newLink;
         context.hold(heldBytes);
-        context.gate().suspend();
-        link.attach(context.gate()::resume);
+        // A client needs a coordinator to settle what it has.
+        if (request.getTarget() instanceof Coordinator || context.core().admitsState()) {
+            context.gate().suspend();
+            link.attach(context.gate()::resume);
+        } else {
+            refuse(new CoreError(
+                    ErrorCode.RESOURCES_EXHAUSTED,
+                    "too many links in the gateway, and this client has most, close some: setting=limits.heap"));
+        }
     }
 
     int channel() {

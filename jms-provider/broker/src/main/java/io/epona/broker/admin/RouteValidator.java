@@ -3,6 +3,7 @@ package io.epona.broker.admin;
 import io.epona.broker.destination.policy.DestinationNameValidator;
 import io.epona.broker.destination.policy.DestinationPolicyResolver;
 import io.epona.broker.destination.policy.RouteTable;
+import io.epona.broker.message.queue.QueueName;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.ConnectionAuthorizer;
 import io.epona.broker.settings.DestinationProperties;
@@ -12,6 +13,7 @@ import io.epona.broker.storage.effect.EffectsSchemaVersions;
 import io.epona.broker.users.Permission;
 import io.epona.broker.users.PermissionScope;
 import io.epona.protocol.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -34,23 +36,33 @@ final class RouteValidator {
                     "routes need all nodes of the cluster upgraded: effectsVersion=" + versions.active() + " needed="
                             + RouteTable.EFFECTS_VERSION);
         }
-        List<RouteTable.Entry> entries;
-        try {
-            entries = RouteTable.parse(name, isTopic, wanted);
-        } catch (IllegalArgumentException e) {
-            throw new RequestRejectedException(ErrorCode.INVALID_PROPERTY, e.getMessage());
-        }
+        QueueName source = isTopic ? QueueName.ofTopic(name) : QueueName.ofQueue(name);
         Map<String, Route> current = policies.properties(name, isTopic).routes();
-        for (RouteTable.Entry entry : entries) {
+        List<RouteTable.Entry> entries = new ArrayList<>();
+        long addedBytes = 0;
+        // Each route is admitted before the next is parsed, because their selectors together may exceed the heap.
+        for (Map.Entry<String, Route> each : wanted.routes().entrySet()) {
+            RouteTable.Entry entry = entryOf(source, each.getKey(), each.getValue());
+            entries.add(entry);
             if (!entry.route().equals(current.get(entry.key()))) {
                 for (Route.Target target : entry.route().targets()) {
                     authorize(authorizer, target.nameFor(name), target.isQueue());
                 }
-                authorizer.checkRoomFor(entry.estimatedSize());
+                // A census in between forgets the charges of the routes that are not stored yet.
+                addedBytes += entry.estimatedSize();
+                authorizer.checkRoomFor(addedBytes);
             }
         }
         policies.routes().checkAcyclic(entries);
         RouteTable.checkColocated(entries, policies.shards().map());
+    }
+
+    private RouteTable.Entry entryOf(QueueName source, String key, Route route) throws RequestRejectedException {
+        try {
+            return policies.routes().findOrParse(source, key, route);
+        } catch (IllegalArgumentException e) {
+            throw new RequestRejectedException(ErrorCode.INVALID_PROPERTY, e.getMessage());
+        }
     }
 
     /** A route puts messages into its target, so it requires the same permission as a move. */

@@ -47,7 +47,7 @@ public final class SubscriptionAdminHandler {
     public void create(AdminRequest request, Definition wanted) throws RequestRejectedException {
         MessageSelector selector = validate(request, wanted);
         if (destinations.subscription(wanted.key()) == null) {
-            checkRoomFor(request, wanted);
+            checkRoomFor(request, wanted, selector);
             add(request, wanted, selector);
         }
         request.doneWhenDurable();
@@ -71,7 +71,7 @@ public final class SubscriptionAdminHandler {
                     "subscription may have been opened or replaced meanwhile: "
                             + wanted.key().describe());
         }
-        checkRoomFor(request, wanted);
+        checkRoomFor(request, wanted, selector);
         // Under another map, an application may have used this definition without the shards that have the other.
         remove(
                 request,
@@ -93,10 +93,11 @@ public final class SubscriptionAdminHandler {
         return selector;
     }
 
-    private static void checkRoomFor(AdminRequest request, Definition wanted) throws RequestRejectedException {
+    private static void checkRoomFor(AdminRequest request, Definition wanted, MessageSelector selector)
+            throws RequestRejectedException {
         request.authorizer()
-                .checkRoomFor(ObjectSizeEstimates.ofDestination(wanted.key().name())
-                        + ObjectSizeEstimates.ofSelector(wanted.selector()));
+                .checkRoomFor(
+                        ObjectSizeEstimates.ofDestination(wanted.key().name()) + MessageSelector.heapBytesOf(selector));
     }
 
     private void add(AdminRequest request, Definition wanted, MessageSelector selector)

@@ -4,6 +4,7 @@ import io.epona.broker.destination.backlog.BacklogIndex;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.QueueHeapEstimator;
 import io.epona.broker.message.queue.QueueName;
+import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.storage.memory.HeapBudget.Tally;
 
@@ -40,7 +41,7 @@ public final class DestinationHeapEstimator {
             SubscriptionFilter filter = topic.own().filterOf(subscription);
             long bytes = ObjectSizeEstimates.ofDestination(name.subscription())
                     + ObjectSizeEstimates.ofName(name.clientId())
-                    + ObjectSizeEstimates.ofSelector(SelectorTextParser.text(filter.selector()));
+                    + MessageSelector.heapBytesOf(filter.selector());
             if (subscription.isDurable()) {
                 tally.add(bytes);
             } else {

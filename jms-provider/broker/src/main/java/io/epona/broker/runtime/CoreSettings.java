@@ -56,6 +56,9 @@ public record CoreSettings(
     /** The maximum number of sessions, and of consumers, per connection. */
     public static final int MAX_PER_CONNECTION = 10_000;
 
+    /** The most consumers of a session, with the closed ones that hold messages. One commit must name them all. */
+    public static final int MAX_CONSUMERS_PER_SESSION = 65_000;
+
     /**
      * A client normally receives a rejection at once; a resume repeats only those that may have been lost in transit.
      */

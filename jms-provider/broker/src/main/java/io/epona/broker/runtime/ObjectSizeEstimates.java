@@ -37,8 +37,6 @@ public final class ObjectSizeEstimates {
     private static final int NAME_CHARACTER = 4;
     private static final int PROPERTIES = 384;
     private static final int PROPERTY = 160;
-    private static final int SELECTOR = 768;
-    private static final int SELECTOR_CHARACTER = 24;
     private static final int PATTERN_WORD = 240;
 
     /** A remembered duplicate id, with its share of the window's blocks. */
@@ -49,11 +47,6 @@ public final class ObjectSizeEstimates {
     /** Returns the size of a name, which is stored in several forms. */
     public static long ofName(String name) {
         return (long) NAME_CHARACTER * name.length();
-    }
-
-    /** Returns the size of a parsed selector. */
-    public static long ofSelector(String text) {
-        return text.isEmpty() ? 0 : SELECTOR + (long) SELECTOR_CHARACTER * text.length();
     }
 
     /** Returns the size of a destination's properties, with the policies that follow from them. */

@@ -19,6 +19,7 @@ import io.epona.broker.users.User;
 import io.epona.broker.users.Users;
 import io.epona.protocol.ErrorCode;
 import io.epona.protocol.Protocol;
+import io.epona.protocol.transport.GatewayClient;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -51,6 +52,8 @@ public final class BrokerConnection implements SendingClient {
     private boolean hasBeenUp;
     private boolean isClientGone;
     private String subscriptionScope;
+    /** The size of the selectors of the browse requests that await their responses on the current socket. */
+    private long browseBytes;
 
     /** Creates a session of a connection. */
     @FunctionalInterface
@@ -131,10 +134,27 @@ public final class BrokerConnection implements SendingClient {
         }
     }
 
+    /** Charges the selector of a browse request to the heap budget, until {@link #releaseBrowse}. */
+    void admitBrowse(long bytes) throws RequestRejectedException {
+        if (bytes > 0) {
+            totals.admit(user(), clientSocket(), bytes);
+            browseBytes += bytes;
+        }
+    }
+
+    void releaseBrowse(long bytes) {
+        browseBytes -= bytes;
+    }
+
+    long browseBytes() {
+        return browseBytes;
+    }
+
     /** An early session starts with credit, so a client could evade a send rate by opening many. */
     private boolean admitInAdvance() {
         return protocolVersion >= Protocol.EARLY_REQUEST_VERSION
                 && !isGateway()
+                && sessions.size() + permits.count() < CoreSettings.MAX_PER_CONNECTION
                 && !quotas().isLimited(Quota.SEND_RATE)
                 && totals.admitInAdvance(ObjectSizeEstimates.SESSION);
     }
@@ -367,6 +387,7 @@ public final class BrokerConnection implements SendingClient {
         isResuming = isResume;
         hasBeenUp |= !isResume;
         permits.clear();
+        browseBytes = 0;
         socket.attach(newPeer, newName);
         consumers.isolationTurn().onNewSocket();
     }
@@ -422,13 +443,10 @@ public final class BrokerConnection implements SendingClient {
             throws RequestRejectedException {
         BrokerSession session = sessions.get(number);
         if (session == null) {
-            if (sessions.size() >= CoreSettings.MAX_PER_CONNECTION) {
-                throw new ProtocolViolationException(
-                        ErrorCode.PROTOCOL_VIOLATION, "too many sessions: limit=" + CoreSettings.MAX_PER_CONNECTION);
-            }
             if (isEarly) {
                 permits.use();
             } else {
+                checkSessionCount(number);
                 admit(ObjectSizeEstimates.SESSION);
             }
             session = sessionFactory.create(this, number, producerId);
@@ -441,6 +459,19 @@ public final class BrokerConnection implements SendingClient {
         session.sendPipeline().setLastSequenceBeforeRestart(lastSequenceBeforeRestart);
         session.open(generation(), sendTimeoutMs);
         session.confirmOpen(request, isEarly, isResuming, isResuming ? 0 : permits.grant());
+    }
+
+    /**
+     * A client does not await the sessions that it restores, nor a gateway that of its consumers, so their rejection
+     * would end the connection. The heap budget bounds them.
+     */
+    private void checkSessionCount(int number) throws RequestRejectedException {
+        boolean isAwaited = !isResuming && !(isGateway() && number == GatewayClient.CONSUMER_SESSION);
+        if (isAwaited && sessions.size() >= CoreSettings.MAX_PER_CONNECTION) {
+            throw new RequestRejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED,
+                    "too many sessions on the connection, close some: limit=" + CoreSettings.MAX_PER_CONNECTION);
+        }
     }
 
     public void closeSession(long request, int number) {

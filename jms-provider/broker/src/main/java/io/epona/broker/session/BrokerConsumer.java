@@ -15,6 +15,7 @@ import io.epona.broker.message.queue.QueueConsumer;
 import io.epona.broker.message.queue.QueueEntryChunk;
 import io.epona.broker.message.queue.QueueEntryVisitor;
 import io.epona.broker.message.recall.IsolationTurn;
+import io.epona.broker.message.selector.MessageSelector;
 import io.epona.broker.runtime.MessageStageLatencies;
 import io.epona.broker.session.outbound.ClientSocket;
 import io.epona.broker.storage.memory.ReferenceCountCheck;
@@ -50,6 +51,8 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     private final PredecessorWait predecessorWait;
 
     private final long sinceMs;
+    /** The size of the parsed selector, which a subscription owns if there is one. */
+    private final long selectorBytes;
 
     /** Tracks the unacknowledged deliveries that a resuming client claims. */
     private final ResumedDeliveryClaims claims = new ResumedDeliveryClaims(this);
@@ -107,6 +110,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         this.isLoaded = false;
         this.predecessorWait = predecessorWait;
         this.sinceMs = sinceMs;
+        this.selectorBytes = MessageSelector.heapBytesOf(source.selector());
         source.queue().attach(consumer);
         if (subscription != null) {
             subscription.join(consumer);
@@ -135,6 +139,7 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
         this.isLoaded = true;
         this.predecessorWait = source.predecessorWait;
         this.sinceMs = source.sinceMs;
+        this.selectorBytes = 0;
         this.isClosed = true;
         if (subscription != null) {
             subscription.join(consumer);
@@ -178,6 +183,10 @@ public final class BrokerConsumer implements ConsumerDeliverySender {
     /** Returns the empty string if there is no selector. */
     String selector() {
         return predecessorWait.selection().selector();
+    }
+
+    long selectorBytes() {
+        return selectorBytes;
     }
 
     long prefetchedCount() {

@@ -82,6 +82,11 @@ final class BrowsePage {
         return connection.generation() == generation ? connection.clientSocket() : null;
     }
 
+    /** Frees the selector's share of the heap budget. A new socket does that for all requests of the former one. */
+    void release() {
+        connection.releaseBrowse(MessageSelector.heapBytesOf(selector));
+    }
+
     /** Whether the socket has room, and the queue holds no last values that are yet to be replaced. */
     boolean maySend(ClientSocket socket) {
         return socket.isWritable(request.session()) && !BacklogIndex.isReplacementOverdue(queue);

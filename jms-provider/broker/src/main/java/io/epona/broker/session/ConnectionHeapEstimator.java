@@ -14,10 +14,14 @@ final class ConnectionHeapEstimator {
         LongConsumer add = connection.isGateway() ? tally::addGateway : tally::addClient;
         add.accept(ObjectSizeEstimates.CONNECTION
                 + ObjectSizeEstimates.ofName(connection.clientId())
+                + connection.browseBytes()
                 + (long) ObjectSizeEstimates.SESSION
                         * (connection.sessions().size() + connection.permits().count()));
         for (BrokerConsumer consumer : connection.consumers().all()) {
-            add.accept(ObjectSizeEstimates.CONSUMER + ObjectSizeEstimates.ofSelector(consumer.selector()));
+            // Of a subscription's selector, a consumer keeps only the text.
+            boolean hasFilter = !consumer.queue().fullName().isTopic() && !consumer.isLoaded();
+            add.accept(ObjectSizeEstimates.CONSUMER
+                    + (hasFilter ? consumer.selectorBytes() : ObjectSizeEstimates.ofName(consumer.selector())));
         }
         if (connection.isGateway()) {
             attributeDestinations(connection, tally);
@@ -37,7 +41,7 @@ final class ConnectionHeapEstimator {
             if (name.isTopic() && !consumer.queue().isDurable()) {
                 tally.attributeToGateway(ObjectSizeEstimates.ofDestination(name.subscription())
                         + ObjectSizeEstimates.ofName(name.clientId())
-                        + ObjectSizeEstimates.ofSelector(consumer.selector()));
+                        + consumer.selectorBytes());
             }
         }
     }

@@ -4,12 +4,15 @@ import io.epona.broker.destination.delivery.RedeliveryCause;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.recall.IsolationTurn;
 import io.epona.broker.runtime.CoreSettings;
+import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.Predecessors.Absence;
 import io.epona.broker.session.Predecessors.Selection;
 import io.epona.broker.session.outbound.BrokerFrameEncoder;
 import io.epona.broker.users.Quota;
 import io.epona.protocol.ErrorCode;
+import io.epona.protocol.reason.ReasonTexts;
 import io.epona.shaded.org.agrona.collections.Int2IntCounterMap;
 import io.epona.shaded.org.agrona.collections.Int2ObjectHashMap;
 import java.util.Collection;
@@ -46,6 +49,7 @@ public final class ConsumerRegistry {
     /** Null unless the client has lost its socket, and has not resumed yet. */
     private Absence absence;
 
+    private int openCount;
     private long rolledBackMs;
     private boolean hadSeveralInWork;
 
@@ -57,6 +61,25 @@ public final class ConsumerRegistry {
 
     int count() {
         return consumers.size();
+    }
+
+    /** Rejects a new consumer beyond the limits of its connection and its session. */
+    void checkCount(BrokerSession session) throws RequestRejectedException {
+        if (openCount >= CoreSettings.MAX_PER_CONNECTION) {
+            throw new RequestRejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED,
+                    "too many consumers on the connection, close some: limit=" + CoreSettings.MAX_PER_CONNECTION);
+        }
+        checkSessionCount(session);
+    }
+
+    private static void checkSessionCount(BrokerSession session) throws RequestRejectedException {
+        if (session.consumers().size() >= CoreSettings.MAX_CONSUMERS_PER_SESSION) {
+            throw new RequestRejectedException(
+                    ErrorCode.RESOURCES_EXHAUSTED,
+                    ReasonTexts.PERMANENT + "too many closed consumers have unacknowledged messages, commit or"
+                            + " acknowledge sooner: limit=" + CoreSettings.MAX_CONSUMERS_PER_SESSION);
+        }
     }
 
     IsolationTurn isolationTurn() {
@@ -138,6 +161,7 @@ public final class ConsumerRegistry {
     /** Adds a new consumer and, for a durable queue, journals that the connection may hold its messages. */
     void add(BrokerConsumer consumer, boolean isResumed) {
         register(consumer);
+        openCount++;
         connection.quotas().add(Quota.CONSUMERS, 1);
         MessageQueue queue = consumer.queue();
         if (queue.isDurable()) {
@@ -164,18 +188,22 @@ public final class ConsumerRegistry {
      * Returns the consumer that receives deliveries loaded from another consumer of this connection, creating it if
      * needed.
      *
-     * @return null if the session does not exist (it may have been closed meanwhile) or the consumer limit is reached
+     * @return null if the session does not exist (it may have been closed meanwhile)
      */
-    BrokerConsumer findOrAddLoaded(int sessionNumber, int number, BrokerConsumer source) {
+    BrokerConsumer findOrAddLoaded(int sessionNumber, int number, BrokerConsumer source)
+            throws RequestRejectedException {
         BrokerSession session = connection.findSession(sessionNumber);
         BrokerConsumer known = consumers.get(number);
         if (known != null && (!known.isLoaded() || known.session() != session || known.queue() != source.queue())) {
             throw new ProtocolViolationException(
                     ErrorCode.PROTOCOL_VIOLATION, "consumer number in use: consumer=" + number);
-        } else if (session == null || known == null && consumers.size() >= CoreSettings.MAX_PER_CONNECTION) {
-            return null;
-        } else if (known != null) {
+        } else if (session == null || known != null) {
             return known;
+        }
+        checkSessionCount(session);
+        // A gateway loads in order to commit, which an exhausted heap budget must not prevent in the ordinary case.
+        if (consumers.size() - openCount >= CoreSettings.MAX_PER_CONNECTION) {
+            connection.admit(ObjectSizeEstimates.CONSUMER);
         }
         BrokerConsumer loaded = new BrokerConsumer(session, connection, number, source);
         register(loaded);
@@ -188,6 +216,7 @@ public final class ConsumerRegistry {
     public void close(BrokerConsumer consumer, long deliveredTo) {
         if (!consumer.isClosed()) {
             consumer.close(deliveredTo);
+            openCount--;
             connection.quotas().add(Quota.CONSUMERS, -1);
             if (consumer.queue().isDurable()) {
                 consumersByQueue.decrementAndGet(consumer.queue().number());

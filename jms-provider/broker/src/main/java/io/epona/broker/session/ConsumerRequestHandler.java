@@ -5,8 +5,6 @@ import io.epona.broker.history.catchup.SubscriptionCatchUpCoordinator;
 import io.epona.broker.message.queue.MessageQueue;
 import io.epona.broker.message.queue.PendingGroupReleases;
 import io.epona.broker.message.queue.ReclaimedMessageLocks;
-import io.epona.broker.runtime.CoreSettings;
-import io.epona.broker.runtime.ObjectSizeEstimates;
 import io.epona.broker.runtime.ProtocolViolationException;
 import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.broker.session.outbound.ClientSocket;
@@ -312,28 +310,16 @@ public final class ConsumerRequestHandler {
     private BrokerConsumer add(BrokerConnection connection, BrokerSession session, OpenRequest request)
             throws RequestRejectedException {
         connection.quotas().check(Quota.CONSUMERS, 1, request.isInUse());
-        admitConsumer(connection, request.kind().isTopic(), request.selector());
+        // A resume also reopens the closed consumers that hold messages. The heap budget bounds it.
+        if (!(request.isInUse() && connection.isResuming())) {
+            connection.consumers().checkCount(session);
+        }
         ConsumerSource source = sources.open(connection, request);
         destinations.configureDispatch(source.queue());
         BrokerConsumer consumer =
                 factory.create(connection, session, request.consumer(), source, connections.predecessors());
         connection.consumers().add(consumer, request.isResumed());
         return consumer;
-    }
-
-    /**
-     * Charges a consumer to the heap budget before anything is allocated. A topic consumer may need its own
-     * subscription.
-     */
-    private static void admitConsumer(BrokerConnection connection, boolean isOfTopic, String selector)
-            throws RequestRejectedException {
-        if (connection.consumers().count() >= CoreSettings.MAX_PER_CONNECTION) {
-            throw new ProtocolViolationException(
-                    ErrorCode.PROTOCOL_VIOLATION, "too many consumers: limit=" + CoreSettings.MAX_PER_CONNECTION);
-        }
-        connection.admit(ObjectSizeEstimates.CONSUMER
-                + ObjectSizeEstimates.ofSelector(selector)
-                + (isOfTopic ? ObjectSizeEstimates.DESTINATION : 0));
     }
 
     /** Deletes a durable subscription, shared or unshared. */

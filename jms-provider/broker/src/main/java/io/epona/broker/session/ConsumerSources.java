@@ -61,6 +61,7 @@ public final class ConsumerSources {
     ConsumerSource open(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
         MessageSelector selector = responses.failureGuard().get(connection, () -> validate(connection, request));
         ConsumerKind kind = request.kind();
+        admit(connection, request, selector);
         if (!request.destination().isEmpty()) {
             connection.authorizer().createIfHomeElsewhere(destinations, request.destination(), !kind.isTopic());
         }
@@ -82,6 +83,20 @@ public final class ConsumerSources {
         }
         MessageHistoryReader history = catchUp.openHistory(topic, selector, kind.from());
         return ConsumerSource.of(volatileSubscriptions.open(connection, topic, selector, kind.isNoLocal(), history));
+    }
+
+    /**
+     * Charges a consumer to the heap budget before anything is created. A topic consumer may need its own subscription.
+     * A durable subscription has been charged for its selector, so it opens however large that is.
+     */
+    private static void admit(BrokerConnection connection, OpenRequest request, MessageSelector selector)
+            throws RequestRejectedException {
+        boolean isOfTopic = request.kind().isTopic();
+        connection.admit(ObjectSizeEstimates.CONSUMER
+                + (isOfTopic ? ObjectSizeEstimates.DESTINATION : 0)
+                + (isOfTopic && request.kind().isDurable()
+                        ? ObjectSizeEstimates.ofName(request.selector())
+                        : MessageSelector.heapBytesOf(selector)));
     }
 
     private MessageSelector validate(BrokerConnection connection, OpenRequest request) throws RequestRejectedException {
@@ -197,8 +212,7 @@ public final class ConsumerSources {
         checkQuota(connection, request, known);
         connection
                 .authorizer()
-                .checkRoomFor(ObjectSizeEstimates.ofDestination(key.name())
-                        + ObjectSizeEstimates.ofSelector(request.selector()));
+                .checkRoomFor(ObjectSizeEstimates.ofDestination(key.name()) + MessageSelector.heapBytesOf(selector));
         Topic topic = topic(connection, request);
         MessageHistoryReader history =
                 catchUp.openHistory(topic, selector, request.kind().from());

@@ -67,6 +67,7 @@ public final class QueueBrowseHandler {
             throw new RequestRejectedException(
                     ErrorCode.RESOURCES_EXHAUSTED, "too many pending browse requests: limit=" + PENDING_LIMIT);
         }
+        connection.admitBrowse(MessageSelector.heapBytesOf(selector));
         long last = request.lastMessage() == 0 ? numbers.last() : request.lastMessage();
         BrowsePage page =
                 new BrowsePage(connection, request, queue, last, selector, reader, filters, browser, responses);
@@ -137,7 +138,15 @@ public final class QueueBrowseHandler {
     }
 
     private void respond(BrowsePage page, ClientSocket socket) {
-        BrowsePage.Progress progress = page.send(socket);
+        BrowsePage.Progress progress = BrowsePage.Progress.RESPONDED;
+        try {
+            progress = page.send(socket);
+        } finally {
+            // A failure ends the request too.
+            if (progress == BrowsePage.Progress.RESPONDED) {
+                page.release();
+            }
+        }
         if (progress == BrowsePage.Progress.AWAITING_SOCKET) {
             loop.schedule(RETRY_MS, () -> enqueue(page));
         } else if (progress == BrowsePage.Progress.AWAITING_READ) {

@@ -1,6 +1,7 @@
 package io.epona.broker.session;
 
 import io.epona.broker.destination.delivery.RedeliveryCause;
+import io.epona.broker.runtime.RequestRejectedException;
 import io.epona.protocol.ErrorCode;
 import io.epona.shaded.org.agrona.collections.LongArrayList;
 
@@ -24,7 +25,13 @@ public final class ServerSessionTransferHandler {
             int sourceNumber,
             LongArrayList deliveryIds) {
         BrokerConsumer source = connection.consumers().find(sourceNumber);
-        BrokerConsumer loaded = source == null ? null : connection.consumers().findOrAddLoaded(session, number, source);
+        BrokerConsumer loaded;
+        try {
+            loaded = source == null ? null : connection.consumers().findOrAddLoaded(session, number, source);
+        } catch (RequestRejectedException e) {
+            responses.reject(connection, request, e);
+            return;
+        }
         if (loaded == null) {
             String what = "cannot load deliveries, session or consumer is not available: session=" + session
                     + " consumer=" + number;

@@ -176,8 +176,12 @@ public final class SessionConsumerSet {
     /** For each consumer, the range up to the highest id delivered to the application. */
     List<AckRange> deliveredRanges() {
         List<AckRange> ranges = new ArrayList<>(list.size());
+        // The ended parts of an XA branch can keep more consumers than a frame holds. The broker needs none of those.
+        boolean isTooMuch = list.size() > Protocol.MAX_GROUP_COUNT;
         for (ClientConsumer consumer : list) {
-            ranges.add(new AckRange(consumer, 1, consumer.deliveries().deliveredTo()));
+            if (!isTooMuch || consumer.isLoaded() || !closed.contains(consumer)) {
+                ranges.add(new AckRange(consumer, 1, consumer.deliveries().deliveredTo()));
+            }
         }
         return ranges;
     }

@@ -430,7 +430,12 @@ public final class SessionReceiver implements ConsumerFrameHandler {
             returner.onReopened(consumer);
             consumer.setMayCloseEarly(mayCloseEarly);
             requests.complete(request, null);
-            lifecycle.forgetSettled();
+            // A transaction may have thousands of closed consumers, so only the end of a resume visits them all.
+            if (consumer.isReopened() && opener.hasAllResponses()) {
+                lifecycle.forgetSettled();
+            } else {
+                lifecycle.forgetIfSettled(consumer);
+            }
         } finally {
             lock.unlock();
         }

@@ -131,6 +131,12 @@ public final class Account {
         budget.addState(state - former);
     }
 
+    /** Whether the client may keep the state that it has now, which includes a link that it is opening. */
+    public boolean admitsState() {
+        long ownBytes = peer.state() - STATE_FLOOR;
+        return ownBytes <= 0 || budget.admitsState(this, ownBytes);
+    }
+
     /** Measures between flushes, since a partial write causes no event. */
     void refresh() {
         update();

@@ -96,6 +96,12 @@ public final class SocketBudget {
         List.copyOf(accounts).forEach(account -> account.peer().evict(code, reason));
     }
 
+    /** The last eighth is kept from the client that has most, so that it is refused before it would be closed. */
+    boolean admitsState(Account account, long ownBytes) {
+        return stateBytes - account.state() + ownBytes <= limits.state() - limits.state() / 8
+                || accounts.stream().anyMatch(other -> other.state() > ownBytes);
+    }
+
     /** Waiting frees no subscription or link, so here the client that has most must go. */
     void addState(long bytes) {
         stateBytes += bytes;

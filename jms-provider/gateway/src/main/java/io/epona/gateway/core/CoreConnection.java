@@ -177,6 +177,11 @@ public final class CoreConnection {
         return session;
     }
 
+    /** See {@link Account#admitsState}. */
+    public boolean admitsState() {
+        return owner.account().admitsState();
+    }
+
     private void openSession(int number, Result<Long> credit) {
         long producerId = host.platform().random().nextLong() | 1;
         frames.openSession(requests.add(Long.class, credit), number, producerId);

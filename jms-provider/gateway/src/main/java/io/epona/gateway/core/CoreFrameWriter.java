@@ -4,6 +4,7 @@ import io.epona.gateway.message.Address;
 import io.epona.protocol.MessageChecksum;
 import io.epona.protocol.Protocol;
 import io.epona.protocol.transport.FrameLink;
+import io.epona.protocol.transport.GatewayClient;
 import io.epona.protocol.transport.OutgoingFrameBuffer;
 import io.epona.protocol.wire.AcknowledgeEncoder;
 import io.epona.protocol.wire.AuthenticateEncoder;
@@ -44,7 +45,7 @@ import org.agrona.MutableDirectBuffer;
  */
 final class CoreFrameWriter {
     /** The session of all consumers and browsers. */
-    static final int CONSUMER_SESSION = 1;
+    static final int CONSUMER_SESSION = GatewayClient.CONSUMER_SESSION;
 
     /** Covers the header, block and length fields of every frame. */
     private static final int FIXED_LENGTH = 128;

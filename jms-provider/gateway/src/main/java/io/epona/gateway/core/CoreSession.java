@@ -33,7 +33,6 @@ public final class CoreSession {
     private final NioBuffer view = new NioBuffer();
 
     private boolean isOpen;
-    /** Null unless the core has rejected the session. */
     private CoreError failure;
 
     private boolean isStopped;
@@ -136,6 +135,11 @@ public final class CoreSession {
 
     boolean isReusable() {
         return !hasFailed() && !isStopped;
+    }
+
+    /** Null unless the core has rejected the session. */
+    public CoreError failure() {
+        return failure;
     }
 
     boolean hasFailed() {

@@ -20,6 +20,9 @@ public record GatewayClient(
     /** A gateway sets this bit in the number of a session whose sends behind a rejected one are to be rejected, too. */
     public static final int STOPS_AT_FIRST_ERROR = 1 << 30;
 
+    /** The number of the session that has all consumers of a gateway's connection. */
+    public static final int CONSUMER_SESSION = 1;
+
     /** A client whose connection is closed at an acknowledgement timeout. */
     public GatewayClient(String protocol, String address, List<String> certificateNames, boolean isConfidential) {
         this(protocol, address, certificateNames, isConfidential, false);

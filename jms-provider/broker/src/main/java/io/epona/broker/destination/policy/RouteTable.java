@@ -56,7 +56,7 @@ public final class RouteTable {
         public long estimatedSize() {
             return ObjectSizeEstimates.ROUTE
                     + ObjectSizeEstimates.ofName(route.toString())
-                    + ObjectSizeEstimates.ofSelector(route.selector())
+                    + MessageSelector.heapBytesOf(selector)
                     + route.targets().stream()
                             .mapToLong(target -> ObjectSizeEstimates.ofWords(target.nameFor(source.destination())))
                             .sum();
@@ -80,25 +80,37 @@ public final class RouteTable {
     public static List<Entry> parse(String name, boolean isTopic, DestinationProperties properties) {
         QueueName source = isTopic ? QueueName.ofTopic(name) : QueueName.ofQueue(name);
         List<Entry> entries = new ArrayList<>();
-        properties.routes().forEach((key, route) -> {
-            if (!isTopic && route.targets().stream().anyMatch(Route.Target::isTemplate)) {
-                throw new IllegalArgumentException("only a topic's route can use {name}: key=" + key);
-            }
-            try {
-                entries.add(new Entry(
-                        source,
-                        key,
-                        route,
-                        route.selector().isEmpty() ? null : MessageSelector.parse(route.selector())));
-            } catch (SelectorSyntaxException e) {
-                throw new IllegalArgumentException(e.getMessage() + " key=" + key, e);
-            }
-        });
+        properties.routes().forEach((key, route) -> entries.add(parse(source, key, route)));
         return entries;
     }
 
+    private static Entry parse(QueueName source, String key, Route route) {
+        if (!source.isTopic() && route.targets().stream().anyMatch(Route.Target::isTemplate)) {
+            throw new IllegalArgumentException("only a topic's route can use {name}: key=" + key);
+        }
+        try {
+            return new Entry(
+                    source, key, route, route.selector().isEmpty() ? null : MessageSelector.parse(route.selector()));
+        } catch (SelectorSyntaxException e) {
+            throw new IllegalArgumentException(e.getMessage() + " key=" + key, e);
+        }
+    }
+
+    /**
+     * Returns a new entry only if the table lacks this route, so that no selector is in the heap twice.
+     *
+     * @throws IllegalArgumentException if the route is invalid
+     */
+    public Entry findOrParse(QueueName source, String key, Route route) {
+        return bySource.getOrDefault(source, List.of()).stream()
+                .filter(entry -> entry.key().equals(key) && entry.route().equals(route))
+                .findFirst()
+                .orElseGet(() -> parse(source, key, route));
+    }
+
     void set(QueueName source, DestinationProperties properties) {
-        List<Entry> entries = parse(source.destination(), source.isTopic(), properties);
+        List<Entry> entries = new ArrayList<>();
+        properties.routes().forEach((key, route) -> entries.add(findOrParse(source, key, route)));
         List<Entry> former = entries.isEmpty() ? bySource.remove(source) : bySource.put(source, entries);
         if (former == null && entries.isEmpty()) {
             return;

@@ -29,4 +29,13 @@ final class ArithmeticExpression implements SelectorExpression {
     public SelectorStaticType type() {
         return SelectorStaticType.NUMBER;
     }
+
+    @Override
+    public long heapBytes() {
+        long bytes = 2 * NODE_BYTES + SelectorValue.BYTES + first.heapBytes();
+        for (ArithmeticStep step : steps) {
+            bytes += NODE_BYTES + Integer.BYTES + step.operand().heapBytes();
+        }
+        return bytes;
+    }
 }

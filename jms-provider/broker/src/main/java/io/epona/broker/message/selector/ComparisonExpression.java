@@ -46,4 +46,9 @@ final class ComparisonExpression implements SelectorExpression {
                 ? List.of(List.of(literal.equalityOf(named)))
                 : List.of();
     }
+
+    @Override
+    public long heapBytes() {
+        return NODE_BYTES + Long.BYTES + SelectorValue.BYTES + left.heapBytes() + right.heapBytes();
+    }
 }

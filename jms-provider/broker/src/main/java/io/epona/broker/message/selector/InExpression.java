@@ -46,4 +46,13 @@ final class InExpression implements SelectorExpression {
                         .map(text -> new SelectorEqualityCondition(field.name(), text.toObject()))
                         .toList());
     }
+
+    @Override
+    public long heapBytes() {
+        long bytes = 2 * NODE_BYTES + field.heapBytes();
+        for (SelectorValue text : texts) {
+            bytes += Integer.BYTES + text.literalBytes();
+        }
+        return bytes;
+    }
 }

@@ -12,4 +12,9 @@ record IsNullExpression(SelectorFieldReference field) implements SelectorExpress
     public SelectorStaticType type() {
         return SelectorStaticType.BOOLEAN;
     }
+
+    @Override
+    public long heapBytes() {
+        return NODE_BYTES + field.heapBytes();
+    }
 }

@@ -15,4 +15,9 @@ record LikeExpression(SelectorFieldReference field, SelectorLikePattern pattern,
     public SelectorStaticType type() {
         return SelectorStaticType.BOOLEAN;
     }
+
+    @Override
+    public long heapBytes() {
+        return 3 * NODE_BYTES + (long) Integer.BYTES * pattern.symbolCount() + field.heapBytes();
+    }
 }

@@ -105,4 +105,9 @@ final class LiteralExpression implements SelectorExpression {
     SelectorEqualityCondition equalityOf(SelectorFieldReference field) {
         return new SelectorEqualityCondition(field.name(), value.toObject());
     }
+
+    @Override
+    public long heapBytes() {
+        return NODE_BYTES + value.literalBytes();
+    }
 }

@@ -60,4 +60,13 @@ final class LogicalExpression implements SelectorExpression {
         }
         return doAllNeed ? List.of(oneOfEach) : List.of();
     }
+
+    @Override
+    public long heapBytes() {
+        long bytes = 2 * NODE_BYTES;
+        for (SelectorExpression operand : operands) {
+            bytes += Integer.BYTES + operand.heapBytes();
+        }
+        return bytes;
+    }
 }

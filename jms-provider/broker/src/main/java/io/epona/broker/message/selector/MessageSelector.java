@@ -17,7 +17,16 @@ public final class MessageSelector {
     /** The maximum length in characters. The UTF-8 form must also fit its frame field. */
     public static final int MAX_LENGTH = 65_534;
 
+    /** The selector itself with its readers, and a consumer's filter and cursor. */
+    private static final int FIXED_BYTES = 768;
+
+    /** The reference to a property, its value, and its name as a string and in UTF-8, without the characters. */
+    private static final int PROPERTY_BYTES = 160;
+
+    private static final int PROPERTY_CHARACTER_BYTES = 5;
+
     private final String text;
+    private final long heapBytes;
     private final SelectorExpression condition;
     private final SelectorFieldReader fields;
     private final boolean usesDeliveryCount;
@@ -26,6 +35,11 @@ public final class MessageSelector {
     private MessageSelector(String text, SelectorExpression condition, Collection<String> propertyNames) {
         this.text = text;
         this.condition = condition;
+        long bytes = FIXED_BYTES + (long) Character.BYTES * text.length() + condition.heapBytes();
+        for (String name : propertyNames) {
+            bytes += PROPERTY_BYTES + (long) PROPERTY_CHARACTER_BYTES * name.length();
+        }
+        this.heapBytes = bytes;
         this.fields = new SelectorFieldReader(propertyNames);
         this.usesDeliveryCount = propertyNames.contains("JMSXDeliveryCount");
     }
@@ -49,6 +63,11 @@ public final class MessageSelector {
     /** The source text. */
     public String text() {
         return text;
+    }
+
+    /** The heap that a selector takes, which is from 3 to over 100 times its length; 0 for null. */
+    public static long heapBytesOf(MessageSelector selector) {
+        return selector == null ? 0 : selector.heapBytes;
     }
 
     /** Whether it refers to JMSXDeliveryCount. */

@@ -16,4 +16,9 @@ record NotExpression(SelectorExpression operand) implements SelectorExpression {
     public SelectorStaticType type() {
         return SelectorStaticType.BOOLEAN;
     }
+
+    @Override
+    public long heapBytes() {
+        return NODE_BYTES + operand.heapBytes();
+    }
 }

@@ -10,4 +10,10 @@ record SelectorFieldReference(String name, int number, SelectorStaticType type) 
     public void evaluate(SelectorFieldReader fields, SelectorValue result) {
         fields.load(number, result);
     }
+
+    /** All uses of a property share one reference, which {@link MessageSelector} counts. */
+    @Override
+    public long heapBytes() {
+        return number < SelectorHeaderField.count() ? 3 * NODE_BYTES + name.length() : 0;
+    }
 }

@@ -84,4 +84,8 @@ final class SelectorLikePattern {
         }
         return next;
     }
+
+    int symbolCount() {
+        return symbols.length;
+    }
 }

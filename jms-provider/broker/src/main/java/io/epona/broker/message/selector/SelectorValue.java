@@ -5,6 +5,12 @@ import org.agrona.DirectBuffer;
 
 /** A reusable holder of one value, so that evaluation allocates nothing. */
 final class SelectorValue {
+    /** The heap that an instance takes. */
+    static final int BYTES = 48;
+
+    /** The buffer of a literal text, without its content. */
+    private static final int BUFFER_BYTES = 64;
+
     private SelectorValueType type = SelectorValueType.NULL;
     /** The value of a boolean (0 or 1), int or long. */
     private long integer;
@@ -126,5 +132,10 @@ final class SelectorValue {
                 yield new String(bytes, StandardCharsets.UTF_8);
             }
         };
+    }
+
+    /** The heap that it takes as the value of a literal, which owns its text. */
+    long literalBytes() {
+        return BYTES + (type == SelectorValueType.TEXT ? BUFFER_BYTES + textLength : 0);
     }
 }

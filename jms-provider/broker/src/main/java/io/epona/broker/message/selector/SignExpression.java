@@ -19,4 +19,9 @@ record SignExpression(boolean isNegative, SelectorExpression operand) implements
     public SelectorStaticType type() {
         return SelectorStaticType.NUMBER;
     }
+
+    @Override
+    public long heapBytes() {
+        return NODE_BYTES + operand.heapBytes();
+    }
 }
