@@ -12,7 +12,7 @@ import org.springframework.jms.annotation.JmsListener;
 import org.springframework.jms.connection.CachingConnectionFactory;
 import org.springframework.jms.core.JmsTemplate;
 
-/** What a listener sends through the injected template. */
+/** The sends of a listener through the injected template belong to its transaction. */
 class ListenerTransactionTest {
     static final class Shipping {
         private final AtomicInteger attempts = new AtomicInteger();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What the exception listener of a non-durable subscriber learns of an outage. */
+/** The errors that the exception listener of a non-durable subscriber gets after an outage. */
 class InterruptedSubscriptionTest {
     private static final String TOPIC = "changes";
     private static final long SETTLING_MS = 10_000;

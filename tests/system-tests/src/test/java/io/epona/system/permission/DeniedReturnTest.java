@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What {@code epona messages return} tells a user who may not return a dead letter. */
+/** The errors of {@code epona messages return} for a user who may not return a dead letter. */
 @Extended
 class DeniedReturnTest {
     @Test
